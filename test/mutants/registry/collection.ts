@@ -123,8 +123,8 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/configuration-in-force.ts",
-        from: '    if (configuration?.kind !== "stable") return undefined;\n    const { members } = configuration;',
-        to: "    if (configuration === undefined) return undefined;\n    const members = membersOf(configuration);",
+        from: '    if (configuration?.kind !== "stable") return undefined;\n    if (suspendedIn(',
+        to: "    if (configuration === undefined) return undefined;\n    if (suspendedIn(",
       },
       {
         file: "packages/replica/src/acceptor/vote.ts",

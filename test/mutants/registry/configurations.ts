@@ -14,8 +14,8 @@ export const configurations: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header);",
-        to: "    return this.#fenced(state, header, body);",
+        from: "    return this.#fenced(state, header) ??",
+        to: "    return this.#fenced(state, header, body) ??",
       },
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -42,8 +42,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header);",
-        to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header);',
+        from: "    return this.#fenced(state, header) ??",
+        to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
     killer: simulated(100),
@@ -55,8 +55,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header);",
-        to: '    if (body.kind === "list" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header);',
+        from: "    return this.#fenced(state, header) ??",
+        to: '    if (body.kind === "list" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
     killer: simulated(1000),
@@ -68,7 +68,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/catch-up.ts",
-        from: "const listed = isQuorum(registerQuorum(stage.link.configuration), [...task.pages.keys()]);",
+        from: "const listed = isQuorum(majorityOfVoters(votersIn(stage.link.configuration.old)), [...task.pages.keys()]);",
         to: "const listed = task.pages.size > 0;",
       },
     ],
@@ -179,7 +179,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/configuration.ts",
-        from: '  return quorumOf(storesIn(configuration.kind === "stable" ? configuration.members : configuration.old));',
+        from: "  return majorityOfDeciders(decidersOf(configuration));",
         to: "  return dataQuorum(configuration);",
       },
     ],
@@ -192,8 +192,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/configuration.ts",
-        from: ": quorumOf(storesIn(configuration.old), storesIn(configuration.new));",
-        to: ": quorumOf(storesIn(configuration.old));",
+        from: ": majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));",
+        to: ": majorityOfVoters(votersIn(configuration.old));",
       },
     ],
     killer: simulated(100),
@@ -205,8 +205,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/configuration.ts",
-        from: ": quorumOf(storesIn(configuration.old), storesIn(configuration.new));",
-        to: ": quorumOf(storesIn(configuration.new));",
+        from: ": majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));",
+        to: ": majorityOfVoters(votersIn(configuration.new));",
       },
     ],
     killer: simulated(100),

@@ -100,8 +100,8 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header);",
-        to: '    if (body.kind === "scan" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header);',
+        from: "    return this.#fenced(state, header) ??",
+        to: '    if (body.kind === "scan" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
     killer: simulated(2000),
@@ -113,7 +113,7 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
-        from: "  return hasValues && isQuorum(registerQuorum(link.configuration), [...pages.keys()]);",
+        from: "  return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);",
         to: "  return hasValues;",
       },
     ],
@@ -168,7 +168,7 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
-        from: "  if (!isQuorum(quorumOf(storesIn(configuration.new)), [...batch.holders])) return false;\n  return whomToFill(state, stage, batch).every(({ store }) => batch.holders.has(store));",
+        from: "  if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;\n  return whomToFill(state, stage, batch).every(({ store }) => batch.holders.has(store));",
         to: "  return configuration.new.length > 0;",
       },
     ],

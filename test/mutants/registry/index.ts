@@ -24,6 +24,7 @@ import { outcomes } from "./outcomes.ts";
 import { relay } from "./relay.ts";
 import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
+import { roles } from "./roles.ts";
 import { rounds } from "./rounds.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
@@ -46,6 +47,7 @@ export const mutants: readonly Mutant[] = [
   ...levels,
   ...truncation,
   ...autopilot,
+  ...roles,
   ...collection,
   ...durability,
   ...repair,

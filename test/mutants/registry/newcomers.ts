@@ -22,8 +22,8 @@ export const newcomers: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/change-state.ts",
-        from: "return allowDegraded ? [] : newcomersIn(link.configuration);",
-        to: "return allowDegraded || link.configuration.epoch > 0 ? [] : newcomersIn(link.configuration);",
+        from: "return allowDegraded ? [] : votersIn(newcomersIn(link.configuration));",
+        to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(newcomersIn(link.configuration));",
       },
     ],
     killer: simulated(1000),

@@ -1,7 +1,15 @@
-import type { Configuration } from "@quorate/membership";
+import {
+  type Configuration,
+  type ConfigurationId,
+  enterJoint,
+  failOver,
+  formed,
+  leaveJoint,
+} from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import { growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
 import { decodeConfiguration, decodeLink, encodeConfiguration, encodeLink } from "./configuration-codec.ts";
+import { decodeText, encodeText } from "./text.ts";
 
 const { first, joint, last } = growthTo([memberOf("a"), memberOf("b"), memberOf("c")]);
 
@@ -24,6 +32,15 @@ describe("a stored configuration", () => {
     for (const configuration of made) {
       expect(encodeConfiguration(turned(configuration))).toEqual(encodeConfiguration(configuration));
     }
+  });
+
+  it("keeps the roles of its members, and is refused with an unknown role", () => {
+    const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
+    const growing = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
+    const degraded = failOver(leaveJoint(growing, "c3" as ConfigurationId), a.store, "c4" as ConfigurationId);
+    const bytes = encodeConfiguration(degraded);
+    expect(decodeConfiguration(bytes)).toEqual(degraded);
+    expect(() => decodeConfiguration(encodeText(decodeText(bytes).replace("witness", "learner")))).toThrow("role");
   });
 
   it("is refused if it breaks an invariant", () => {

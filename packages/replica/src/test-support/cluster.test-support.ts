@@ -1,5 +1,11 @@
 import type { Member, NodeId, Target } from "@quorate/membership";
-import { type MemoryNetwork, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "../memory/index.ts";
+import {
+  type MemoryDisk,
+  type MemoryNetwork,
+  createMemoryDisk,
+  createMemoryNetwork,
+  createMemoryStore,
+} from "../memory/index.ts";
 import { openReplica } from "../open-replica.ts";
 import type { AcceptorStore, Clock, Failpoint, Random, ReplicaEvent, Transport } from "../api/ports.ts";
 import type { Commands } from "../api/command.ts";
@@ -61,6 +67,8 @@ export interface TestNode {
   readonly node: NodeId;
   address: string;
   replica: Replica;
+  /** The disk from which the next restart opens the store. */
+  disk: MemoryDisk;
   readonly events: ReplicaEvent[];
   /** Ends this process's life without any goodbye; the disk stays. */
   crash(): void;
@@ -72,7 +80,7 @@ export interface TestCluster {
   readonly network: MemoryNetwork;
   readonly nodes: readonly TestNode[];
   node(name: string): TestNode;
-  add(name: string, failpoint?: (name: string) => Promise<void>): Promise<TestNode>;
+  add(name: string, failpoint?: (name: string) => Promise<void>, role?: "witness"): Promise<TestNode>;
   close(): Promise<void>;
 }
 
@@ -113,20 +121,21 @@ export async function startTestCluster(
       if (found === undefined) throw new Error(`no node ${name}`);
       return found;
     },
-    add: async (name, failpoint = () => Promise.resolve()) => {
+    add: async (name, failpoint = () => Promise.resolve(), role = undefined) => {
       const disk = createMemoryDisk();
       const events: ReplicaEvent[] = [];
-      const open = (address: string) =>
+      const open = (address: string, from: MemoryDisk) =>
         openReplica({
           node: name as NodeId,
           address,
-          store: store(createMemoryStore(disk)),
+          store: store(createMemoryStore(from)),
           transport: transport(network.transport(address), clock),
           clock,
           random,
           limits: { ...testLimits, ...limits },
           observe: (event) => events.push(event),
           failpoint,
+          role,
           ...rest,
         });
       const address = `memory://${name}`;
@@ -134,14 +143,15 @@ export async function startTestCluster(
         node: name as NodeId,
         address,
         events,
-        replica: await open(address),
+        disk,
+        replica: await open(address, disk),
         crash: () => {
           network.disconnect(added.address);
           void added.replica.close();
         },
         restart: async (moved = added.address) => {
           added.address = moved;
-          added.replica = await open(moved);
+          added.replica = await open(moved, added.disk);
         },
       };
       nodes.push(added);

@@ -36,8 +36,13 @@ export async function startWitnessCluster(
     isolate: (node) => {
       for (const other of cluster.nodes) if (other !== node) cluster.network.cut(node.address, other.address);
     },
-    untilLayout: (layout, ...nodes) => cluster.until(layout, () => nodes.every((node) => layoutOf(node) === layout)),
+    untilLayout: (layout, ...nodes) => untilLayout(cluster, layout, ...nodes),
   };
+}
+
+/** Waits until each of `nodes` reports this layout. */
+export function untilLayout(cluster: VirtualCluster, layout: string, ...nodes: readonly TestNode[]): Promise<void> {
+  return cluster.until(layout, () => nodes.every((node) => layoutOf(node) === layout));
 }
 
 /** Describes a node's configuration, for example "a b:suspended w:witness", or "joint". */

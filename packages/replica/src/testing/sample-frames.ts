@@ -7,7 +7,9 @@ import {
   type Phase,
   type ProbeAnswer,
   enterJoint,
+  failOver,
   formed,
+  leaveJoint,
   withCut,
 } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } from "@quorate/synod";
@@ -40,6 +42,10 @@ const members = ["n1", "n2", "n3"].map((name, index): Member => {
 const first = formed(members[0] as Member, "id-1" as ConfigurationId);
 const joint = enterJoint(first, members.slice(1), "id-2" as ConfigurationId);
 const ofFirstLevel = formed(members[0] as Member, "id-1" as ConfigurationId, 1);
+const withWitness = members.map((member, index): Member => (index === 2 ? { ...member, role: "witness" } : member));
+const pair = leaveJoint(enterJoint(first, withWitness, "id-2" as ConfigurationId), "id-3" as ConfigurationId);
+const degraded = failOver(pair, members[0]?.store as StoreId, "id-4" as ConfigurationId);
+const withRoles = [pair, degraded, enterJoint(degraded, withWitness, "id-5" as ConfigurationId)];
 const links: readonly Link[] = [
   { configuration: first, ballot },
   { configuration: joint, ballot: highBallot },
@@ -113,6 +119,7 @@ const questions: Samples<QuestionBody> = {
   adopt: [
     { kind: "adopt", links },
     { kind: "adopt", links: [] },
+    { kind: "adopt", links: withRoles.map((configuration) => ({ configuration, ballot })) },
     { kind: "adopt", links: [{ configuration: ofFirstLevel, ballot }] },
   ],
   probe: [{ kind: "probe" }],
@@ -239,6 +246,7 @@ const answers: Samples<AnswerBody> = {
     { kind: "probed", answer: { ...probed, stage: "member", cluster } },
     { kind: "probed", answer: { ...probed, stage: "retired", cluster } },
     { kind: "probed", answer: { ...probed, level: 2 } },
+    { kind: "probed", answer: { ...probed, level: 4, role: "witness" } },
   ],
   attempted: [
     {

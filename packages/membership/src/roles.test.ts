@@ -1,0 +1,167 @@
+import { describe, expect, it } from "vitest";
+import { follows, isAbort, isFailover } from "./chain.ts";
+import type { ChangeRequest, Target } from "./change.ts";
+import { newcomersIn } from "./commit-rule.ts";
+import {
+  type Configuration,
+  type NodeId,
+  type Stable,
+  abortJoint,
+  configurationProblem,
+  dataQuorum,
+  enterJoint,
+  failOver,
+  isReplaceable,
+  leaveJoint,
+  registerQuorum,
+} from "./configuration.ts";
+import { countsAsCut, withCut } from "./cut.ts";
+import { planChange } from "./plan.ts";
+import { failuresTolerated, roleIn } from "./roles.ts";
+import { id, layout, stableWith, storeOf } from "./roles.test-support.ts";
+
+const pair = stableWith("a b w:witness");
+const degraded = failOver(pair, storeOf("a"), id("c8"));
+const returning = enterJoint(degraded, pair.members, id("c9"));
+
+describe("quorums with roles", () => {
+  it.each<[string, Configuration, string[][]]>([
+    ["two voters", pair, [["a", "b"]]],
+    ["a suspended voter", degraded, [["a"]]],
+    ["a returning voter", returning, [["a"], ["a", "b"]]],
+  ])("count voters for data and all members for the configuration: %s", (_, configuration, groups) => {
+    expect(dataQuorum(configuration).groups).toEqual(groups);
+    expect(registerQuorum(configuration).groups).toEqual([["a", "b", "w"]]);
+  });
+
+  it("count only voters for a cut", () => {
+    expect(() => withCut(pair, [storeOf("a"), storeOf("w")], id("x"))).toThrow("a majority of the voters");
+    const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
+    expect(countsAsCut(cut, new Set([storeOf("a"), storeOf("w")]))).toBe(false);
+    expect(withCut(degraded, [storeOf("a")], id("x")).cut).toEqual(["a"]);
+  });
+
+  it.each<[string, string, number]>([
+    ["a b c", "", 1],
+    ["a b c d e", "e", 1],
+    ["a b c", "b c", 0],
+    ["a b", "", 0],
+    ["a b w:witness", "", 1],
+    ["a b w:witness", "w", 0],
+    ["a b w:witness", "b", 0],
+    ["a b:suspended w:witness", "", 0],
+    ["a w:witness", "", 0],
+  ])("of %s with %j down tolerate %i more failures", (members, down, tolerated) => {
+    expect(failuresTolerated(stableWith(members), ({ node }) => !down.split(" ").includes(node))).toBe(tolerated);
+  });
+
+  it("can replace any store but the sole voter", () => {
+    const replaceable = (configuration: Configuration) =>
+      ["a", "b", "w"].filter((store) => isReplaceable(configuration, storeOf(store)));
+    expect([pair, degraded, returning, stableWith("a b")].map(replaceable)).toEqual([
+      ["a", "b", "w"],
+      ["b", "w"],
+      ["b", "w"],
+      ["w"],
+    ]);
+  });
+});
+
+describe("a failover", () => {
+  it("suspends the other voter, and keeps since and joined", () => {
+    expect(degraded).toMatchObject({ members: layout("a b:suspended w:witness"), since: 5, joined: [1, 1, 1] });
+    expect([follows(pair, degraded), isFailover(pair, degraded)]).toEqual([true, true]);
+  });
+
+  it("ends a cut", () => {
+    const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
+    expect(failOver(cut, storeOf("b"), id("y")).cut).toBeUndefined();
+  });
+
+  it.each([
+    ["a b:suspended w:witness", "a:suspended b w:witness"],
+    ["a b:suspended w:witness", "a b w:witness"],
+    ["a b w", "a b:suspended w:witness"],
+    ["a b w:witness", "a b:witness w:suspended"],
+    ["a b w:witness", "a b:suspended x:witness"],
+  ])("is the only change of roles without a joint epoch: not from %s to %s", (from, to) => {
+    const child = { ...stableWith(to), epoch: 8, id: id("c8"), parent: id("c7") };
+    expect(follows(stableWith(from), child)).toBe(false);
+  });
+
+  it("requires two voters, a witness, and a survivor that is a voter", () => {
+    for (const from of [stableWith("a b"), stableWith("a b c"), degraded, returning]) {
+      expect(() => failOver(from, storeOf("a"), id("x"))).toThrow("two voters and a witness");
+    }
+    expect(() => failOver(pair, storeOf("w"), id("x"))).toThrow("must be a voter");
+  });
+});
+
+describe("the return of a suspended voter", () => {
+  it("tells its abort from its commit", () => {
+    expect(isAbort(returning, abortJoint(returning, id("x")))).toBe(true);
+    expect(isAbort(returning, leaveJoint(returning, id("x")))).toBe(false);
+  });
+
+  it("counts the voter as a newcomer, and as suspended until the commit", () => {
+    expect(newcomersIn(returning)).toEqual(layout("b"));
+    expect([returning, leaveJoint(returning, id("x"))].map((each) => roleIn(each, storeOf("b")))).toEqual([
+      "suspended",
+      "voter",
+    ]);
+  });
+});
+
+describe("a configuration with roles", () => {
+  it("is invalid below format level 4", () => {
+    const { kind, epoch, parent, members } = pair;
+    expect(configurationProblem({ kind, epoch, id: pair.id, parent, level: 3, members })).toContain("format level 4");
+  });
+
+  it.each([
+    ["a b:suspended w:witness", "a b:suspended x:witness", "must restore or remove the suspended voter b"],
+    ["a b c", "a b c:witness", "c must get a new store"],
+    ["a b w:witness", "a b w", "w must get a new store"],
+    ["a b:suspended w:witness", "a b:witness", "b must get a new store"],
+  ])("cannot change from %s to %s", (from, to, problem) => {
+    expect(() => enterJoint(stableWith(from), layout(to), id("x"))).toThrow(problem);
+  });
+});
+
+describe("the plan of a change with roles", () => {
+  const plan = (current: Stable, target: readonly Target[], replace: readonly string[] = []) => {
+    const request: ChangeRequest = { target, replace: replace as NodeId[], dryRun: false, expectedEpoch: undefined };
+    return planChange(current, request);
+  };
+
+  it.each([
+    ["a b c", "a b c w:witness", "at most two voters, got a, b, c and the witness w"],
+    ["a b w:witness", "a b c w", "at most two voters"],
+    ["a b w:witness", "a b w x:witness", "at most one witness, got w, x"],
+    ["a w:witness", "w", "at least one voter"],
+    ["a b c", "a b c:witness", "c needs a new store to change its role from voter to witness"],
+    ["a b", "a b c:learner", "role must be voter, suspended or witness"],
+  ])("rejects %s to %s", (from, to, detail) => {
+    expect(plan(stableWith(from), layout(to))).toEqual({
+      kind: "refused",
+      refusal: { reason: "INVALID_ARGUMENT", detail: expect.stringContaining(detail) },
+    });
+  });
+
+  it("rejects a witness below format level 4, and names the upgrade", () => {
+    const { kind, epoch, parent, members } = stableWith("a b");
+    expect(plan({ kind, epoch, id: id("c7"), parent, level: 3, members }, layout("a b w:witness"))).toMatchObject({
+      refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
+    });
+  });
+
+  it("keeps the role of a member for which the request names none", () => {
+    expect(plan(pair, layout("a b w")).kind).toBe("unchanged");
+    expect(plan(pair, layout("a b w"), ["w"])).toMatchObject({ entries: [{}, {}, { target: { role: "witness" } }] });
+  });
+
+  it("restores a suspended voter that stays in the list", () => {
+    const entries = pair.members.map((member) => ({ kind: "keep", member }));
+    expect(plan(degraded, degraded.members)).toEqual({ kind: "change", entries });
+  });
+});

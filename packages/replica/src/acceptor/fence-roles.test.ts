@@ -1,0 +1,82 @@
+import {
+  type Configuration,
+  type ConfigurationId,
+  enterJoint,
+  failOver,
+  formed,
+  leaveJoint,
+} from "@quorate/membership";
+import { type StoreId, zeroBallot } from "@quorate/synod";
+import { describe, expect, it } from "vitest";
+import type { FencedBody } from "../api/frame.ts";
+import type { DurableState } from "../content/durable-state.ts";
+import { configurationKey } from "../content/keys.ts";
+import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
+import { Fence } from "./fence.ts";
+
+const id = (name: string) => name as ConfigurationId;
+const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
+const pair = leaveJoint(enterJoint(formed(a, id("c1")), [a, b, w], id("c2")), id("c3"));
+const degraded = failOver(pair, a.store, id("c4"));
+const returning = enterJoint(degraded, pair.members, id("c5"));
+
+const ballot = ballotOf(1);
+const roundOn = (key: string): readonly FencedBody[] => [
+  { kind: "prepare", key, ballot },
+  { kind: "accept", key, ballot, value: new Uint8Array(1), next: undefined },
+  { kind: "read", key },
+  { kind: "confirm", key, ballot },
+];
+const data: readonly FencedBody[] = [
+  ...roundOn("k"),
+  { kind: "collect", key: "k", ballot },
+  { kind: "list", after: undefined },
+  { kind: "scan", after: undefined, values: true },
+  { kind: "fill", copies: { keys: [], ballots: [], values: [] } },
+  {
+    kind: "compare",
+    after: undefined,
+    end: undefined,
+    digest: 0,
+    standing: { isBehind: false, missing: 0, comparedMs: 0 },
+  },
+  { kind: "fetch", keys: ["k"] },
+  { kind: "follow", from: "", end: undefined, number: 1 },
+];
+const membership: readonly FencedBody[] = [
+  ...roundOn(configurationKey),
+  { kind: "install", link: { configuration: pair, ballot } },
+  { kind: "note", level: 4 },
+  { kind: "meet" },
+];
+
+function admitted(store: StoreId, configuration: Configuration): readonly FencedBody[] {
+  const state: DurableState = {
+    identity: { store, cluster, forming: undefined, reservation: undefined },
+    chain: [{ configuration, ballot }],
+    seen: new Map(),
+    floor: zeroBallot,
+    level: 4,
+  };
+  const fence = new Fence(
+    () => state,
+    () => true,
+  );
+  const header = { cluster, to: store, epoch: configuration.epoch, configuration: configuration.id };
+  return [...data, ...membership].filter((body) => fence.check(header, body) === undefined);
+}
+
+describe("the fence", () => {
+  it.each<[string, StoreId, Configuration]>([
+    ["a witness", w.store, pair],
+    ["a witness in a joint configuration", w.store, returning],
+    ["a suspended voter", b.store, degraded],
+    ["a suspended voter that is being removed", b.store, enterJoint(degraded, [a, w], id("c5"))],
+  ])("of %s refuses every request for data, and admits votes on the configuration", (_, store, configuration) => {
+    expect(admitted(store, configuration)).toEqual(membership);
+  });
+
+  it("of a returning voter admits requests for data", () => {
+    expect(admitted(b.store, returning)).toEqual([...data, ...membership]);
+  });
+});

@@ -1,0 +1,191 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import { LostDataError } from "../api/error.ts";
+import type { Frame } from "../api/frame.ts";
+import { type TestNode, testLimits } from "../test-support/cluster.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import {
+  carries,
+  changeTo,
+  epochOf,
+  failoverMs,
+  layoutOf,
+  startWitnessCluster,
+  untilLayout,
+  withRole,
+} from "../test-support/witness.test-support.ts";
+
+const healthy = "a b w:witness";
+const withoutB = "a b:suspended w:witness";
+
+/** Writes new keys through a node until `task` is done. Every write must succeed. Returns the keys. */
+async function writingDuring(cluster: VirtualCluster, node: TestNode, task: Promise<unknown>): Promise<string[]> {
+  const state = { isDone: false };
+  const done = task.finally(() => (state.isDone = true));
+  const keys: string[] = [];
+  const prefix = `secret/${epochOf(node)}/`;
+  while (!state.isDone) {
+    const key = `${prefix}${keys.length}`;
+    await cluster.put(node, key, key);
+    keys.push(key);
+    await cluster.pause(5);
+  }
+  await done;
+  return keys;
+}
+
+const readAll = (cluster: VirtualCluster, node: TestNode, keys: readonly string[]) =>
+  Promise.all(keys.map((key) => cluster.get(node, key)));
+
+describe.each(["copy", "identity"] as const)("a membership change with the catch-up strategy %s", (catchUp) => {
+  const limits = { change: { ...testLimits.change, catchUp } };
+
+  it("converts three voters to two and a witness and back while serving, and sends the witness no data", async () => {
+    const cluster = await startVirtualCluster(["a", "b", "c"], 1, { limits });
+    onTestFinished(() => cluster.close());
+    const [a, b, w] = [cluster.node("a"), cluster.node("b"), await cluster.add("w")];
+    const leaked: Frame[] = [];
+    cluster.network.filter((frame, _, to) => {
+      if (to === w.address && JSON.stringify(frame.messages).includes("secret/")) leaked.push(frame);
+      return "deliver";
+    });
+    // Only a and c have this key, and b will be the survivor.
+    cluster.network.cut(a.address, b.address);
+    await cluster.put(a, "secret/first", "secret/first");
+    cluster.network.heal();
+    const keys = ["secret/first", ...(await writingDuring(cluster, b, changeTo(a, [a, b, withRole(w, "witness")])))];
+    a.crash();
+    await untilLayout(cluster, "a:suspended b w:witness", b);
+    expect(await readAll(cluster, b, keys)).toEqual(keys);
+    await a.restart();
+    keys.push(...(await writingDuring(cluster, b, untilLayout(cluster, healthy, a, b, w))));
+    const d = await cluster.add("d");
+    keys.push(...(await writingDuring(cluster, a, changeTo(b, [a, b, d]))));
+    b.crash();
+    expect([layoutOf(d), await readAll(cluster, d, keys)]).toEqual(["a b d", keys]);
+    expect(leaked).toEqual([]);
+    expect(w.replica.status()).toMatchObject({ registers: 1, role: undefined, stage: { kind: "retired" } });
+  });
+
+  it("reads nothing from a suspended voter, and restores it before the sole voter is removed", async () => {
+    const failover = { timeoutMs: failoverMs, returnAfterMs: 60_000, returnAfterMaxMs: 60_000 };
+    const cluster = await startWitnessCluster(2, { limits: { ...limits, failover } });
+    const { a, b, w } = cluster;
+    cluster.isolate(b);
+    await cluster.put(a, "k", "1");
+    const scanned: string[] = [];
+    cluster.network.filter((frame, _, to) => {
+      if (carries(frame, "list") || carries(frame, "scan")) scanned.push(to);
+      return "deliver";
+    });
+    cluster.network.heal();
+    await changeTo(a, [b, w]);
+    expect([layoutOf(b), await cluster.get(b, "k"), scanned]).toEqual(["b w:witness", "1", []]);
+  });
+});
+
+describe("a membership change with a witness", () => {
+  it("replaces a failed witness, and the new one takes part in the next failover", async () => {
+    const cluster = await startWitnessCluster(3);
+    const { a, b, w } = cluster;
+    w.crash();
+    await changeTo(a, [a, b, withRole(await cluster.add("x"), "witness")]);
+    a.crash();
+    await cluster.put(b, "k", "1");
+    expect(layoutOf(b)).toBe("a:suspended b x:witness");
+  });
+
+  it("replaces a failed voter, also if the request precedes the failover", async () => {
+    const cluster = await startWitnessCluster(4);
+    const { a, b, w } = cluster;
+    await cluster.put(a, "k", "1");
+    const c = await cluster.add("c");
+    b.crash();
+    await changeTo(a, [a, c, w], { expectedEpoch: epochOf(a) });
+    a.crash();
+    expect([await cluster.get(c, "k"), layoutOf(c)]).toEqual(["1", "a:suspended c w:witness"]);
+  });
+
+  it("is rejected if it keeps a suspended voter that does not answer", async () => {
+    const cluster = await startWitnessCluster(5);
+    const { a, b } = cluster;
+    b.crash();
+    await cluster.untilLayout(withoutB, a);
+    const epoch = epochOf(a);
+    await expect(changeTo(a, [a, b, await cluster.add("c")], { allowDegraded: true })).rejects.toMatchObject({
+      reason: "MEMBER_UNREACHABLE",
+      message: expect.stringContaining("must restore or remove the suspended voter"),
+    });
+    expect(epochOf(a)).toBe(epoch);
+  });
+
+  it("is aborted and followed by a failover if its coordinator dies", async () => {
+    const cluster = await startWitnessCluster(6);
+    const { a, b } = cluster;
+    await cluster.put(a, "k", "1");
+    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    const change = changeTo(b, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
+    await cluster.untilLayout("joint", a);
+    const crashedAtMs = cluster.now();
+    b.crash();
+    await cluster.put(a, "k", "2");
+    expect(cluster.now() - crashedAtMs).toBeLessThan(1.5 * failoverMs);
+    expect([layoutOf(a), await change]).toMatchObject([withoutB, { outcome: "unknown" }]);
+  });
+
+  it("completes if a voter dies between the commit and its adoption", async () => {
+    const cluster = await startVirtualCluster(["a", "b", "c"], 7);
+    onTestFinished(() => cluster.close());
+    const [a, b, w] = [cluster.node("a"), cluster.node("b"), await cluster.add("w")];
+    cluster.network.filter((frame) => {
+      if (carries(frame, "install")) b.crash();
+      return "deliver";
+    });
+    await changeTo(cluster.node("c"), [a, b, withRole(w, "witness")]);
+    await cluster.put(a, "k", "1");
+    expect(layoutOf(a)).toBe(withoutB);
+  });
+
+  it("is never taken over by the witness, which would have to read the data", async () => {
+    const cluster = await startWitnessCluster(8);
+    const { a, b, w } = cluster;
+    cluster.network.filter((frame) => (carries(frame, "scan") ? "drop" : "deliver"));
+    const change = changeTo(a, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
+    await cluster.untilLayout("joint", w);
+    for (const voter of [a, b, cluster.node("c")]) voter.crash();
+    await Promise.all([change, cluster.pause(10 * testLimits.watchMs)]);
+    expect(w.events.filter(({ kind }) => kind === "change")).toEqual([]);
+  });
+});
+
+describe("a node that was started as a witness", () => {
+  it("can neither create a cluster nor join one as a voter", async () => {
+    const cluster = await startVirtualCluster(["a"], 9);
+    onTestFinished(() => cluster.close());
+    const [a, b, w] = [cluster.node("a"), await cluster.add("b"), await cluster.add("w", undefined, "witness")];
+    const noBootstrap = { message: expect.stringContaining("a witness cannot be an initial member") };
+    await expect(w.replica.form()).rejects.toMatchObject(noBootstrap);
+    await expect(b.replica.formWith({ members: [b, w], token: "t" })).rejects.toMatchObject(noBootstrap);
+    await expect(changeTo(a, [a, w])).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+      message: expect.stringContaining("was started as a witness"),
+    });
+    await changeTo(a, [a, b, withRole(w, "witness")]);
+    expect(w.replica.role?.()).toBe("witness");
+  });
+});
+
+describe("a voter whose disk was rolled back", () => {
+  it("is detected by a restarted witness, and never becomes the survivor", async () => {
+    const cluster = await startWitnessCluster(10);
+    const { a, b, w } = cluster;
+    const backup = a.disk.clone();
+    await cluster.put(a, "k", "1");
+    await cluster.pause(1_200);
+    for (const node of [a, b, w]) node.crash();
+    a.disk = backup;
+    await Promise.all([w.restart(), a.restart()]);
+    await cluster.pause(5 * failoverMs);
+    expect(a.events).toContainEqual({ kind: "fatal", error: expect.any(LostDataError) });
+    expect(layoutOf(w)).toBe(healthy);
+  });
+});

@@ -1,0 +1,25 @@
+import { type ConfigurationId, enterJoint, formed, leaveJoint } from "@quorate/membership";
+import type { ProposerId } from "@quorate/synod";
+import { describe, expect, it } from "vitest";
+import { memberOf } from "../test-support/acceptor.test-support.ts";
+import { createManualClock } from "../test-support/manual-clock.test-support.ts";
+import { WallClocks } from "./wall-clocks.ts";
+
+describe("the clock of a witness", () => {
+  it.each([3_600_000, -3_600_000])(
+    "outvotes, with one voter, the other voter's clock that is off by %i ms",
+    (offMs) => {
+      const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
+      const joint = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
+      const configuration = leaveJoint(joint, "c3" as ConfigurationId);
+      const trueMs = 10_000_000;
+      const clocks = new WallClocks(
+        a.store,
+        { ...createManualClock(), wall: () => trueMs + offMs },
+        () => configuration,
+      );
+      for (const { store } of [b, w]) clocks.heard(store, "p" as ProposerId, { wallMs: trueMs });
+      expect([clocks.time(), clocks.timeAtMost()]).toEqual([trueMs, trueMs]);
+    },
+  );
+});

@@ -1,0 +1,151 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const configuration = "packages/membership/src/configuration.ts";
+const policy = "packages/membership/src/failover.ts";
+const rolesTest = "packages/membership/src/roles.test.ts";
+const policyTest = "packages/membership/src/failover.test.ts";
+const failoverTest = "packages/replica/src/membership/failover.test.ts";
+const changesTest = "packages/replica/src/membership/witness-changes.test.ts";
+
+/** Mutants of the rules that roles extend, and of the failover policy. */
+export const roles: readonly Mutant[] = [
+  {
+    name: "roles-not-compared",
+    rule: "R12",
+    breaks: "member lists are compared without roles, so the abort of a return passes for its commit",
+    rewrites: [{ file: configuration, from: " && other.role === role", to: "" }],
+    killer: scripted(rolesTest, "tells its abort from its commit"),
+  },
+  {
+    name: "role-changes-in-place",
+    rule: "R12",
+    breaks: "a store changes between voter and witness",
+    rewrites: [{ file: configuration, from: " ?? roleChangeProblem(configuration)", to: "" }],
+    killer: scripted(rolesTest, "cannot change from"),
+  },
+  {
+    name: "roles-below-level",
+    rule: "R26",
+    breaks: "a configuration has roles at a level whose members would count a witness as a voter",
+    rewrites: [{ file: configuration, from: "if (level < rolesLevel)", to: "if (level < 0)" }],
+    killer: scripted(rolesTest, "is invalid below format level 4"),
+  },
+  {
+    name: "success-awaits-both-voters",
+    rule: "R11",
+    breaks: "a change waits for both voters to adopt its result, although one of them may have been suspended",
+    rewrites: [{ file: "packages/membership/src/coordinator/leaving.ts", from: "canFailOver(members) || ", to: "" }],
+    killer: scripted(changesTest, "completes if a voter dies between the commit and its adoption"),
+  },
+  {
+    name: "witness-forgets-batches",
+    rule: "R19",
+    breaks: "a witness keeps the voters' batch numbers only in memory",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/seen-batches.ts",
+        from: "    this.#hasNews ||= memberWith(configuration, store)?.role === undefined;\n",
+        to: "",
+      },
+    ],
+    killer: scripted(changesTest, "is detected by a restarted witness"),
+  },
+  {
+    name: "sole-voter-restarts-alone",
+    rule: "R19",
+    breaks: "a restarted sole voter serves after a timeout, without a majority of the deciders",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/restart-check.ts",
+        from: "    if (this.#lacksDeciders(configuration)) return false;\n",
+        to: "",
+      },
+    ],
+    killer: scripted(failoverTest, "keeps a sole voter from serving"),
+  },
+  {
+    name: "witness-clock-ignored",
+    rule: "R24",
+    breaks: "only the voters' clocks count, so two cannot outvote a wrong one",
+    rewrites: [
+      {
+        file: "packages/replica/src/rounds/wall-clocks.ts",
+        from: "membersOf(configuration).filter(",
+        to: "membersOf(configuration).filter(({ role }) => role === undefined).filter(",
+      },
+    ],
+    killer: scripted("packages/replica/src/rounds/witness-clock.test.ts", "outvotes"),
+  },
+  {
+    name: "sole-voter-replaceable",
+    rule: "R29",
+    breaks: "a damaged sole voter may be set aside",
+    rewrites: [{ file: configuration, from: "return canFailOver(deciders) || ", to: "return true || " }],
+    killer: scripted(rolesTest, "can replace any store but the sole voter"),
+  },
+  {
+    name: "returning-voter-not-a-newcomer",
+    rule: "R31",
+    breaks: "a change restores a suspended voter that does not answer",
+    rewrites: [
+      { file: "packages/membership/src/commit-rule.ts", from: '.filter(({ role }) => role !== "suspended")', to: "" },
+    ],
+    killer: scripted(changesTest, "is rejected if it keeps a suspended voter"),
+  },
+  {
+    name: "non-voter-serves-data",
+    rule: "W1",
+    breaks: "a witness or suspended voter answers requests for data",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/fence.ts",
+        from: "if (role === undefined || !isAboutData(body))",
+        to: "if (role !== null || !isAboutData(body))",
+      },
+    ],
+    killer: scripted("packages/replica/src/acceptor/fence-roles.test.ts", "refuses every request for data"),
+  },
+  {
+    name: "witness-coordinates",
+    rule: "W7",
+    breaks: "a witness takes over a membership change, and so reads the data",
+    rewrites: [
+      { file: "packages/replica/src/membership/watcher.ts", from: 'else if (inForce.role === "voter")', to: "else" },
+    ],
+    killer: scripted(changesTest, "is never taken over by the witness"),
+  },
+  {
+    name: "leaving-voter-takes-over",
+    rule: "W8",
+    breaks: "a voter that is shutting down makes itself the only voter",
+    rewrites: [{ file: policy, from: ' || own === "leaving"', to: "" }],
+    killer: scripted(failoverTest, "does not fail over when both voters drain"),
+  },
+  {
+    name: "own-pause-counts-as-silence",
+    rule: "W8",
+    breaks: "a voter that was paused suspends its healthy peer",
+    rewrites: [{ file: policy, from: "2 * heartbeatMs(limits))", to: "Number.POSITIVE_INFINITY)" }],
+    killer: scripted(policyTest, "does not count its own pause"),
+  },
+  {
+    name: "return-without-backoff",
+    rule: "W9",
+    breaks: "the delay before a return never grows, so a flapping voter stalls writes repeatedly",
+    rewrites: [{ file: policy, from: "returns: returns + 1", to: "returns" }],
+    killer: scripted(failoverTest, "backs off until a flapping voter no longer qualifies"),
+  },
+  {
+    name: "return-not-aborted",
+    rule: "W9",
+    breaks: "a return whose voter has failed blocks writes until the timeout of the membership change",
+    rewrites: [
+      {
+        file: policy,
+        from: "  // An isolated node proposes nothing",
+        to: '  if (configuration.kind === "joint") return undefined;\n  // An isolated node proposes nothing',
+      },
+    ],
+    killer: scripted(failoverTest, "is aborted within the failover timeout"),
+  },
+];
