@@ -100,7 +100,7 @@ export class ConfigurationInForce {
     return this.#host.state.chain.find(({ configuration }) => configuration.epoch === epoch);
   }
 
-  /** Called by the host when an adoption became durable. */
+  /** Called by the host when an adoption became durable. Rounds of older epochs end, also after a failover (W4). */
   advance(link: Link): void {
     this.#adopted = link;
     this.#role = this.#findRole();

@@ -140,7 +140,7 @@ describe("a membership change with a witness", () => {
       if (carries(frame, "install")) b.crash();
       return "deliver";
     });
-    await changeTo(cluster.node("c"), [a, b, withRole(w, "witness")]);
+    await changeTo(cluster.node("c"), [a, b, withRole(w, "witness")], {}, cluster.now() + 5_000);
     await cluster.put(a, "k", "1");
     expect(layoutOf(a)).toBe(withoutB);
   });

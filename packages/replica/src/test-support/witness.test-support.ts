@@ -67,9 +67,10 @@ export async function changeTo(
   by: TestNode,
   target: readonly Target[],
   options: Partial<ReconfigureRequest> = {},
+  deadline: number = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...options };
-  await by.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
+  await by.replica.reconfigure(request, () => {}, deadline);
 }
 
 /** Whether a frame contains a request or a reply of this kind. */

@@ -38,6 +38,11 @@ describe("a frame on the wire", () => {
     },
   );
 
+  it("keeps the announcement of a shutdown", () => {
+    const frame = { ...frameWith([]), isLeaving: true, isFull: true } as const;
+    expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
+  });
+
   it("takes no more room than the sender reckons with when it fills a frame", () => {
     const header = encodeFrame(frameWith([])).length;
     for (const message of sampleMessages) {
