@@ -4,8 +4,8 @@
 export const rulesFile = "docs/internals/rules.md";
 
 /** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. */
-const citation = /\b(?:R[1-9]\d?|T[1-9])\b/g;
-const heading = /^#+ ([RT]\d+) /gm;
+const citation = /\b(?:R[1-9]\d?|[TW][1-9])\b/g;
+const heading = /^#+ ([RTW]\d+) /gm;
 
 /** Finds rules that are cited but not defined, or defined but never cited. `texts` are the sources by path. */
 export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string): readonly string[] {
