@@ -78,3 +78,25 @@ it("commits a slow transaction while transactions on one key each keep writing i
   // A starved transaction commits once, after the other callers have stopped.
   expect(slow.length).toBeGreaterThan(1);
 });
+
+it("reports the conflicts of a slow transaction that plain puts starve until its deadline", async () => {
+  const errors: unknown[] = [];
+  const starved: Work = (client, _, sleep) =>
+    client
+      .transaction(
+        async (transaction) => {
+          await transaction.get("k0");
+          await sleep(200);
+          await transaction.put("k0", "slow");
+        },
+        { timeoutMs: 700 },
+      )
+      .catch((error: unknown) => errors.push(error));
+  const [[tookMs] = []] = await latenciesOf([starved, (client) => client.put("k0", "v")], 700);
+  expect(tookMs).toBeLessThanOrEqual(700);
+  expect(errors[0]).toMatchObject({
+    reason: "DEADLINE",
+    outcome: "not-applied",
+    message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
+  });
+});

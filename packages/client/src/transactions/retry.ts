@@ -54,7 +54,8 @@ export async function repeat<Result>(
     // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
     // unknown one.
     const startBy = endBy - reserveMs({ kind: "write", startMs: timeoutMs });
-    const late = (why: string): QuorateError => outOfTime(name, timeoutMs, why);
+    let conflicts = 0;
+    const late = (): QuorateError => outOfTime(name, timeoutMs, conflicts);
     const attempt: Attempt = {
       async act(act) {
         const mark = { operator, isOver: false };
@@ -62,7 +63,7 @@ export async function repeat<Result>(
         const waited = await within(Promise.allSettled([acting]), startBy - now(), stop);
         mark.isOver = true;
         if (waited.kind === "value") return waited.value[0];
-        throw waited.kind === "stopped" ? interruption("not-applied") : late("its function did not return");
+        throw waited.kind === "stopped" ? interruption("not-applied") : late();
       },
       async ask(operate) {
         try {
@@ -75,18 +76,27 @@ export async function repeat<Result>(
         }
       },
     };
-    for (let runs = 1; ; runs++) {
+    for (;;) {
       const beganAt = now();
       const ended = await runOnce(attempt);
       if (ended.kind === "done") return ended.result;
-      const most = Math.min(pauseMsMax, (now() - beganAt) / runs);
+      const most = Math.min(pauseMsMax, (now() - beganAt) / ++conflicts);
       if (ended.isRefreshed !== true) await pause(Math.min(Math.random() * most, startBy - now()), stop);
       if (stop.aborted) throw interruption("not-applied");
-      if (now() >= startBy) throw late(`all ${runs} attempts conflicted with concurrent writes`);
+      if (now() >= startBy) throw late();
     }
   });
 }
 
-function outOfTime(name: string, timeoutMs: number, why: string): QuorateError {
-  return deadlineError(`the ${name} timed out after ${timeoutMs} ms: ${why}; nothing was applied`);
+/** A starved function is usually still running at the deadline, but the conflicts are the cause. */
+function outOfTime(name: string, timeoutMs: number, conflicts: number): QuorateError {
+  if (conflicts === 0) {
+    return deadlineError(
+      `the ${name} timed out after ${timeoutMs} ms: its function did not return; nothing was applied`,
+    );
+  }
+  const attempts = conflicts === 1 ? "1 attempt" : `${conflicts} attempts`;
+  return deadlineError(
+    `the ${name} timed out after ${timeoutMs} ms: ${attempts} conflicted with concurrent writes; nothing was applied. Shorten the function, read fewer busy keys or increase timeoutMs`,
+  );
 }
