@@ -8,6 +8,9 @@ const windowMs = 1_000;
 /** The number of registers that are tracked. The least recently updated ones are forgotten. */
 const registersMax = 4_096;
 
+/** A register that is not hot becomes hot if it recurs among this many such registers of relayed transactions. */
+const candidatesMax = 16;
+
 /** Whether this node has recently met transactions of other nodes on any of the registers. */
 export function isAnyContended(
   registers: readonly string[],
@@ -20,18 +23,28 @@ export function isAnyContended(
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
 export class HotRegisters {
   readonly #sharedAtMs = new Map<string, number>();
+  readonly #candidates = new Map<string, true>();
 
   /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
   hasAny(registers: readonly string[], relay: Pick<Relay, "isContended">, nowMs: number): boolean {
-    const sinceMs = nowMs - windowMs;
-    return registers.some(
-      (register) => (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs),
-    );
+    return registers.some((register) => this.#has(register, relay, nowMs));
   }
 
-  /** Records that the coordinator found these registers shared with other nodes. */
-  renew(registers: readonly string[], nowMs: number): void {
-    for (const register of registers) remember(this.#sharedAtMs, register, nowMs);
+  /**
+   * Records that the coordinator found some of these registers shared with other nodes. If that made all of them hot,
+   * one hot register would spread until all transactions are relayed, so the others must recur soon.
+   */
+  renew(registers: readonly string[], relay: Pick<Relay, "isContended">, nowMs: number): void {
+    for (const register of registers) {
+      if (this.#candidates.delete(register) || this.#has(register, relay, nowMs))
+        remember(this.#sharedAtMs, register, nowMs);
+      else remember(this.#candidates, register, true, candidatesMax);
+    }
+  }
+
+  #has(register: string, relay: Pick<Relay, "isContended">, nowMs: number): boolean {
+    const sinceMs = nowMs - windowMs;
+    return (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs);
   }
 }
 
@@ -60,8 +73,8 @@ export class RegisterUsers {
   }
 }
 
-function remember<Value>(map: Map<string, Value>, register: string, value: Value): void {
+function remember<Value>(map: Map<string, Value>, register: string, value: Value, sizeMax = registersMax): void {
   map.delete(register);
   map.set(register, value);
-  if (map.size > registersMax) map.delete(map.keys().next().value as string);
+  if (map.size > sizeMax) map.delete(map.keys().next().value as string);
 }

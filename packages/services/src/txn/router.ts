@@ -93,7 +93,7 @@ export class Router {
     if (response === undefined || (status !== relayStatus.done && status !== relayStatus.doneShared)) {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
-    if (status === relayStatus.doneShared) this.#hot.renew(registers, node.clock.now());
+    if (status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
     return answerIn(response.subarray(1));
   }
 

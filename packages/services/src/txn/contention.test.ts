@@ -1,0 +1,23 @@
+import { describe, expect, it } from "vitest";
+import { HotRegisters } from "./contention.ts";
+
+const calm = { isContended: () => false };
+
+describe("a relayed transaction on shared registers", () => {
+  it("keeps a hot register hot, and does not make its other registers hot", () => {
+    const hot = new HotRegisters();
+    hot.renew(["busy", "quiet"], { isContended: (register) => register === "busy" }, 0);
+    for (let index = 0; index < 100; index++) hot.renew(["busy", `other ${index}`], calm, 500);
+    hot.renew(["busy", "quiet"], calm, 900);
+    expect(hot.hasAny(["busy"], calm, 1_800)).toBe(true);
+    expect(hot.hasAny(["quiet"], calm, 900)).toBe(false);
+    expect(hot.hasAny(["busy"], calm, 2_000)).toBe(false);
+  });
+
+  it("makes a register hot that keeps accompanying a hot one", () => {
+    const hot = new HotRegisters();
+    for (const nowMs of [0, 10])
+      hot.renew(["busy", "partner"], { isContended: (register) => register === "busy" }, nowMs);
+    expect(hot.hasAny(["partner"], calm, 20)).toBe(true);
+  });
+});
