@@ -1,4 +1,5 @@
-import { type Ballot, type Brand, type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
+import { type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
+import type { Configuration, ConfigurationId, Joint, Lineage, Member, Stable } from "./configuration-types.ts";
 import { cutLevel, levelFields, newestLevel, rolesLevel, truncationLevel } from "./level.ts";
 import {
   type Voters,
@@ -10,81 +11,16 @@ import {
   votersIn,
 } from "./roles.ts";
 
-/** The name that an operator gives a node. The protocol identifies a member by its store id, not by this name (R12). */
-export type NodeId = Brand<"NodeId">;
-
-/**
- * The random id of a configuration. Two configurations with the same epoch and different ids are a fatal error (R3).
- */
-export type ConfigurationId = Brand<"ConfigurationId">;
-
-/** A member of the cluster. */
-export interface Member {
-  /** The node's name. */
-  readonly node: NodeId;
-  /** The id of the node's store, which identifies the member in quorums. */
-  readonly store: StoreId;
-  /** The URL at which peers and clients reach the node. */
-  readonly address: string;
-  /** The member's {@link Role}. Absent for a voter. Requires format level 4. */
-  readonly role?: "witness" | "suspended";
-}
-
-/** The fields shared by stable and joint configurations. */
-interface Common {
-  /** The configuration's sequence number. It starts at 1 and increases by one with each configuration. */
-  readonly epoch: number;
-  /** The configuration's random id. */
-  readonly id: ConfigurationId;
-  /** The id of the previous configuration. Undefined only for the first one. */
-  readonly parent: ConfigurationId | undefined;
-  /** The format level, which every member has recorded in its store (R26). Default: 1. */
-  readonly level?: number;
-  /** The first epoch with these members (R8, T1). Present from `truncationLevel` on. */
-  readonly since?: number;
-  /**
-   * For each member, in the order of `membersOf`, the first epoch of its uninterrupted membership (T1). Present from
-   * `truncationLevel` on.
-   */
-  readonly joined?: readonly number[];
-}
-
-/** The history that a configuration carries, so that its predecessors can be deleted from the chain (T1). */
-export type Lineage = Pick<Common, "since" | "joined">;
-
-/** A configuration with one set of members. A data quorum is a majority of its voters. */
-export interface Stable extends Common {
-  readonly kind: "stable";
-  /** The members, in all roles. */
-  readonly members: readonly Member[];
-  /**
-   * Present if this configuration is a cut: the majority of stores that snapshot their data for a backup when they
-   * adopt it (R25).
-   */
-  readonly cut?: readonly StoreId[];
-}
-
-/**
- * The transitional configuration of a membership change. A data quorum is a majority of both the old and the new voters.
- */
-export interface Joint extends Common {
-  readonly kind: "joint";
-  /** The members before the change. */
-  readonly old: readonly Member[];
-  /** The members after the change. */
-  readonly new: readonly Member[];
-}
-
-/** The cluster's membership at one epoch. */
-export type Configuration = Stable | Joint;
-
-/** A chosen configuration, with the ballot at which it was chosen. Links form a {@link Chain} (R3). */
-export interface Link {
-  /** The chosen configuration. */
-  readonly configuration: Configuration;
-  /** The ballot at which it was chosen in the configuration register. */
-  readonly ballot: Ballot;
-}
+export type {
+  Configuration,
+  ConfigurationId,
+  Joint,
+  Lineage,
+  Link,
+  Member,
+  NodeId,
+  Stable,
+} from "./configuration-types.ts";
 
 /**
  * Returns the first configuration of a new cluster, with `self` as its only member. `level` defaults to the newest

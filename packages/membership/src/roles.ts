@@ -1,5 +1,5 @@
 import { type Quorum, type StoreId, majority, quorumOf } from "@quorate/synod";
-import type { Configuration, Member } from "./configuration.ts";
+import type { Configuration, Member } from "./configuration-types.ts";
 
 /**
  * The role of a member. Every member votes on the configuration.

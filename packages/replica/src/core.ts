@@ -244,8 +244,7 @@ function createVoting(
     roundMs: limits.roundMs,
     onHeard: () => startHistory.heard(),
   });
-  const { configuration } = inForce;
-  if (configuration !== undefined) restartCheck.hear(configuration, inForce.context());
+  if (inForce.configuration !== undefined) restartCheck.hear(inForce.configuration, inForce.context());
   return { self, ballots, startHistory, onLocalWrite, host, outbox, exchange, peers, walls, inForce, restartCheck };
 }
 

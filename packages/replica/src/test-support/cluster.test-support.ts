@@ -121,7 +121,7 @@ export async function startTestCluster(
       if (found === undefined) throw new Error(`no node ${name}`);
       return found;
     },
-    add: async (name, failpoint = () => Promise.resolve(), role = undefined) => {
+    add: async (name, failpoint = () => Promise.resolve(), role?: "witness") => {
       const disk = createMemoryDisk();
       const events: ReplicaEvent[] = [];
       const open = (address: string, from: MemoryDisk) =>
