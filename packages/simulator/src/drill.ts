@@ -10,7 +10,15 @@ export interface DrillOptions extends ActorOptions {
 }
 
 /** The failures of one node or link that two voters and a witness must survive. */
-const failures = ["crash", "isolation", "inbound loss", "outbound loss", "broken link", "one-way link"] as const;
+const failures = [
+  "crash",
+  "shutdown",
+  "isolation",
+  "inbound loss",
+  "outbound loss",
+  "broken link",
+  "one-way link",
+] as const;
 type Failure = (typeof failures)[number];
 
 /** The polling interval. */
@@ -87,6 +95,9 @@ export class Drill {
   }
 
   async #survive(failure: Failure, victim: SimNode, members: readonly SimNode[]): Promise<void> {
+    const { cluster, plan } = this.#options;
+    // A voter that shuts down hands over first (W8).
+    if (failure === "shutdown") await cluster.call(victim, (replica, nowMs) => replica.drain(nowMs + plan.roundMs));
     this.#fail(failure, victim, members);
     await this.#expectService(failure, victim, members);
   }
@@ -129,7 +140,7 @@ export class Drill {
   #fail(failure: Failure, victim: SimNode, members: readonly SimNode[]): void {
     const { cluster, stream, trace } = this.#options;
     trace.note("fault", victim.name, 0, () => `drill: ${failure}`);
-    if (failure === "crash") {
+    if (failure === "crash" || failure === "shutdown") {
       victim.staysDown = true;
       return cluster.crash(victim, "drill");
     }
@@ -162,7 +173,10 @@ export class Drill {
   }
 }
 
-/** The time limit for writes to resume: an aborted return, a failover, and the retries of competing proposers. */
+/**
+ * The time limit for the start of the first successful write. The failover timeout is one round timeout; the rest allows
+ * for the rounds on the configuration register and their retries.
+ */
 function resumeLimitMs(plan: ActorOptions["plan"]): number {
-  return 16 * plan.roundMs;
+  return 3 * plan.roundMs + 300;
 }

@@ -121,7 +121,7 @@ export const witness: readonly Scope[] = [
     system: (core) =>
       model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
         failover("b", 1, 3),
-        change("abc", 1, { deciders: "abw" }),
+        change("abc", 1, { deciders: "acw" }),
         write("P", { 1: [2], 2: [2] }, x),
         write("Q", { 3: [3] }, y),
       ]),
