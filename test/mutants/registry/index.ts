@@ -10,6 +10,7 @@ import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
 import { durability } from "./durability.ts";
+import { failover } from "./failover.ts";
 import { forwarding } from "./forwarding.ts";
 import { hints } from "./hints.ts";
 import { idempotency } from "./idempotency.ts";
@@ -46,6 +47,7 @@ export const mutants: readonly Mutant[] = [
   ...newcomers,
   ...levels,
   ...truncation,
+  ...failover,
   ...autopilot,
   ...roles,
   ...collection,

@@ -1,0 +1,242 @@
+import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+
+const configuration = "packages/membership/src/configuration.ts";
+const policy = "packages/membership/src/failover.ts";
+const fence = "packages/replica/src/acceptor/fence.ts";
+const inForce = "packages/replica/src/membership/configuration-in-force.ts";
+const monitor = "packages/replica/src/membership/failover-monitor.ts";
+const nonVoters = "packages/replica/src/non-voters.test.ts";
+
+/** Mutants of failover and return with a witness. */
+export const failover: readonly Mutant[] = [
+  {
+    name: "witness-in-data-quorum",
+    rule: "W1",
+    breaks: "a voter and the witness can choose a value, which the other voter lacks after its failover",
+    rewrites: [
+      {
+        file: configuration,
+        from: "? majorityOfVoters(votersIn(configuration.members))",
+        to: "? majorityOfVoters(canFailOver(configuration.members) ? configuration.members : votersIn(configuration.members))",
+      },
+      {
+        file: fence,
+        from: "role === undefined || !isAboutData(body)",
+        to: 'role !== "suspended" || !isAboutData(body)',
+      },
+    ],
+    killer: explored("W failover", 200_000),
+  },
+  {
+    name: "data-sent-to-witness",
+    rule: "W1",
+    breaks: "data rounds are sent to all members",
+    rewrites: [
+      {
+        file: inForce,
+        from: "      members: votersOf(configuration),",
+        to: '      members: configuration.kind === "stable" ? configuration.members : votersOf(configuration),',
+      },
+    ],
+    killer: simulated(100),
+  },
+  {
+    name: "one-of-two-reads-locally",
+    rule: "W1",
+    breaks: "one of two voters answers reads from its own store, also after it was deposed",
+    rewrites: [
+      {
+        file: "packages/replica/src/open-replica.ts",
+        from: "    checkKey(key, limits.keyBytesMax);\n    return await this.#core.reader.read(",
+        to: `    const { host, inForce } = this.#core;
+    const value = host.heldOf(key)?.value;
+    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && inForce.dataElectorate().members.length === 2) {
+      const { currentOf, decodeContent } = envelope;
+      return currentOf(decodeContent(value));
+    }
+    return await this.#core.reader.read(`,
+      },
+      {
+        file: "packages/replica/src/open-replica.ts",
+        from: "import { Bootstrap }",
+        to: 'import * as envelope from "./content/envelope.ts";\nimport { Bootstrap }',
+      },
+    ],
+    killer: simulated(400),
+  },
+  {
+    name: "failover-not-chosen",
+    rule: "W2",
+    breaks: "a voter adopts its failover without a round on the configuration register",
+    rewrites: [
+      {
+        file: monitor,
+        from: "await register.decide(configuration.id, next)",
+        to: '{ kind: "chosen", link: { configuration: next, ballot: { ...current.ballot, epoch: configuration.epoch } } }',
+      },
+    ],
+    killer: simulated(100),
+  },
+  {
+    name: "suspended-voter-takes-over",
+    rule: "W3",
+    breaks: "a suspended voter fails over to itself when the sole voter is unreachable",
+    rewrites: [
+      {
+        file: policy,
+        from: "!storesIn(votersIn(deciders)).includes(self)",
+        to: 'deciders.some(({ store, role }) => store === self && role === "witness")',
+      },
+      { file: configuration, from: '"stable" && canFailOver(from.members), "a failover', to: '"stable", "a failover' },
+      {
+        file: configuration,
+        from: "memberIn(votersIn(from.members), survivor)",
+        to: "memberIn(from.members, survivor)",
+      },
+      {
+        file: configuration,
+        from: '{ ...member, role: "suspended" } : member,',
+        to: '{ ...member, role: "suspended" } : member.store === survivor ? { ...member, role: undefined } : member,',
+      },
+      {
+        file: "packages/membership/src/chain.ts",
+        from: "if (isFailover(parent, child)) return true;",
+        to: 'if (parent.kind === "stable" && child.kind === "stable") return true;',
+      },
+    ],
+    killer: simulated(400),
+  },
+  {
+    name: "failover-does-not-fence",
+    rule: "W4",
+    breaks: "after a failover, stores still serve data requests of the previous epoch",
+    rewrites: [
+      {
+        file: fence,
+        from: "    if (header.epoch < adopted.epoch) {\n",
+        to: `    if (header.epoch < adopted.epoch) {
+      const isFailedOver = adopted.kind === "stable" && adopted.members.some(({ role }) => role === "suspended");
+      if (isFailedOver && header.epoch === adopted.epoch - 1 && header.isAboutData) return undefined;\n`,
+      },
+      {
+        file: fence,
+        from: "this.#fenced(state, header) ??",
+        to: "this.#fenced(state, { ...header, isAboutData: isAboutData(body) }) ??",
+      },
+    ],
+    killer: simulated(400),
+  },
+  {
+    name: "failover-resets-since",
+    rule: "W5",
+    breaks: "a failover counts as a membership change, so that the first read of each key rewrites it",
+    rewrites: [
+      {
+        file: configuration,
+        from: "since: keepsMembers ?",
+        to: "since: keepsMembers && sameMembers(parent.members, child.members) ?",
+      },
+    ],
+    killer: simulated(100),
+  },
+  {
+    name: "collects-while-suspended",
+    rule: "W6",
+    breaks: "the sole voter garbage-collects tombstones that the suspended voter has not seen",
+    rewrites: [
+      { file: inForce, from: "    if (suspendedIn(configuration) !== undefined) return undefined;\n", to: "" },
+    ],
+    killer: simulated(100),
+  },
+  {
+    name: "returning-voter-not-in-quorum",
+    rule: "W7",
+    breaks: "writes during a return do not need the returning voter, so that the next failover loses them",
+    rewrites: [
+      {
+        file: configuration,
+        from: ": majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));",
+        to: `: configuration.old.some(({ role }) => role === "suspended")
+      ? majorityOfVoters(votersIn(configuration.old))
+      : majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));`,
+      },
+    ],
+    killer: explored("W return", 300_000),
+  },
+  {
+    name: "return-without-copy",
+    rule: "W7",
+    breaks: "the catch-up assumes that a returning voter still has all data",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/filling.ts",
+        from: "  const { configuration } = stage.link;\n  if (!isQuorum(majorityOfVoters(",
+        to: `  const { configuration } = stage.link;
+  if (configuration.old.some(({ role }) => role === "suspended")) return true;
+  if (!isQuorum(majorityOfVoters(`,
+      },
+    ],
+    killer: simulated(400),
+  },
+  {
+    name: "failover-to-silent-peer",
+    rule: "W8",
+    breaks: "a voter proposes its unreachable peer as the survivor",
+    rewrites: [
+      { file: monitor, from: "failOver(configuration, self,", to: "failOver(configuration, action.peer.store," },
+    ],
+    killer: simulated(100),
+  },
+  {
+    name: "list-continues-on-suspended-voter",
+    rule: "R21",
+    breaks: "a list that is running when its node is suspended continues there",
+    rewrites: [
+      {
+        file: "packages/replica/src/listing/lister.ts",
+        from: '      if (inForce.role === "suspended") throw suspended();\n',
+        to: "",
+      },
+    ],
+    killer: scripted(nonVoters, "fail when it learns that it is suspended"),
+  },
+  {
+    name: "snapshot-on-removed-node",
+    rule: "R21",
+    breaks: "a snapshot is retried on a node that was removed, whose store no longer sees deletions",
+    rewrites: [
+      {
+        file: "packages/replica/src/listing/snapshots.ts",
+        from: '    if (inForce.role !== "voter") return false;\n',
+        to: "",
+      },
+    ],
+    killer: scripted("packages/replica/src/listing/snapshots.test.ts", "fails on a node that was removed"),
+  },
+  {
+    name: "cut-names-witness",
+    rule: "R25",
+    breaks: "a backup asks the witness to take a snapshot",
+    rewrites: [
+      {
+        file: "packages/replica/src/cuts/cutter.ts",
+        from: "votersIn(members).filter(",
+        to: "members.toReversed().filter(",
+      },
+    ],
+    killer: scripted(nonVoters, "reads both voters and not the witness"),
+  },
+  {
+    name: "rescue-counts-deciders",
+    rule: "R25",
+    breaks: "a rescue from the witness and the suspended voter reports no loss",
+    rewrites: [
+      {
+        file: "packages/replica/src/archive/survey.ts",
+        from: "isQuorum(dataQuorum(configuration), [...there])",
+        to: "isQuorum({ groups: [membersOf(configuration).map(({ store }) => store)] }, [...there])",
+      },
+    ],
+    killer: scripted(nonVoters, "reports loss without it"),
+  },
+];
