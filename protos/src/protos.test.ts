@@ -35,6 +35,7 @@ describe("the service definitions", () => {
       "Maintenance",
       "Peer",
       "Session",
+      "Standby",
       "Watch",
     ]);
     for (const [name, service] of Object.entries(services)) {

@@ -54,8 +54,8 @@ const shortName = (endpoint: string): string => endpoint.replace("/quorate.v1.",
 /** Declares the tests that keep the suite complete. */
 export function coverageSuite(): void {
   it("has a case for every RPC and route, or names the file that tests it", () => {
-    // Peer is internal, and Session carries the operations of the client driver.
-    const { Peer: _peer, Session: _session, ...clientServices } = services;
+    // Peer and Standby are internal, and Session carries the operations of the client driver.
+    const { Peer: _peer, Standby: _standby, Session: _session, ...clientServices } = services;
     const rpcs = Object.values(clientServices).flatMap((service) =>
       Object.values<{ path: string }>({ ...service }).map(({ path }) => path),
     );

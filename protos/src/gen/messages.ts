@@ -37,6 +37,7 @@ export type { ChangeOptions, ChangeOptions__Output as ChangeOptionsReceived } fr
 export type { ChangeProgress, ChangeProgress__Output as ChangeProgressReceived } from "./quorate/v1/ChangeProgress.ts";
 export type { Chosen, Chosen__Output as ChosenReceived } from "./quorate/v1/Chosen.ts";
 export type { ClusterClient, ClusterDefinition, ClusterHandlers } from "./quorate/v1/Cluster.ts";
+export type { ClusterView, ClusterView__Output as ClusterViewReceived } from "./quorate/v1/ClusterView.ts";
 export type { Collect, Collect__Output as CollectReceived } from "./quorate/v1/Collect.ts";
 export type { Collection, Collection__Output as CollectionReceived } from "./quorate/v1/Collection.ts";
 export type { Compare, Compare__Output as CompareReceived } from "./quorate/v1/Compare.ts";
@@ -70,6 +71,8 @@ export type { GetRequest, GetRequest__Output as GetRequestReceived } from "./quo
 export type { GetResponse, GetResponse__Output as GetResponseReceived } from "./quorate/v1/GetResponse.ts";
 export type { GetStateRequest, GetStateRequest__Output as GetStateRequestReceived } from "./quorate/v1/GetStateRequest.ts";
 export type { GetStateResponse, GetStateResponse__Output as GetStateResponseReceived } from "./quorate/v1/GetStateResponse.ts";
+export type { HeartbeatRequest, HeartbeatRequest__Output as HeartbeatRequestReceived } from "./quorate/v1/HeartbeatRequest.ts";
+export type { HeartbeatResponse, HeartbeatResponse__Output as HeartbeatResponseReceived } from "./quorate/v1/HeartbeatResponse.ts";
 export type { Hello, Hello__Output as HelloReceived } from "./quorate/v1/Hello.ts";
 export type { HostFacts, HostFacts__Output as HostFactsReceived } from "./quorate/v1/HostFacts.ts";
 export type { InspectRequest, InspectRequest__Output as InspectRequestReceived } from "./quorate/v1/InspectRequest.ts";
@@ -137,7 +140,12 @@ export type { ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output
 export type { ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as ReconfigurationStatusResponseReceived } from "./quorate/v1/ReconfigurationStatusResponse.ts";
 export type { ReconfigureRequest, ReconfigureRequest__Output as ReconfigureRequestReceived } from "./quorate/v1/ReconfigureRequest.ts";
 export type { Refused, Refused__Output as RefusedReceived } from "./quorate/v1/Refused.ts";
+export type { RegisterCopy, RegisterCopy__Output as RegisterCopyReceived } from "./quorate/v1/RegisterCopy.ts";
+export type { RegisterRequest, RegisterRequest__Output as RegisterRequestReceived } from "./quorate/v1/RegisterRequest.ts";
+export type { RegisterResponse, RegisterResponse__Output as RegisterResponseReceived } from "./quorate/v1/RegisterResponse.ts";
 export type { Relay, Relay__Output as RelayReceived } from "./quorate/v1/Relay.ts";
+export type { RelayCallRequest, RelayCallRequest__Output as RelayCallRequestReceived } from "./quorate/v1/RelayCallRequest.ts";
+export type { RelayCallResponse, RelayCallResponse__Output as RelayCallResponseReceived } from "./quorate/v1/RelayCallResponse.ts";
 export type { Relayed, Relayed__Output as RelayedReceived } from "./quorate/v1/Relayed.ts";
 export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/Reserve.ts";
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
@@ -153,6 +161,7 @@ export type { SessionRequests, SessionRequests__Output as SessionRequestsReceive
 export type { SessionResponse, SessionResponse__Output as SessionResponseReceived } from "./quorate/v1/SessionResponse.ts";
 export type { SessionResponses, SessionResponses__Output as SessionResponsesReceived } from "./quorate/v1/SessionResponses.ts";
 export type { Sighting, Sighting__Output as SightingReceived } from "./quorate/v1/Sighting.ts";
+export type { StandbyClient, StandbyDefinition, StandbyHandlers } from "./quorate/v1/Standby.ts";
 export type { Standing, Standing__Output as StandingReceived } from "./quorate/v1/Standing.ts";
 export type { StatusRequest, StatusRequest__Output as StatusRequestReceived } from "./quorate/v1/StatusRequest.ts";
 export type { StatusResponse, StatusResponse__Output as StatusResponseReceived } from "./quorate/v1/StatusResponse.ts";

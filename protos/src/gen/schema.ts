@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -1781,6 +1781,76 @@ export const schema: Namespace = {
                 "reason": { "type": "string", "id": 3 },
                 "outcome": { "type": "string", "id": 4 },
                 "metadata": { "keyType": "string", "type": "string", "id": 5 }
+              }
+            },
+            "Standby": {
+              "methods": {
+                "Register": { "requestType": "RegisterRequest", "responseType": "RegisterResponse" },
+                "Heartbeat": { "requestType": "HeartbeatRequest", "responseType": "HeartbeatResponse" },
+                "Call": { "requestType": "RelayCallRequest", "responseType": "RelayCallResponse" }
+              }
+            },
+            "RegisterRequest": {
+              "fields": {
+                "node": { "type": "Member", "id": 1 },
+                "token": { "type": "string", "id": 2 },
+                "clusterId": { "type": "string", "id": 3 },
+                "machines": { "rule": "repeated", "type": "string", "id": 4 },
+                "peerKeys": { "type": "string", "id": 5 },
+                "stopping": { "type": "bool", "id": 6 }
+              }
+            },
+            "RegisterResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "view": { "type": "ClusterView", "id": 2 }
+              }
+            },
+            "ClusterView": {
+              "fields": {
+                "clusterId": { "type": "string", "id": 1 },
+                "epoch": { "type": "uint64", "id": 2 },
+                "level": { "type": "uint32", "id": 3 },
+                "members": { "rule": "repeated", "type": "Member", "id": 4 },
+                "joining": { "rule": "repeated", "type": "Member", "id": 5 }
+              }
+            },
+            "HeartbeatRequest": {
+              "fields": {
+                "storeId": { "type": "string", "id": 1 },
+                "token": { "type": "string", "id": 2 },
+                "directoryVersion": { "type": "uint64", "id": 3 },
+                "usersVersion": { "type": "uint64", "id": 4 },
+                "readUsers": { "type": "bool", "id": 5 }
+              }
+            },
+            "HeartbeatResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "view": { "type": "ClusterView", "id": 2 },
+                "storeId": { "type": "string", "id": 3 },
+                "serving": { "type": "bool", "id": 4 },
+                "registered": { "type": "bool", "id": 5 },
+                "invited": { "type": "bool", "id": 6 },
+                "directory": { "type": "RegisterCopy", "id": 7 },
+                "users": { "type": "RegisterCopy", "id": 8 }
+              }
+            },
+            "RegisterCopy": {
+              "fields": {
+                "version": { "type": "uint64", "id": 1 },
+                "payload": { "type": "bytes", "id": 2 }
+              }
+            },
+            "RelayCallRequest": {
+              "fields": {
+                "form": { "type": "string", "id": 1 },
+                "request": { "type": "bytes", "id": 2 }
+              }
+            },
+            "RelayCallResponse": {
+              "fields": {
+                "response": { "type": "bytes", "id": 1 }
               }
             },
             "Watch": {

@@ -13,6 +13,7 @@ export interface Definitions {
   readonly Maintenance: types.MaintenanceDefinition;
   readonly Peer: types.PeerDefinition;
   readonly Session: types.SessionDefinition;
+  readonly Standby: types.StandbyDefinition;
   readonly Watch: types.WatchDefinition;
 }
 
@@ -27,7 +28,8 @@ export interface ClientInstances {
   readonly Maintenance: types.MaintenanceClient;
   readonly Peer: types.PeerClient;
   readonly Session: types.SessionClient;
+  readonly Standby: types.StandbyClient;
   readonly Watch: types.WatchClient;
 }
 
-export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Watch"];
+export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];

@@ -6,6 +6,7 @@ import { tokenFor } from "./token.ts";
 import { type ProcessLogger, createLogger, logSettled } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
+import type { Parts } from "../start/compose.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
 import { live } from "../start/live.ts";
@@ -69,7 +70,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
       definitions: [],
       tracing,
     });
-    stopOnSignals(parts.exits, systemClock, log);
+    stopOnSignals({ stop: () => parts.exits.stop(options.leavesOnStop) }, systemClock, log);
     const node = await openNode(parts, options, failpoint);
     if (unreadToken !== undefined) {
       if (mustJoin(node)) throw unreadToken;
@@ -79,10 +80,10 @@ export async function start(commandLine: CommandLine, environment: Environment):
     // The web UI is available before the node has joined a cluster.
     log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
     const waitsForOthers = node.options.bootstrapMode.kind === "standby";
-    if (waitsForOthers) printReady(node);
+    if (waitsForOthers) printReady(node, parts);
     // The listeners keep the process alive until the node stops.
-    await live(node, log, () => {
-      if (!waitsForOthers) printReady(node);
+    await live(node, parts, log, () => {
+      if (!waitsForOthers) printReady(node, parts);
     });
   } catch (error) {
     // A signal arrived during startup, and its handler exits the process.
@@ -106,14 +107,14 @@ function mustJoin({ replica, options }: RunningNode): boolean {
 }
 
 /** Prints the one line on stdout that tells a script that the node is ready. */
-function printReady({ replica, options, address, httpUrl }: RunningNode): void {
+function printReady({ replica, options, address, httpUrl }: RunningNode, { node }: Parts): void {
   const { cluster, store } = replica.status();
   const line = {
     ready: true,
     name: options.name,
     grpcUrl: address,
     httpUrl,
-    clusterId: cluster ?? null,
+    clusterId: cluster ?? node.role.view?.cluster ?? null,
     storeId: store,
   };
   process.stdout.write(`${JSON.stringify(line)}\n`);

@@ -3,8 +3,8 @@ import {
   type RequestContext,
   type Subscription,
   type WatchNotification,
-  beginWatch,
   failureOf,
+  watchFor,
 } from "@quorate/services/internal";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
@@ -18,7 +18,7 @@ export function localWatch(node: RequestContext, target: Target, after: string):
     progress: () => subscription?.progress(),
     next: async () => {
       try {
-        subscription ??= beginWatch(node, { ...wanted(target), keysOnly: false, after });
+        subscription ??= watchFor(node, { ...wanted(target), keysOnly: false, after });
         const events = await subscription.next();
         return events?.map(localEventOf);
       } catch (error) {

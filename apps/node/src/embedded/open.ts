@@ -11,6 +11,7 @@ import { type RunningNode, assemble, openNode } from "../start/open.ts";
 import { Ending } from "./ending.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
+import { typeOf } from "./object.ts";
 import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
 import { openErrorOf } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
@@ -19,8 +20,17 @@ import { systemClock } from "@quorate/transport-grpc/system";
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
 
+/** The options of {@link OpenNode.close}. */
+export interface CloseOptions {
+  /**
+   * The node will not return, so a voter first hands its vote to a standby. That requires autopilot, and may take up to a
+   * minute. `closed` then reports `removed`; if it reports `closed`, a voter is still a member.
+   */
+  readonly leave?: boolean | undefined;
+}
+
 /**
- * A cluster member that runs in this process, with the methods of a client. Calls go directly to the node, without a
+ * A member or standby that runs in this process, with the methods of a client. Calls go directly to the node, without a
  * socket.
  */
 export interface OpenNode extends Omit<Client, "status" | "health" | "close">, AsyncDisposable {
@@ -37,16 +47,17 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
   /** Returns the gRPC health status of this node, or of the node at `endpoint`. */
   health(endpoint?: string, options?: CallOptions): Promise<Health>;
   /**
-   * Finishes running operations, disconnects from peers and closes the store. The node remains a member of its cluster.
+   * Finishes running operations, disconnects from peers and closes the store. A member remains a member of its cluster,
+   * unless `leave` is set.
    */
-  close(): Promise<void>;
+  close(options?: CloseOptions): Promise<void>;
 }
 
 /** How often `open()` checks for a quorum while it waits. */
 const pollMs = 50;
 
 /**
- * Starts a node in this process. Resolves when the node is a member of a cluster and reaches a quorum.
+ * Starts a node in this process. Resolves when the node is a member or a standby of a cluster and reaches a quorum.
  *
  * On failure it releases all resources and rejects: with a TypeError for invalid options, a QuorateError if the node
  * cannot start, or the reason of `options.signal`.
@@ -84,7 +95,8 @@ function checked(options: OpenOptions): Opening {
 }
 
 /** Resolves when the node is a member and reaches a quorum. Its membership tasks continue in the background. */
-async function waitUntilReady(node: RunningNode, { exits, node: shared }: Parts, log: Logger): Promise<void> {
+async function waitUntilReady(node: RunningNode, parts: Parts, log: Logger): Promise<void> {
+  const { exits, node: shared } = parts;
   await new Promise<void>((resolve, reject) => {
     let isMember = false;
     const joined = (): void => {
@@ -92,7 +104,7 @@ async function waitUntilReady(node: RunningNode, { exits, node: shared }: Parts,
       resolve();
     };
     const failed = (error: Error): void => (isMember ? exits.fail(error) : reject(error));
-    live(node, log, joined).then(() => reject(node.stopping.reason as Error), failed);
+    live(node, parts, log, joined).then(() => reject(node.stopping.reason as Error), failed);
   });
   const isReady = (): Promise<boolean> =>
     checkReady(shared, shared.clock.now() + readyMsMax).then(
@@ -117,9 +129,10 @@ function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }
     const { stage } = replica.status();
     return { reason: stage.kind === "retired" && stage.removed ? "removed" : "closed" };
   });
-  const close = async (): Promise<void> => {
+  const close = async (given?: CloseOptions): Promise<void> => {
+    const isLeaving = leaves(given);
     ending.begun = connection.drain();
-    exits.stop();
+    exits.stop(isLeaving);
     await closed;
   };
   return {
@@ -134,8 +147,15 @@ function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }
     status: (endpoint = own, given) => client.status(endpoint, given),
     health: (endpoint = own, given) => client.health(endpoint, given),
     close,
-    [Symbol.asyncDispose]: close,
+    [Symbol.asyncDispose]: () => close(),
   };
+}
+
+/** `close` is often passed as a listener, so arguments without the field are not an error. */
+function leaves(options: CloseOptions | undefined): boolean {
+  const leave: unknown = options?.leave ?? false;
+  if (typeof leave !== "boolean") throw new TypeError(`\`leave\` must be a boolean, got ${typeOf(leave)}`);
+  return leave;
 }
 
 /** Replaces a wildcard address, which cannot be connected to, with loopback. */

@@ -27,6 +27,14 @@ export interface OpenOptions {
   readonly token?: string | undefined;
   /** Waits until a cluster adds this node with `addMember` or `replaceMember`. */
   readonly standby?: boolean | undefined;
+  /**
+   * The role in which the node joins. A `standby` stores no data and relays every call to a voter, where its transitions
+   * run; it requires `join`, and may be promoted to a voter. A `witness` breaks ties between two voters, and also relays
+   * calls. Default: `voter`.
+   */
+  readonly role?: "voter" | "standby" | "witness" | undefined;
+  /** The node's failure domain, such as a rack or an availability zone. Autopilot spreads the voters over zones. */
+  readonly zone?: string | undefined;
   /** The state machines to host. They run in this process without a sandbox, so an endless loop blocks the process. */
   readonly machines?: readonly AnyMachine[] | undefined;
   /** The gRPC listen URL; port 0 picks a free port. Default: the node's URL in `peers`, or `http://127.0.0.1:4270`. */
@@ -69,6 +77,8 @@ const flagOf = {
   peers: "initial-cluster",
   join: "join",
   standby: "standby",
+  role: "role",
+  zone: "zone",
   listen: "listen-url",
   advertise: "advertise-url",
   http: "listen-http-url",
@@ -112,6 +122,9 @@ export function readOpenOptions(options: OpenOptions): Opening {
     if (listen === undefined && own !== undefined) given.set("listen-url", { value: own, origin: "peers" });
   }
   for (const [flag, value, origin] of tlsGiven(options.tls)) given.set(flag, { value, origin });
+  if (bootstrap.length === 0 && (options.role === "standby" || options.role === "witness")) {
+    throw new UsageError(`role "${options.role}" requires \`join\` with the URL of a running node of the cluster`);
+  }
   if (bootstrap.length === 0) given.set("form", { value: true, origin: "peers" });
   if (log !== undefined && typeof log !== "function")
     throw new UsageError(`\`log\` must be a function, got ${typeOf(log)}`);

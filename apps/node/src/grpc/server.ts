@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
-import { RpcServer, type Services, anyUser } from "@quorate/services/internal";
+import { type ReceivedOperation, RpcServer, type Services, anyUser } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import type { PeerService } from "@quorate/transport-grpc";
 import { addMethods, guardStream } from "./adapter.ts";
@@ -57,8 +57,9 @@ export function createGrpcServer(
   limiter: ConnectionLimiter,
   options: ServerOptions,
   certificates?: Certificates,
+  receiveHttp?: (request: Buffer) => ReceivedOperation,
 ): GrpcServer {
-  const rpc = new RpcServer(node);
+  const rpc = new RpcServer(node, receiveHttp);
   const health = new Health();
   const serverWith = (more: ServerOptions, verified: PeerVerification = "nothing"): Server => {
     const server = new Server({ ...options, ...more });

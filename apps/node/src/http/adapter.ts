@@ -14,6 +14,7 @@ import { connectionOf } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
 import { readQuery } from "./query.ts";
+import { isRelayable, relayedHttp } from "./relayed.ts";
 import { type Decoded, type Route, methodsOf, ruleOf } from "./route.ts";
 import { keyOf } from "./target.ts";
 
@@ -67,11 +68,19 @@ async function serve(
   const decoded = decode(route, request);
   // Identified after the body: an upload can take an hour, during which authentication may be enabled.
   const context = contextOf(request);
+  // The key is accepted with and without quotes.
+  const idempotencyKey = isWrite
+    ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
+    : undefined;
+  const toRelayed = () => {
+    const query = route.query === undefined ? {} : request.query;
+    return relayedHttp(route, { params: decoded.params, query, headers, body: bodyOf(request), idempotencyKey });
+  };
   const output = await pipeline.invoke(context, operation, route.input(decoded), {
     name: nameOf(request),
     deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
-    // The key is accepted with and without quotes.
-    idempotencyKey: isWrite ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1") : undefined,
+    idempotencyKey,
+    toRelayed: isRelayable(route) ? toRelayed : undefined,
     traceparent: headers["traceparent"],
     tracestate: headers["tracestate"],
     signal: operation.blocks && endOf(raw.socket),
@@ -86,10 +95,14 @@ async function serve(
 
 function decode(route: Route, request: FastifyRequest): Decoded<Record<string, unknown>, never> {
   const { headers } = request;
-  const bytes = request.body instanceof Uint8Array ? request.body : new Uint8Array();
+  const bytes = bodyOf(request);
   if (route.body !== undefined) checkDigest(headers, bytes);
   const query = route.query === undefined ? {} : readQuery(route.query, request);
   return { params: paramsOf(request), query, body: route.body?.read(bytes) as never, headers };
+}
+
+function bodyOf({ body }: FastifyRequest): Uint8Array {
+  return body instanceof Uint8Array ? body : new Uint8Array();
 }
 
 function paramsOf(request: FastifyRequest): Decoded["params"] {

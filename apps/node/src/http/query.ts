@@ -12,7 +12,7 @@ export interface Parameter<Value> {
 /** Parses the declared parameters of a request. Throws INVALID_ARGUMENT. */
 export function readQuery(
   declared: Readonly<Record<string, Parameter<unknown>>>,
-  { query, url }: FastifyRequest,
+  { query, url }: Pick<FastifyRequest, "query" | "url">,
 ): Record<string, unknown> {
   try {
     decodeURIComponent(url);

@@ -1,6 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { hostname } from "node:os";
 import { membersOf } from "@quorate/membership";
+import { http2Transport } from "@quorate/client/local";
 import type { Replica } from "@quorate/replica";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerOptions } from "@quorate/transport-grpc";
@@ -22,8 +23,11 @@ import type { ProcessLogger } from "../base/log.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { encryptWith } from "../net/tls/dial.ts";
+import { encryptWith, relayEncryption } from "../net/tls/dial.ts";
 import { peerVerification } from "../net/tls/settings.ts";
+import { httpReceiver } from "../http/relayed.ts";
+import { allRoutes } from "../http/routes/all.ts";
+import { depart } from "./standby/depart.ts";
 import { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
 import { damagedIn } from "./recovery/recovery.ts";
@@ -43,6 +47,8 @@ export interface Parts {
   readonly peerSecurity: PeerSecurity;
   /** The dependencies that all services share. */
   readonly node: Services;
+  /** Explains why a node's URL is unreachable; resolves with an empty string if the cause is unknown. */
+  readonly diagnose: (url: string) => Promise<string>;
   attach(replica: Replica): void;
 }
 
@@ -60,24 +66,18 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const status = () => replica?.status();
   const peers = new PeerWatch(status, log);
   const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
-  const { name, insecure, requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
-  const node = createServices({
+  const network = http2Transport(relayEncryption(certificates));
+  const node: Services = createServices({
     ...given,
-    name,
-    insecure,
-    requestTimeoutMs,
-    reconfigTimeoutMs,
-    valueBytesMax,
-    ttlBytesMax: Math.floor(getHeapStatistics().heap_size_limit / 2),
-    version: packageVersion(),
-    random: systemRandom,
-    budgets: byteBudgets(budget(options)),
+    ...serviceOptionsOf(options),
+    connect: (url) => network.connect(url),
+    peerKeys: () => peerSecurity.authenticator.credential(),
     hasPeerCa: verified !== "nothing",
     host: hostDiagnostics(options, { peers, status, certificates }),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
   const metrics = metricsOf(node, options, { peers, status, certificates });
-  const peerSecurity = new PeerSecurity(node, {
+  const peerSecurity: PeerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,
     certificates,
     status,
@@ -95,23 +95,22 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   });
   const limiter = new ConnectionLimiter(connectionLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
-  const grpc: GrpcServer = createGrpcServer(
-    node,
-    transport.service(),
-    limiter,
-    peerServerOptions(transportLimits),
-    atGrpc,
-  );
+  const operator = { metrics, draining: () => node.health.stopped };
+  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), httpReceiver(allRoutes(operator))];
+  const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
   const http = createHttpServer(node, {
-    metrics,
-    draining: () => node.health.stopped,
+    ...operator,
     pageFolder,
     limiter,
     certificates: atHttp,
     ...originOptionsOf(options),
   });
-  const peering = { close: async () => void (await Promise.all([transport.close(), peerSecurity.close()])) };
-  const exits = new Exits({ ...node, host, log, replica: () => replica, transport: peering, grpc, http, limiter });
+  const close = async (): Promise<void> => {
+    node.relay.close();
+    await Promise.all([transport.close(), peerSecurity.close()]);
+  };
+  const stoppable = { ...node, host, log, replica: () => replica, transport: { close }, grpc, http, limiter };
+  const exits = new Exits({ ...stoppable, depart: (isLeaving) => depart(node, { grpc, host }, isLeaving) });
   const attach = (opened: Replica): void => {
     replica = opened;
     node.start(opened);
@@ -119,7 +118,25 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     peerSecurity.refresh();
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
-  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, attach };
+  const diagnose = (url: string): Promise<string> => network.diagnose([url]);
+  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, diagnose, attach };
+}
+
+function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" | "log"> {
+  const { name, zone, token, insecure, requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
+  return {
+    name,
+    zone,
+    token,
+    insecure,
+    requestTimeoutMs,
+    reconfigTimeoutMs,
+    valueBytesMax,
+    ttlBytesMax: Math.floor(getHeapStatistics().heap_size_limit / 2),
+    version: packageVersion(),
+    random: systemRandom,
+    budgets: byteBudgets(budget(options)),
+  };
 }
 
 /** The sources of metrics and diagnostics besides the services. */

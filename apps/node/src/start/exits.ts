@@ -12,6 +12,8 @@ export interface ExitsOptions extends Omit<Stoppable, "replica"> {
   readonly replica: () => Replica | undefined;
   readonly log: ProcessLogger;
   readonly host: Host;
+  /** Runs before a graceful shutdown, while the node still reaches its cluster. */
+  readonly depart?: (isLeaving: boolean) => Promise<void>;
 }
 
 /** Stops a running node: on request, after its removal from the cluster, or after a fatal error. */
@@ -20,6 +22,7 @@ export class Exits {
   readonly #stopping = new AbortController();
   readonly #farewell = new AbortController();
   #begun = false;
+  #isLeaving = false;
 
   constructor(options: ExitsOptions) {
     this.#options = options;
@@ -30,19 +33,23 @@ export class Exits {
     return this.#stopping.signal;
   }
 
-  /** Stops gracefully, without the delay that follows a removal. */
-  stop(): void {
+  /** Stops gracefully, without the delay that follows a removal. A voter that is leaving first hands over its vote. */
+  stop(isLeaving = false): void {
+    if (!this.#begun) this.#isLeaving = isLeaving;
     this.#farewell.abort();
     this.#begin(0);
   }
 
   observe(event: ReplicaEvent): void {
     if (event.kind === "fatal") this.fail(event.error);
-    if (event.kind === "retired" && event.reason === "removed") {
-      const { name, log } = this.#options;
-      log.info(`${name} was removed from the cluster and is stopping; its data directory can be deleted`);
-      this.#begin(farewellMs);
-    }
+  }
+
+  /** Stops a node that was removed from its cluster `elapsedMs` ago. */
+  stopAfterRemoval(elapsedMs: number): void {
+    if (this.#begun) return;
+    const { name, log } = this.#options;
+    log.info(`${name} was removed from the cluster and is stopping; its data directory can be deleted`);
+    this.#begin(Math.max(0, farewellMs - elapsedMs));
   }
 
   /** Stops without draining, because nothing may be served after a fatal error (R18). */
@@ -87,6 +94,7 @@ export class Exits {
         health.stop();
         await sleep(afterMs, undefined, { signal: this.#farewell.signal }).catch(() => undefined);
       }
+      await this.#options.depart?.(this.#isLeaving);
       await stopGracefully({ ...this.#options, replica: replica() });
     } catch (error) {
       log.error({ err: error }, "graceful shutdown failed");

@@ -1,23 +1,74 @@
+import { once } from "node:events";
+import { levelOf, rolesLevel } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
+import type { Parts } from "./compose.ts";
 import { becomeMember } from "./joining/bootstrap.ts";
 import { followAddress } from "./joining/moved.ts";
+import { standbyNote } from "./member-note.ts";
 import type { RunningNode } from "./open.ts";
+import { eraseRemovedStore, returnsAsStandby } from "./standby/return.ts";
+import { type Contacts, type StandbyNode, serveAsStandby } from "./standby/serve.ts";
 
 /**
- * Bootstraps an open node, calls `joined`, and updates its peer URL in the cluster if that has changed. Resolves when
- * that is done or when the node stops.
+ * Takes an open node through its roles: it bootstraps or registers as a standby, serves as a member, and after its removal
+ * either stops or becomes a standby (G8). Calls `onReady` once. Resolves when the node stops.
  */
-export async function live(node: RunningNode, log: Logger, joined: () => void): Promise<void> {
+export async function live(node: RunningNode, parts: Parts, log: Logger, onReady: () => void): Promise<void> {
   const { replica, options, address, encrypt, stopping } = node;
-  const self = { replica, options, address, signal: stopping, encrypt, log };
+  const { node: services, exits, diagnose } = parts;
+  const self: StandbyNode = { replica, options, address, signal: stopping, encrypt, log, services, diagnose };
+  let isReady = false;
+  const ready = (): void => {
+    if (!isReady) onReady();
+    isReady = true;
+  };
   try {
-    await becomeMember(self);
-    const { cluster, store, configuration } = replica.status();
-    log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
-    joined();
-    await followAddress(self);
+    for (let contacts = contactsOf(self); ; contacts = await eraseRemovedStore(self)) {
+      if (!isRemoved(self)) await (contacts === undefined ? becomeMember(self) : serveAsStandby(self, contacts, ready));
+      if (!isRemoved(self)) await serveAsMember(self, ready);
+      const removedAt = performance.now();
+      if (!(await returnsAsStandby(self))) return exits.stopAfterRemoval(performance.now() - removedAt);
+      stopping.throwIfAborted();
+    }
   } catch (error) {
-    // Stopping during the wait is not a failure.
+    // Stopping during a wait is not a failure.
     if (!stopping.aborted) throw error;
   }
+}
+
+/** Undefined unless the node starts as a standby. */
+function contactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
+  if (replica.status().stage.kind === "member") return undefined;
+  if (bootstrapMode.kind === "registered") return { cluster: bootstrapMode.cluster, seeds: bootstrapMode.urls };
+  return role === "standby" && bootstrapMode.kind === "join" ? { seeds: bootstrapMode.urls } : undefined;
+}
+
+function isRemoved({ replica }: StandbyNode): boolean {
+  const { stage } = replica.status();
+  return stage.kind === "retired" && stage.removed;
+}
+
+/** Resolves when the member has been removed. */
+async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void> {
+  const { replica, options, services, log } = self;
+  const { cluster, store, configuration } = replica.status();
+  log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
+  if (options.zone !== undefined && configuration !== undefined && levelOf(configuration) < rolesLevel) {
+    log.warn(`the zone of this node takes effect at format level ${rolesLevel}; run \`quorate upgrade\``);
+  }
+  services.role.refresh();
+  ready();
+  const removed = new AbortController();
+  const signal = AbortSignal.any([self.signal, removed.signal]);
+  const stopListening = services.role.onChange(() => void (isRemoved(self) && removed.abort()));
+  try {
+    if ((await standbyNote.read(options.dataDirectory)) !== undefined) await standbyNote.remove(options.dataDirectory);
+    await followAddress({ ...self, signal });
+    if (!signal.aborted) await once(signal, "abort");
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    stopListening();
+  }
+  self.signal.throwIfAborted();
 }

@@ -34,6 +34,15 @@ export interface Removed {
   readonly store: string;
 }
 
+/** The cluster that a standby has registered with. Its store is blank, so it cannot tell. */
+export interface StandbyNote {
+  readonly cluster: string;
+  /** The standby's own advertised URL. */
+  readonly url: string;
+  /** The URLs of the members and of some other standbys. */
+  readonly seeds: readonly string[];
+}
+
 const text = v.string();
 const membership: v.GenericSchema<unknown, Membership> = v.object({
   node: text,
@@ -83,4 +92,8 @@ class Note<Content> {
 export const memberNote: Note<Membership> = new Note("quorate-member.json", membership);
 /** Tells a supervisor that the member was removed and its data directory is obsolete. */
 export const removedNote: Note<Removed> = new Note("quorate-removed.json", v.object({ node: text, store: text }));
+export const standbyNote: Note<StandbyNote> = new Note(
+  "quorate-standby.json",
+  v.object({ cluster: text, url: text, seeds: v.array(text) }),
+);
 export const damageNote: Note<Damage> = new Note("quorate-damage.json", damage);

@@ -14,7 +14,7 @@ import type { Parts } from "./compose.ts";
 import { budget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import type { Damage } from "./member-note.ts";
+import { type Damage, standbyNote } from "./member-note.ts";
 import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } from "./recovery/recovery.ts";
 import { refuseCopy } from "./joining/copied.ts";
 
@@ -37,8 +37,9 @@ export interface OpenedStore {
  * Opens the replica on its store. A damaged store is moved aside, and a new one is opened to replace it in the cluster
  * (R29). Throws a {@link StartRefusal} if neither is possible.
  */
-export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<OpenedStore> {
-  const { options } = given;
+export async function openStore(parts: Parts, wanted: OpenStoreOptions): Promise<OpenedStore> {
+  const options = await withStandbyNote(wanted.options, parts.node.log);
+  const given = { ...wanted, options };
   const { dataDirectory } = options;
   const { log } = parts.node;
   try {
@@ -62,6 +63,21 @@ export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<
     if (!(error instanceof StoreError)) throw error;
     throw new StartRefusal(ExitCode.error, error.code, error.message, { cause: error });
   }
+}
+
+/** The data directory of a standby ignores the bootstrap flags, like that of a member. */
+async function withStandbyNote(options: StartOptions, log: Parts["node"]["log"]): Promise<StartOptions> {
+  const note = await standbyNote.read(options.dataDirectory);
+  if (note === undefined) return options;
+  const { bootstrapMode: given, role, dataDirectory } = options;
+  if (role !== "standby") {
+    log.warn(
+      `${dataDirectory} belongs to a standby, so the node starts as one; \`quorate member add\` makes it a voter`,
+    );
+  }
+  const urls = [...new Set([...note.seeds, ...(given.kind === "join" ? given.urls : [])])];
+  const bootstrapMode = { kind: "registered", cluster: note.cluster, urls } as const;
+  return { ...options, bootstrapMode, advertiseUrl: addressOfMember(options, note.url) };
 }
 
 async function openReplacement(parts: Parts, given: OpenStoreOptions, damage: Damage): Promise<OpenedStore> {
@@ -107,7 +123,11 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     metrics.observe(event);
     if (event.kind === "batch-synced") slow.synced(event.durationMs);
     logEvent(event, log);
-    if (event.kind === "adopted" || event.kind === "retired") remember();
+    if (event.kind === "adopted" || event.kind === "retired") {
+      remember();
+      // The replica reports these events before its status shows them.
+      queueMicrotask(() => node.role.refresh());
+    }
     if (event.kind === "adopted") parts.peerSecurity.refresh();
     if (event.kind === "fatal" && isFull(event.error)) {
       log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
@@ -134,6 +154,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const opening = openReplica({
     node: name,
     address: initialAddress(options),
+    role: options.role === "witness" ? options.role : undefined,
     store,
     transport,
     clock,

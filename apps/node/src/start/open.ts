@@ -18,6 +18,8 @@ import { type Parts, compose } from "./compose.ts";
 import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
+import { loadMemberToken } from "./security/member-token.ts";
+import { returnsAsStandby } from "./standby/return.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "./settings/sources.ts";
 
@@ -71,7 +73,11 @@ export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Fa
   const listening = await listen(parts, wanted);
   const { replica, options } = await openStore(parts, { options: listening, failpoint });
   try {
-    checkStage({ replica, options });
+    await loadMemberToken(parts.node, options.dataDirectory);
+    const { stage } = replica.status();
+    const isRemoved = stage.kind === "retired" && stage.removed;
+    if (!isRemoved || !(await returnsAsStandby({ services: parts.node, replica, options })))
+      checkStage({ replica, options });
   } catch (error) {
     await replica.close();
     throw error;

@@ -2,6 +2,7 @@ import type { services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { RequiredPermission } from "../auth/rights.ts";
 import type { TraceHeaders } from "../base/tracing.ts";
+import type { RelayedRequest } from "../relay/relay.ts";
 
 /** Declares who may call an operation. */
 export interface AccessRule<Input> {
@@ -38,6 +39,8 @@ export interface Call extends Partial<TraceHeaders> {
   readonly peer?: "ca" | "name" | undefined;
   /** Aborted when the client stops waiting. Only set for operations that block. */
   readonly signal?: AbortSignal | undefined;
+  /** Encodes the request for a voter, in case this node relays it (G2). The operations of sessions need none. */
+  readonly toRelayed?: (() => RelayedRequest<unknown>) | undefined;
   /** Whether a response can no longer reach the client. */
   isClosed(): boolean;
 }

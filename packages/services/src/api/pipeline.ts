@@ -3,11 +3,14 @@ import type { RequestContext, Services } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
+import { refusalOf } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, overdueError } from "../base/deadline.ts";
 import { type ServiceError, invalid } from "../base/error.ts";
+import type { RelayedRequest } from "../relay/relay.ts";
 import { clientErrorOf } from "./failure.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
+import { isRelayed, relayedSessionRequest } from "./relayed.ts";
 
 /** How often the pipeline looks for overdue calls. */
 const sweepMs = 50;
@@ -30,7 +33,7 @@ export const rejection: Operation<Error, never> = {
 
 /**
  * Runs operations for all interfaces: in-flight accounting, memory admission, tracing, authorization, idempotency key,
- * cancellation, deadline and error mapping. A small request with authentication disabled waits for nothing but its handler.
+ * cancellation, deadline, error mapping and, on a node that is not a voter, relaying. A small request with authentication disabled waits for nothing but its handler.
  */
 export class Pipeline {
   readonly #services: Services;
@@ -47,8 +50,9 @@ export class Pipeline {
 
   /** Identifies the caller. The credentials are not read unless they matter. */
   contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: { credentials(): Credentials }): RequestContext {
-    const { access } = this.#services;
-    if (access.isOff && rule.needsCaller !== true) return this.#anonymous;
+    const { access, role } = this.#services;
+    // A voter may learn before this node that authentication is enabled.
+    if (access.isOff && rule.needsCaller !== true && !role.relays) return this.#anonymous;
     return withCaller(this.#services, access.callerWith(source.credentials()));
   }
 
@@ -129,6 +133,9 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): Promise<Output> {
     try {
+      const relayed = context.role.relays ? relayedRequest(context, operation, input, call) : undefined;
+      // The voter authorizes a relayed call.
+      if (relayed !== undefined) return context.relay.call(context.caller, relayed, call);
       const authorization = authorize(context, operation, input, call);
       if (authorization === undefined) return run(context, operation, input, call);
       return authorization.then(() => {
@@ -170,12 +177,23 @@ export class Pipeline {
   }
 }
 
+/** Undefined if this node serves the call itself. */
+function relayedRequest<Input, Output>(
+  context: RequestContext,
+  operation: Operation<Input, Output>,
+  input: Input,
+  call: Call,
+): RelayedRequest<Output> | undefined {
+  if (!isRelayed(context, operation, input)) return undefined;
+  return (call.toRelayed?.() as RelayedRequest<Output> | undefined) ?? relayedSessionRequest(operation, input);
+}
+
 /**
  * Checks the caller's permission (R27). Returns undefined if the call may proceed at once, or a promise if the node must
  * first refresh its users. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED.
  */
 export function authorize<Input>(
-  { access, caller }: RequestContext,
+  { access, caller, role }: RequestContext,
   rule: AccessRule<Input>,
   input: Input,
   { name, peer }: Pick<Call, "name" | "peer">,
@@ -187,6 +205,10 @@ export function authorize<Input>(
     if (!access.isOff) access.check({ caller, call: name, required, on: rule.auditSubject?.(input) });
   };
   if (peer === "name") return check();
+  // A node that relays learns of a new token only with its next health check.
+  if (role.relays && access.isConfirmed && !caller.isAnonymous && refusalOf(caller.rights, required) !== undefined) {
+    return access.refreshIfPossible(true)?.then(check);
+  }
   // A peer is served without a quorum, but if there is one, it tells whether the certificate belongs to a user.
   const refresh =
     peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();

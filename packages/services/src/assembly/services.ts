@@ -7,7 +7,7 @@ import { Access } from "../auth/access.ts";
 import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
 import { withCaller } from "../auth/context.ts";
-import { peerKeysLevel } from "../auth/peer-keys.ts";
+import { keysIn, peerKeysLevel } from "../auth/peer-keys.ts";
 import { Autopilot } from "../autopilot/autopilot.ts";
 import { autopilotRegister } from "../autopilot/content.ts";
 import { isSurvey, serveSurvey } from "../autopilot/survey.ts";
@@ -35,6 +35,8 @@ import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.t
 import { LockMaintenance } from "../leases/lock-maintenance.ts";
 import { LockWaiters } from "../leases/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
+import type { Connect } from "../relay/port.ts";
+import { Relay } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
@@ -58,6 +60,12 @@ export interface ServicesOptions {
   readonly failureLog?: FailureLog;
   /** The failure domain of this node. */
   readonly zone?: string | undefined;
+  /** Connects to other nodes, to relay calls while this node is not a voter. Without it, no node is reachable. */
+  readonly connect?: Connect;
+  /** An administrator's token, with which a standby registers for the first time while authentication is enabled. */
+  readonly token?: string | undefined;
+  /** Returns the peer keys that this node has saved, in their wire form. */
+  readonly peerKeys?: () => string | undefined;
   /** The release that the status reports. Default: "0.0.0". */
   readonly version?: string;
   /** Whether the node listens beyond loopback without TLS. */
@@ -116,9 +124,7 @@ export function createServices(options: ServicesOptions): Services {
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
-  const role = new LocalRole(() => replica().status(), options.zone);
-  const directory = new Directory({ ...base, access: () => access, isVoter: () => role.current === "voter" });
-  const access = accessFor(base, () => options.hasPeerCa !== true && attached !== undefined);
+  const { role, directory, relay, access } = membershipServices(base, options, () => attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
@@ -126,17 +132,13 @@ export function createServices(options: ServicesOptions): Services {
     lockWaiters: new LockWaiters(clock, hasLease),
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
-  const health = new HealthMonitor({ ...base, access }, (isServing) => {
-    if (attached !== undefined) role.refresh();
-    options.onHealth?.(isServing);
-    watchers.reach(isServing, clock.now());
-    if (!isServing) locks.lockWaiters.failOver();
-  });
+  const health = healthMonitorOf({ ...base, access, role }, { watchers, ...locks }, options.onHealth);
   const services: Services = {
     ...base,
     access,
     role,
     directory,
+    relay,
     autopilot,
     machines,
     watchers,
@@ -166,6 +168,7 @@ export function createServices(options: ServicesOptions): Services {
     start(opened) {
       attached = opened;
       role.refresh();
+      opened.onRoleChange?.(() => clock.defer(() => role.refresh()));
       startSchedulers(withCaller(services, system));
       health.start();
       autopilot.start();
@@ -173,6 +176,7 @@ export function createServices(options: ServicesOptions): Services {
     stop() {
       health.stop();
       directory.stop();
+      relay.stop();
       autopilot.stop();
       leaseExpiry.stop();
       locks.lockWaiters.stop();
@@ -194,21 +198,64 @@ function fail(reason: ErrorReason, message: string): never {
   throw new ServiceError(reason, message);
 }
 
-function accessFor({ clock, log, replica, requestTimeoutMs }: BaseContext, needsPeerKey: () => boolean): Access {
-  return new Access({
+/** Ends watches and lock waits when the node loses its quorum, or when its role gives them another path. */
+function healthMonitorOf(
+  node: BaseContext & Pick<Services, "access" | "role">,
+  { watchers, lockWaiters }: Pick<Services, "watchers" | "lockWaiters">,
+  onHealth: ServicesOptions["onHealth"],
+): HealthMonitor {
+  const { role, clock } = node;
+  role.onRelayingChange(() => {
+    watchers.restart();
+    lockWaiters.failOver();
+  });
+  return new HealthMonitor(node, (isServing) => {
+    role.refresh();
+    role.isServing = isServing;
+    onHealth?.(isServing);
+    watchers.reach(isServing, clock.now());
+    if (!isServing) lockWaiters.failOver();
+  });
+}
+
+const noConnection: Connect = () => ({ ready: Promise.resolve(undefined), cancel: () => {} });
+
+/** The services that know which nodes belong to the cluster, and which users. They depend on each other. */
+function membershipServices(
+  base: BaseContext,
+  { zone, machines, connect = noConnection, token, peerKeys = () => undefined, hasPeerCa }: ServicesOptions,
+  isAttached: () => boolean,
+): Pick<Services, "role" | "directory" | "relay" | "access"> {
+  const { clock, log, replica, requestTimeoutMs } = base;
+  const role = new LocalRole(() => (isAttached() ? replica().status() : undefined), zone);
+  const shared = { ...base, role, access: () => access };
+  const directory: Directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
+  const relay: Relay = new Relay({
+    ...shared,
+    directory,
+    connect,
+    token,
+    peerKeys,
+    machines: [...(machines?.keys() ?? [])],
+  });
+  const access: Access = new Access({
     clock,
     log,
     askMs: requestTimeoutMs,
-    read: async (deadline) => replica().read(accessRegister, deadline),
+    read: async (deadline) => (role.relays ? relay.readUsers(deadline) : replica().read(accessRegister, deadline)),
+    storeOfToken: (hash) => directory.storeOfToken(hash),
+    // There is a current peer key exactly while authentication is enabled.
+    lacksUsers: () => role.relays && !access.userIndex.users.isEnabled && keysIn(peerKeys(), "")?.current !== undefined,
     isMember: (store) => {
       const { configuration } = replica().status();
       return configuration !== undefined && memberWith(configuration, store as StoreId) !== undefined;
     },
     arePeersUnchecked: () => {
-      const configuration = needsPeerKey() ? replica().status().configuration : undefined;
+      const configuration = hasPeerCa !== true && isAttached() ? replica().status().configuration : undefined;
       return configuration !== undefined && levelOf(configuration) < peerKeysLevel;
     },
   });
+  return { role, directory, relay, access };
 }
 
 /** Executes the commands that other nodes forward, and declines unknown kinds. */

@@ -19,6 +19,10 @@ export interface AccessOptions {
   readonly read: (deadline: number) => Promise<Current | undefined>;
   /** Whether a store belongs to a member, according to this node's configuration. */
   readonly isMember: (store: string) => boolean;
+  /** The store of the node that has registered this token hash in the directory. */
+  readonly storeOfToken?: (hash: string) => string | undefined;
+  /** Whether authentication was enabled when this node last knew the users, of which it stores no copy. */
+  readonly lacksUsers?: () => boolean;
   /** The timeout of a background read. */
   readonly askMs: number;
   /** Whether the peer service can require neither a certificate nor, at the present format level, the peer key. */
@@ -44,7 +48,7 @@ export class Access {
   /** The principal of requests without credentials. It has permissions only while authentication is disabled. */
   readonly anonymous: Caller = this.callerWith(noCredentials);
   readonly #options: AccessOptions;
-  #userIndex = new UserIndex();
+  #userIndex: UserIndex;
   /** The version of the users register in the latest quorum read. */
   #version = -1;
   /** When the last successful read started, on both clocks: the monotonic one stops while the host is suspended. */
@@ -58,6 +62,7 @@ export class Access {
 
   constructor(options: AccessOptions) {
     this.#options = options;
+    this.#userIndex = new UserIndex(undefined, undefined, options.storeOfToken);
     this.audit = new Audit(options.clock, options.log);
   }
 
@@ -155,6 +160,11 @@ export class Access {
    */
   refreshIfStale(): Promise<void> | undefined {
     if (this.#isFresh) return undefined;
+    return this.refresh();
+  }
+
+  /** Reads the users from a quorum. Concurrent callers share one read. */
+  refresh(): Promise<void> {
     const { clock, askMs } = this.#options;
     this.#asking ??= this.ask(clock.now() + askMs).finally(() => {
       this.#asking = undefined;
@@ -163,16 +173,16 @@ export class Access {
   }
 
   /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
-  refreshIfPossible(): Promise<void> | undefined {
-    const refreshIfStale = this.refreshIfStale();
-    if (refreshIfStale === undefined) return undefined;
+  refreshIfPossible(evenIfFresh = false): Promise<void> | undefined {
+    const refresh = evenIfFresh ? this.refresh() : this.refreshIfStale();
+    if (refresh === undefined) return undefined;
     return new Promise((resolve) => {
       const cancel = this.#options.clock.after(localMsMax, resolve);
       const settle = (): void => {
         cancel();
         resolve();
       };
-      refreshIfStale.then(settle, settle);
+      refresh.then(settle, settle);
     });
   }
 
@@ -186,6 +196,12 @@ export class Access {
    * Returns the error if the caller lacks the required permission. Denials and administrative operations are audited.
    */
   judge({ caller, call, required, on: subject }: AccessRequest): ServiceError | undefined {
+    if (!this.isConfirmed && this.#options.lacksUsers?.() === true) {
+      return new ServiceError(
+        "NOT_READY",
+        "this node cannot authorize requests until it reaches a voter with a quorum",
+      );
+    }
     const { rights, known } = caller;
     const reason = refusalOf(rights, required);
     const about = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
@@ -224,6 +240,7 @@ export class Access {
     this.#userIndex = new UserIndex(
       decodeUsers(current?.payload),
       (hash, store) => hash === this.#memberTokenHash || (store !== undefined && this.#options.isMember(store)),
+      this.#options.storeOfToken,
     );
     for (const listener of this.#listeners) listener();
   }

@@ -27,6 +27,8 @@ export interface Credentials {
  * The lookup is cached until the users change.
  */
 export class Caller {
+  /** What the caller presented. A node that relays its call passes it on (G2). */
+  readonly credentials: Credentials;
   readonly from: () => string;
   /** The hash of the presented token; undefined if there is none. */
   readonly token: string | undefined;
@@ -37,10 +39,9 @@ export class Caller {
   #seen: UserIndex | undefined;
   #known: Identity | undefined;
 
-  constructor(
-    userIndex: () => UserIndex,
-    { authorization, certified, from, isNode = false, unlessUser = [] }: Credentials,
-  ) {
+  constructor(userIndex: () => UserIndex, credentials: Credentials) {
+    const { authorization, certified, from, isNode = false, unlessUser = [] } = credentials;
+    this.credentials = credentials;
     this.#userIndex = userIndex;
     this.from = from;
     this.#unlessUser = unlessUser;

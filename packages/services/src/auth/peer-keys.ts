@@ -1,4 +1,5 @@
 import type { Kept } from "@quorate/replica";
+import { hashOf } from "./caller.ts";
 import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 
 // The life cycle and the wire form of peer keys (R27). Pure.
@@ -46,6 +47,12 @@ export function withoutPeerKeys(register: Kept): Kept {
 
 export function credentialOf({ current = "", previous }: PeerKeys): string {
   return [current, ...previous].join(",");
+}
+
+/** Whether a credential contains the key. It compares hashes, so that timing does not leak the key. */
+export function presentsKey(credential: string | undefined, key: string): boolean {
+  const { current = "", previous = [] } = keysIn(credential, "") ?? {};
+  return [current, ...previous].map(hashOf).includes(hashOf(key));
 }
 
 /** The reverse of {@link credentialOf}; undefined if the credential is missing or malformed. */

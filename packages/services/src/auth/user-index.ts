@@ -19,6 +19,7 @@ export function nodeIdentity(name: string, id: string): Identity {
 /** One version of the users, indexed by token, name and id. */
 export class UserIndex {
   readonly #isNode: (hash: string, store: string | undefined) => boolean;
+  readonly #storeOfToken: (hash: string) => string | undefined;
   readonly users: Users;
   readonly #byToken = new Map<string, User>();
   readonly #byName = new Map<string, User>();
@@ -26,8 +27,16 @@ export class UserIndex {
   /** Filled on first lookup. */
   readonly #known = new Map<User, Identity>();
 
-  /** `isNode` tells whether a token hash is this node's own, or belongs to the member with this store. */
-  constructor(users: Users = nobody, isNode: (hash: string, store: string | undefined) => boolean = () => false) {
+  /**
+   * `isNode` tells whether a token hash is this node's own, or belongs to the member with this store. `storeOfToken` looks
+   * it up in the directory.
+   */
+  constructor(
+    users: Users = nobody,
+    isNode: (hash: string, store: string | undefined) => boolean = () => false,
+    storeOfToken: (hash: string) => string | undefined = () => undefined,
+  ) {
+    this.#storeOfToken = storeOfToken;
     this.#isNode = isNode;
     this.users = users;
     for (const user of users.users) {
@@ -40,6 +49,8 @@ export class UserIndex {
   ofToken(hash: string): Identity | undefined {
     const known = this.#identityOf(this.#byToken.get(hash));
     if (known !== undefined) return known;
+    const listed = this.#storeOfToken(hash);
+    if (listed !== undefined) return nodeIdentity(`node with store ${listed}`, listed);
     const store = this.users.nodes?.find((each) => each.hash === hash)?.store;
     if (!this.#isNode(hash, store)) return undefined;
     const id = store ?? "this node";

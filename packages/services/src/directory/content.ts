@@ -32,6 +32,8 @@ export interface DirectoryEntry {
   readonly machines?: readonly string[] | undefined;
   /** The hash of the token with which the node authenticates. */
   readonly tokenHash?: string | undefined;
+  /** Set by a voter that receives no heartbeats from this standby. A running standby clears it through any voter. */
+  readonly isSuspect?: true;
   /** The Unix time at which an absent node became absent. */
   readonly sinceMs?: number;
 }
@@ -39,7 +41,7 @@ export interface DirectoryEntry {
 export type Entries = readonly DirectoryEntry[];
 
 /** What a node declares about itself. */
-export type Registration = Omit<DirectoryEntry, "kind" | "sinceMs">;
+export type Registration = Omit<DirectoryEntry, "kind" | "isSuspect" | "sinceMs">;
 
 export function encodeDirectory(cluster: string, entries: Entries): Uint8Array {
   return Buffer.from(JSON.stringify({ cluster, entries }));
@@ -119,6 +121,11 @@ export function withoutStandbys(
   );
 }
 
+/** Marks standbys as suspect. */
+export function withSuspects(entries: Entries, isSilent: (entry: DirectoryEntry) => boolean): Entries {
+  return entries.map((entry) => (entry.kind === "standby" && isSilent(entry) ? { ...entry, isSuspect: true } : entry));
+}
+
 /** Records that a member may return as a standby once it is replaced (G8). */
 export function withInvitation(
   entries: Entries,
@@ -137,7 +144,8 @@ export function reconciled(entries: Entries, configuration: Configuration, nowMs
   return entries.flatMap((entry): Entries => {
     const isMember = memberWith(configuration, entry.store as Member["store"]) !== undefined;
     if (entry.kind === "member") return isMember ? [entry] : [];
-    if (entry.kind === "standby") return [isMember ? { ...entry, kind: "member", machines: undefined } : entry];
+    const { name, url, store, zone, tokenHash } = entry;
+    if (entry.kind === "standby") return [isMember ? { kind: "member", name, url, store, zone, tokenHash } : entry];
     return nowMs - (entry.sinceMs ?? 0) < (isMember ? invitationMs : absentMsMax) ? [entry] : [];
   });
 }

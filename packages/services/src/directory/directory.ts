@@ -13,13 +13,17 @@ import {
   reconciled,
   withInvitation,
   withRegistration,
+  withSuspects,
   withoutStandbys,
 } from "./content.ts";
 
 /** While the directory has entries, a voter reads it and removes stale ones at this interval. */
 export const sweepMs = 5_000;
-/** A standby that sends no heartbeat during this many sweeps is taken off the list. */
-export const missedSweepsMax = 12;
+/**
+ * A voter marks a standby as suspect after this many sweeps without a heartbeat, and takes it off the list after twice as
+ * many. A standby that reaches any voter clears the mark, so one bad link does not remove it.
+ */
+export const missedSweepsMax = 6;
 /** After this many, another standby may take its name or URL. */
 const missedSweepsAlive = 2;
 
@@ -41,6 +45,7 @@ export class Directory {
   #version = 0;
   /** The sweeps since each standby's last heartbeat, by store. A paused voter counts none, unlike a clock. */
   readonly #missed = new Map<string, number>();
+  readonly #listeners = new Set<() => void>();
   #reading: Promise<void> | undefined;
   #nextRead: Promise<void> | undefined;
   #cancelSweep: (() => void) | undefined;
@@ -100,12 +105,21 @@ export class Directory {
   /** Records a chosen value of the register, unless a later one is known. */
   learn(entries: Entries, version: number): void {
     if (version <= this.#version) return;
+    const wasSuspect = new Set(this.#entries.filter(({ isSuspect }) => isSuspect).map(({ store }) => store));
     this.#entries = entries;
     this.#version = version;
     for (const store of this.#missed.keys()) {
-      if (!entries.some((entry) => entry.store === store && entry.kind === "standby")) this.#missed.delete(store);
+      const entry = entries.find((each) => each.store === store && each.kind === "standby");
+      if (entry === undefined || (wasSuspect.has(store) && entry.isSuspect !== true)) this.#missed.delete(store);
     }
     this.#scheduleSweep();
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Calls the listener whenever the entries change, until the returned function is called. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Must be called when the local store writes the register. The value may not be chosen, so it only triggers a read. */
@@ -234,17 +248,22 @@ export class Directory {
     if (!isVoter()) return this.#missed.clear();
     await this.refresh();
     for (const { store } of this.standbys()) this.#missed.set(store, (this.#missed.get(store) ?? 0) + 1);
-    const withoutSilent = this.#without(({ store }) => (this.#missed.get(store) ?? 0) > missedSweepsMax);
+    const missed = ({ store }: DirectoryEntry): number => this.#missed.get(store) ?? 0;
+    const withoutGone = this.#without((entry) => entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax);
     const nowMs = this.#nowMs();
-    const change = (entries: Entries, configuration: Configuration): Entries =>
-      configuration.kind === "joint" ? entries : withoutSilent(reconciled(entries, configuration, nowMs));
+    const change = (entries: Entries, configuration: Configuration): Entries => {
+      // A standby that is being promoted must keep its entry.
+      if (configuration.kind === "joint") return entries;
+      const current = withoutGone(reconciled(entries, configuration, nowMs));
+      return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
+    };
     const { configuration } = replica().status();
     if (configuration === undefined || textOf(change(this.#entries, configuration)) === textOf(this.#entries)) return;
     await this.#update(change, clock.now() + requestTimeoutMs);
   }
 }
 
-const fields = ["kind", "name", "url", "store", "zone", "machines", "tokenHash", "sinceMs"];
+const fields = ["kind", "name", "url", "store", "zone", "machines", "tokenHash", "isSuspect", "sinceMs"];
 
 /** A form in which equal directories are equal strings. */
 function textOf(entries: Entries): string {

@@ -24,13 +24,22 @@ export class LocalRole {
   relays = false;
   /** What a node that relays last heard from a voter. A standby has no configuration of its own. */
   view: ClusterView | undefined;
-  readonly #status: () => ReplicaStatus;
+  /** The result of the last health check. */
+  isServing = false;
+  readonly #status: () => ReplicaStatus | undefined;
   readonly #listeners = new Set<() => void>();
   #isStandby = false;
 
-  constructor(status: () => ReplicaStatus, zone: string | undefined) {
+  /** `status` returns undefined until the store is open. */
+  constructor(status: () => ReplicaStatus | undefined, zone: string | undefined) {
     this.#status = status;
     this.zone = zone;
+  }
+
+  /** Adopts a view of this node's cluster, unless it has a newer one. */
+  learn(view: ClusterView): void {
+    if (this.view === undefined || (view.cluster === this.view.cluster && view.epoch > this.view.epoch))
+      this.view = view;
   }
 
   /** Makes the node a standby until it becomes a member. */
@@ -41,14 +50,25 @@ export class LocalRole {
 
   /** Derives the role from the replica's configuration. The health check calls it, and a host may do so sooner. */
   refresh(): void {
-    const { stage, configuration, store } = this.#status();
+    const status = this.#status();
+    if (status === undefined) return;
+    const { stage, configuration, store } = status;
     const member = stage.kind === "member" && configuration !== undefined ? roleIn(configuration, store) : undefined;
     if (member !== undefined) this.#isStandby = false;
     const role = member ?? (this.#isStandby ? "standby" : undefined);
     if (role === this.current) return;
     this.current = role;
     this.relays = role !== undefined && role !== "voter";
-    for (const listener of [...this.#listeners]) listener();
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Calls the listener whenever the node starts or stops relaying. */
+  onRelayingChange(listener: () => void): void {
+    let relayed = this.relays;
+    this.onChange(() => {
+      if (this.relays !== relayed) listener();
+      relayed = this.relays;
+    });
   }
 
   /** Calls the listener whenever the role changes, until the returned function is called. */

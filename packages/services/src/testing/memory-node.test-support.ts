@@ -5,6 +5,7 @@ import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
 import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
+import { Directory } from "../directory/directory.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
@@ -91,5 +92,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
   const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });
   if (changes.access === undefined) access.heardOf(undefined, realClock.now());
-  return { ...services, replica: () => replica, access, caller: access.anonymous, ...changes };
+  const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
+  services.role.isServing = true;
+  return { ...services, replica: () => replica, access, directory, caller: access.anonymous, ...changes };
 }

@@ -8,6 +8,7 @@ import {
 import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
+import { RelayedWatch } from "./relayed-watch.ts";
 
 type Change = Extract<WatchNotification, { readonly kind: "put" | "delete" }>;
 
@@ -19,6 +20,7 @@ const markSeparator = "~";
 
 /** Starts a watch that reports only what the caller may currently read. It fails once the caller may read nothing. */
 export function watchFor(node: WatchContext, request: WatchRequest): Subscription {
+  if (node.role.relays) return new RelayedWatch(node, request);
   return node.caller === system ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
 }
 

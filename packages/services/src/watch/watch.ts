@@ -6,11 +6,15 @@ import { checkText } from "../kv/kv.ts";
 import { machineNamed, presentPayload } from "../machines/execute.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import type { LocalRole } from "../directory/local-role.ts";
+import type { Relay } from "../relay/relay.ts";
 import type { Watchers } from "./watchers.ts";
 
 /** The dependencies of watches. */
 export interface WatchContext extends MachineContext {
   readonly watchers: Watchers;
+  readonly role: LocalRole;
+  readonly relay: Relay;
 }
 
 /** The target and options of a watch. */

@@ -52,6 +52,11 @@ export class Watchers {
     this.#isLost = isLost;
   }
 
+  /** Ends the open streams, whose clients then resume their watches. */
+  restart(): void {
+    this.#endAll();
+  }
+
   /** Counts a new watch. Throws OVERLOADED at the limit. */
   begin(): void {
     if (this.#watches >= watchesMax) {

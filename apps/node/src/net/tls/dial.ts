@@ -23,3 +23,13 @@ export function encryptionOf(certificates: Certificates, { access }: Pick<Reques
     current: () => certificates.now.peers.credentials,
   };
 }
+
+/** Like {@link encryptionOf}, without a token: the relay sets the credentials of each call. */
+export function relayEncryption(certificates: Certificates): Encryption {
+  return {
+    token: undefined,
+    isGiven: hasCertificate(certificates.settings),
+    serverName: peerServerName,
+    current: () => certificates.now.peers.credentials,
+  };
+}

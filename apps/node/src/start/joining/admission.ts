@@ -1,3 +1,4 @@
+import { rolesLevel } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
@@ -62,8 +63,14 @@ async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log:
     const standing = standingIn(list, self);
     if (standing.kind === "other-store") throw storeMismatch(list, standing.member, self, options);
     if (standing.kind === "listed") return "the membership change is being committed";
-    await peer.admit(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
-      log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
+    const role = options.role === "witness" ? options.role : undefined;
+    if (role !== undefined || options.zone !== undefined)
+      await requireRolesLevel(peer, role ? "--role witness" : "--zone");
+    await peer.admit(
+      self.name,
+      self.address,
+      ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
+      role,
     );
     return "admitted";
   } catch (error) {
@@ -74,4 +81,15 @@ async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log:
     if (error.reason !== "UNAUTHENTICATED") return error.message;
     return `${error.message}; to join, set QUORATE_TOKEN_FILE to a file with an administrator's token`;
   }
+}
+
+async function requireRolesLevel(peer: PeerClient, flag: string): Promise<void> {
+  const { level = rolesLevel } = await peer.whoIsThere();
+  if (level >= rolesLevel) return;
+  const requirement = `${flag} requires format level ${rolesLevel}, but the cluster has level ${Math.max(1, level)}`;
+  throw new StartRefusal(
+    ExitCode.error,
+    "MEMBER_OUTDATED",
+    `${requirement}; update all members, then run \`quorate upgrade\``,
+  );
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { memberWith } from "@quorate/membership";
+import { levelOf, memberWith, rolesLevel } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
@@ -12,6 +12,7 @@ import { type PeerClient, peerClientAt } from "./peer-client.ts";
 import { seekReplacement } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
+import { UsageError } from "../settings/sources.ts";
 import { type Bootstrap, selfOf } from "./context.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
@@ -27,6 +28,9 @@ export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "op
   const { kind } = options.bootstrapMode;
   const member = configuration === undefined ? undefined : memberWith(configuration, store);
   if (member !== undefined && member.node !== options.name) throw foreignDirectory(member.node, store, options);
+  if (stage.kind === "member" && member !== undefined && configuration !== undefined) {
+    checkMemberFlags(options, member.role === "witness" ? "witness" : "voter", levelOf(configuration));
+  }
   if (stage.kind === "retired" && stage.removed) {
     const message = `${options.name} was removed from its cluster (store ${store}). To join again, start it with an empty --data-dir.`;
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
@@ -38,8 +42,24 @@ export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "op
   if (stage.kind === "blank" || stage.kind === "retired") requireBootstrapMode(options);
 }
 
+function checkMemberFlags(
+  { name, role, zone }: Bootstrap["options"],
+  actual: "voter" | "witness",
+  level: number,
+): void {
+  if (role !== undefined && role !== "standby" && role !== actual) {
+    const next = "to change its role, start it with an empty --data-dir and run `quorate member replace`";
+    throw new UsageError(`${name} is a ${actual} of its cluster, got --role ${role}; ${next}`);
+  }
+  if (level < rolesLevel && (zone !== undefined || role === "standby")) {
+    const flag = zone === undefined ? "--role standby" : "--zone";
+    const next = "start without it, update all members, then run `quorate upgrade`";
+    throw new UsageError(`${flag} requires format level ${rolesLevel}, but the cluster has level ${level}; ${next}`);
+  }
+}
+
 /**
- * Resolves when this node is a member of a committed configuration. Rejects with a {@link StartRefusal}, or when the
+ * Resolves when this node is, or has been, a member of a committed configuration. Rejects with a {@link StartRefusal}, or when the
  * signal is aborted.
  */
 export async function becomeMember(bootstrap: Bootstrap): Promise<void> {
@@ -59,8 +79,8 @@ export async function becomeMember(bootstrap: Bootstrap): Promise<void> {
 async function untilMember({ replica, signal, log, options }: Bootstrap): Promise<void> {
   for (;;) {
     const { stage } = replica.status();
-    if (stage.kind === "member") return;
-    if (stage.kind === "retired" && !stage.removed) {
+    if (stage.kind === "member" || (stage.kind === "retired" && stage.removed)) return;
+    if (stage.kind === "retired") {
       checkStage({ replica, options });
       await replica.reformat();
       log.warn(
@@ -83,6 +103,7 @@ async function act(bootstrap: Bootstrap): Promise<void> {
     case "none":
     case "wrong":
     case "standby":
+    case "registered":
       return;
     case "form":
       if (stage.kind === "blank") await replica.form();

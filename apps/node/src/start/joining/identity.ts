@@ -70,6 +70,8 @@ function startCommandLine(self: Self, options: StartOptions): string {
   if (options.listenHttp !== undefined) words.push("--listen-http-url", formatUrl(options.listenHttp));
   if (self.address !== formatUrl(options.listen)) words.push("--advertise-url", self.address);
   for (const file of options.machineFiles) words.push("--machines", file);
+  if (options.role === "witness") words.push("--role", options.role);
+  if (options.zone !== undefined) words.push("--zone", options.zone);
   if (options.insecure) words.push("--insecure");
   words.push(...tlsArguments(options.tls));
   if (options.allowedHosts.length > 0) words.push("--allowed-hosts", options.allowedHosts.join(","));

@@ -21,9 +21,14 @@ export interface PeerClient {
   /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
   members(): Promise<MemberListResponseReceived>;
   /** Returns that node's identity. Rejects with {@link PeerRequestError}. */
-  whoIsThere(): Promise<{ readonly storeId: string; readonly member: string }>;
+  whoIsThere(): Promise<{ readonly storeId: string; readonly member: string; readonly level?: number }>;
   /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
-  admit(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
+  admit(
+    name: string,
+    peerUrl: string,
+    onProgress: (progress: ChangeProgressReceived) => void,
+    role?: "witness",
+  ): Promise<void>;
   /** Replaces a member's store with the new store of the same node. Resolves like {@link admit}. */
   replace(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
   /** Changes to these members if the current configuration has this epoch. Resolves like {@link admit}. */
@@ -136,11 +141,17 @@ function peerClientOver(
       new Promise((resolve, reject) => {
         const call = maintenance.status({}, metadata(), within(listMs), (error, response) => {
           if (error !== null || response === undefined) return reject(askError(url, error));
-          resolve({ storeId: response.storeId, member: response.header?.member ?? "" });
+          resolve({ storeId: response.storeId, member: response.header?.member ?? "", level: Number(response.level) });
         });
         cancelOn(signal, call);
       }),
-    admit: (name, peerUrl, onProgress) => changed(client.memberAdd({ name, peerUrl }, metadata()), onProgress),
+    admit: (name, peerUrl, onProgress, role) =>
+      changed(
+        role === undefined
+          ? client.memberAdd({ name, peerUrl }, metadata())
+          : client.memberChange({ add: { name, peerUrl, role } }, metadata()),
+        onProgress,
+      ),
     replace: (name, peerUrl, onProgress) =>
       changed(client.memberReplace({ oldName: name, newName: name, peerUrl }, metadata()), onProgress),
     reconfigure: (members, expectedEpoch) =>

@@ -20,28 +20,41 @@ export async function readMemberToken(directory: string): Promise<string | undef
   }
 }
 
-/** Registers this node's token once authentication is enabled, and again whenever it is missing. */
+/** Gives the node its saved token, or a new one. */
+export async function loadMemberToken({ access, random }: Services, directory: string): Promise<void> {
+  access.pass = (await readMemberToken(directory)) ?? newToken(random);
+}
+
+/** Saves the node's token, unless it is saved already. */
+export async function saveMemberToken(directory: string, { pass }: Pick<Services["access"], "pass">): Promise<void> {
+  if (pass === undefined || (await readMemberToken(directory)) === pass) return;
+  await writeSmallFile(join(directory, fileName), `${pass}\n`, { mode: 0o600 });
+}
+
+/**
+ * Registers a voter's token once authentication is enabled, and again whenever it is missing. A node that relays registers
+ * its token in the directory instead, so it only saves it here.
+ */
 export function registerMemberToken(node: Services, directory: string): void {
-  const { access, clock, requestTimeoutMs, leaseExpiry, log } = node;
+  const { access, role, clock, requestTimeoutMs, leaseExpiry, log } = node;
   let isTrying = false;
   const look = async (): Promise<void> => {
-    const { users } = access.userIndex;
-    if (isTrying || !users.isEnabled || leaseExpiry.isStopped) return;
+    const [{ users }, current] = [access.userIndex, role.current];
+    // A standby has saved its token before it registered.
+    if (isTrying || leaseExpiry.isStopped || current === "standby" || !(users.isEnabled || role.relays)) return;
     isTrying = true;
     try {
-      const { store, configuration, stage } = node.replica().status();
-      const pass =
-        (await readMemberToken(directory)) ?? (await saveMemberToken(directory, access.pass ?? newToken(node.random)));
-      access.pass = pass;
-      const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hashOf(pass)) === true;
-      if (!isKnown && stage.kind === "member" && configuration !== undefined) {
+      await saveMemberToken(directory, access);
+      const { store, configuration } = node.replica().status();
+      const hash = hashOf(access.pass ?? "");
+      const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hash) === true;
+      if (!isKnown && users.isEnabled && current === "voter" && configuration !== undefined) {
         const members = membersOf(configuration).map((member) => member.store);
-        const change = { kind: "addNode", node: { store, hash: hashOf(pass) }, members } as const;
+        const change = { kind: "addNode", node: { store, hash }, members } as const;
         await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);
       }
       isTrying = false;
-      // The node may be about to become a member.
-      if (!isKnown && stage.kind !== "member") clock.after(retryMs, () => void look());
+      if (role.current !== current) void look();
     } catch (error) {
       log.debug({ err: error }, "failed to register this node's member token; retrying");
       isTrying = false;
@@ -50,10 +63,6 @@ export function registerMemberToken(node: Services, directory: string): void {
   };
   access.pass ??= newToken(node.random);
   access.onChange(() => void look());
+  role.onChange(() => void look());
   void look();
-}
-
-async function saveMemberToken(directory: string, pass: string): Promise<string> {
-  await writeSmallFile(join(directory, fileName), `${pass}\n`, { mode: 0o600 });
-  return pass;
 }

@@ -3,14 +3,16 @@ import { membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
 import type { PeerVerification } from "../../net/tls/settings.ts";
-import { type Access, type PeerKeys, credentialOf, hashOf, keysIn, keysOf } from "@quorate/services/internal";
+import { type Access, type PeerKeys, credentialOf, keysIn, keysOf, presentsKey } from "@quorate/services/internal";
 import { type PeerKeyFile, peerKeyFileName } from "./peer-key-file.ts";
 
 export interface PeerAuthenticatorOptions {
   readonly access: Access;
   readonly file: Pick<PeerKeyFile, "read" | "save">;
   /** Undefined until the store is open. */
-  readonly status: () => Pick<ReplicaStatus, "cluster" | "stage" | "configuration"> | undefined;
+  readonly status: () => Pick<ReplicaStatus, "cluster" | "stage" | "configuration" | "role"> | undefined;
+  /** Whether the node is a standby, whose blank store belongs to no cluster. */
+  readonly isStandby?: () => boolean;
   readonly verified: PeerVerification;
   /** The common names of this node's own peer certificate. */
   readonly ownNames: () => readonly string[];
@@ -58,11 +60,13 @@ export class PeerAuthenticator implements PeerAuthentication {
 
   /**
    * A joining node receives the data before it can read the users, so it adopts the keys of the member that admits it.
-   * They take effect once its store belongs to that cluster.
+   * They take effect once its store belongs to that cluster. So does a witness or suspended voter, which cannot read the
+   * users from a quorum.
    */
   accepted({ credential }: PeerCaller, cluster: string | undefined): void {
     const own = this.#options.status();
-    if (own === undefined || own.stage.kind === "member" || this.#ownKeys?.current !== undefined) return;
+    const isVoter = own?.stage.kind === "member" && (own.role ?? "voter") === "voter";
+    if (own === undefined || isVoter || this.#ownKeys?.current !== undefined) return;
     if (cluster === undefined || (own.cluster !== undefined && own.cluster !== cluster)) return;
     const offered = keysIn(credential, cluster);
     if (offered !== undefined && this.#adopt(offered)) this.#options.onChange(false);
@@ -71,7 +75,9 @@ export class PeerAuthenticator implements PeerAuthentication {
   get #ownKeys(): PeerKeys | undefined {
     const status = this.#options.status();
     // The replica opens its first streams before it is attached.
-    return status === undefined ? this.#keys : keysOf(this.#keys, status.cluster);
+    return status === undefined || this.#options.isStandby?.() === true
+      ? this.#keys
+      : keysOf(this.#keys, status.cluster);
   }
 
   #adopt(keys: PeerKeys | undefined): boolean {
@@ -83,7 +89,7 @@ export class PeerAuthenticator implements PeerAuthentication {
 
   #keyRefusal(caller: PeerCaller): string | undefined {
     const required = this.#ownKeys?.current;
-    if (required === undefined || presents(caller, required)) return undefined;
+    if (required === undefined || presentsKey(caller.credential, required)) return undefined;
     return (
       "authentication is enabled, and the stream lacks the current peer key; a member learns it once another member " +
       `connects to it. If this persists on a member, stop it and delete ${peerKeyFileName} from its data directory`
@@ -99,15 +105,9 @@ export class PeerAuthenticator implements PeerAuthentication {
   /** Adding a user with the name of a member's certificate must not cost the quorum that could undo it. */
   #isMember(caller: PeerCaller, name: string): boolean {
     const key = this.#ownKeys?.current;
-    if (key !== undefined) return presents(caller, key);
+    if (key !== undefined) return presentsKey(caller.credential, key);
     const { configuration } = this.#options.status() ?? {};
     const members = configuration === undefined ? [] : membersOf(configuration);
     return members.some(({ node }) => node === name) || this.#options.ownNames().includes(name);
   }
-}
-
-/** Compares hashes, so that timing does not leak the key. */
-function presents({ credential }: PeerCaller, key: string): boolean {
-  const { current = "", previous = [] } = keysIn(credential, "") ?? {};
-  return [current, ...previous].map(hashOf).includes(hashOf(key));
 }

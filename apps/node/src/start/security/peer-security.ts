@@ -35,6 +35,7 @@ export class PeerSecurity {
       file: this.#file,
       status,
       verified,
+      isStandby: () => node.role.current === "standby",
       ownNames: () => {
         const { own } = certificates.now.peers.credentials;
         return own === undefined ? [] : commonNamesOf(own.certificate);
@@ -68,7 +69,8 @@ export class PeerSecurity {
     const { access, clock, leaseExpiry, log, requestTimeoutMs } = this.#node;
     const { cluster, configuration, stage } = this.#options.status() ?? {};
     if (this.#isCreating || leaseExpiry.isStopped || !access.isConfirmed) return;
-    if (cluster === undefined || configuration === undefined || stage?.kind !== "member") return;
+    if (cluster === undefined || configuration === undefined || stage?.kind !== "member" || this.#node.role.relays)
+      return;
     const { users } = access.userIndex;
     if (withPeerKeys(users, { cluster, level: levelOf(configuration) }, "") === users) return;
     this.#isCreating = true;

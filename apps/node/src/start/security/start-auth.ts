@@ -13,7 +13,7 @@ export function startAuth(node: Services, directory: string): void {
 
 /** Applies the changes that an operator queued in the data directory, once there is a quorum. */
 async function applyQueuedChanges(node: Services, directory: string): Promise<void> {
-  const { clock, leaseExpiry, log } = node;
+  const { clock, leaseExpiry, log, role } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
     if (tooOld > 0)
@@ -23,6 +23,10 @@ async function applyQueuedChanges(node: Services, directory: string): Promise<vo
     // Sequentially, in the order of the file.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;
+      if (role.relays) {
+        log.warn(`the token recovery requests in ${directory} are applied only by a voter; run the command on one`);
+        return;
+      }
       if (await applyChange(node, directory, change)) continue;
       // Read the file again: it may have grown, and the changes are idempotent.
       clock.after(retryMs, () => void applyQueuedChanges(node, directory));

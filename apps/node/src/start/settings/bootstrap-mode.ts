@@ -13,8 +13,13 @@ export type BootstrapMode =
   | { readonly kind: "initial-cluster"; readonly members: readonly Target[]; readonly token: string }
   /** Not set by a flag: the store was damaged, and a new one replaces it (R29). */
   | { readonly kind: "replacement"; readonly lost: Membership }
+  /** Not set by a flag: the data directory belongs to a standby of this cluster (G1). */
+  | { readonly kind: "registered"; readonly cluster: string; readonly urls: readonly string[] }
   /** Invalid bootstrap flags. This is a usage error only if the node needs to bootstrap. */
   | { readonly kind: "wrong"; readonly problem: string };
+
+/** The role in which a node first starts. */
+export type StartRole = "voter" | "standby" | "witness";
 
 /** The bootstrap flags, and the flags that must be consistent with them. */
 export interface BootstrapFlags {
@@ -23,6 +28,7 @@ export interface BootstrapFlags {
   readonly restores: boolean;
   readonly join: readonly string[] | undefined;
   readonly standby: boolean;
+  readonly role?: StartRole | undefined;
   readonly initialCluster: readonly Target[] | undefined;
   readonly token: string;
   readonly node: string;
@@ -30,12 +36,17 @@ export interface BootstrapFlags {
   readonly listen: NodeUrl;
 }
 
+const standbyHelp = "--role standby requires --join with the URL of a running node of the cluster";
+
 /** The four bootstrap modes, for error messages. */
 const modesHelp =
   "--form (create a new cluster), --join URL (join through a running member), --standby (wait for `quorate member add`) " +
   "or --initial-cluster n1=URL,n2=URL… (create a cluster with other nodes)";
 
-/** Determines the bootstrap mode. An error is kept, and reported only if the node needs to bootstrap. */
+/**
+ * Determines the bootstrap mode. An error is kept, and reported only if the node needs to bootstrap. Throws a {@link
+ * UsageError} if the mode contradicts the role.
+ */
 export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   const words: BootstrapMode[] = [];
   if (flags.form) words.push({ kind: "form" });
@@ -45,7 +56,9 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
     words.push({ kind: "initial-cluster", members: flags.initialCluster, token: flags.token });
   }
   const [bootstrapMode = { kind: "none" }] = words;
+  for (const word of words) checkRole(flags.role, word);
   const problem =
+    (flags.role === "standby" && words.length === 0 ? standbyHelp : undefined) ??
     conflictOf(words) ??
     restoreProblem(flags, bootstrapMode) ??
     clusterProblem(flags) ??
@@ -80,6 +93,18 @@ export function listedUrl(bootstrapMode: BootstrapMode, node: NodeId | string): 
   return bootstrapMode.kind === "initial-cluster"
     ? bootstrapMode.members.find((member) => member.node === node)?.address
     : undefined;
+}
+
+function checkRole(role: StartRole | undefined, { kind }: BootstrapMode): void {
+  if (role === "standby" && kind !== "join") {
+    const difference = kind === "standby" ? " (a node with --standby serves nothing until it is added)" : "";
+    throw new UsageError(`${standbyHelp}, got --${kind}${difference}`);
+  }
+  if (role === "witness" && kind !== "join" && kind !== "standby") {
+    throw new UsageError(
+      `--role witness requires --join or --standby, got --${kind}; a witness joins a running cluster`,
+    );
+  }
 }
 
 function conflictOf(words: readonly BootstrapMode[]): string | undefined {

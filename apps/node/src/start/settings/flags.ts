@@ -12,6 +12,9 @@ export type FlagName =
   | "form"
   | "join"
   | "standby"
+  | "role"
+  | "zone"
+  | "leave-on-stop"
   | "initial-cluster"
   | "initial-cluster-token"
   | "restore"
@@ -68,6 +71,18 @@ export const flags: readonly Flag[] = [
   },
   { name: "join", value: "<urls>", description: "on first start, join a cluster through these members (URL[,URL])" },
   { name: "standby", value: undefined, description: "on first start, wait to be added by `quorate member add`" },
+  {
+    name: "role",
+    value: "<role>",
+    description:
+      "voter, standby (relays requests, stores no data) or witness (breaks ties of two voters) (default: voter)",
+  },
+  { name: "zone", value: "<name>", description: "failure domain of this node, such as a rack or an availability zone" },
+  {
+    name: "leave-on-stop",
+    value: undefined,
+    description: "on SIGTERM or SIGINT, first hand this node's vote to a standby; requires autopilot",
+  },
   {
     name: "initial-cluster",
     value: "<members>",

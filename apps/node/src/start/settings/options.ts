@@ -12,12 +12,13 @@ import {
   parseListenUrl,
   parsePeerUrl,
   parseSizeBytes,
+  zoneProblem,
 } from "@quorate/services/values";
 import { type TlsSettings, hasCertificate } from "../../net/tls/settings.ts";
 import type { FlagName } from "./flags.ts";
 import { type GivenFlags, UsageError } from "./sources.ts";
 import { tlsOf } from "./tls.ts";
-import { type BootstrapMode, bootstrapModeOf } from "./bootstrap-mode.ts";
+import { type BootstrapMode, type StartRole, bootstrapModeOf } from "./bootstrap-mode.ts";
 
 /** The validated options of a node. */
 export interface StartOptions {
@@ -32,6 +33,11 @@ export interface StartOptions {
   /** Authenticates the join request if the cluster has authentication enabled. */
   readonly token?: string | undefined;
   readonly bootstrapMode: BootstrapMode;
+  /** As given with --role. A standby may since have been promoted. */
+  readonly role?: StartRole | undefined;
+  readonly zone?: string | undefined;
+  /** Whether a stop signal means that the node will not return. */
+  readonly leavesOnStop?: boolean | undefined;
   /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
   /** Absolute paths. */
@@ -95,6 +101,9 @@ const schema = v.partial(
     form: yes,
     join: listOf(parsed(parsePeerUrl)),
     standby: yes,
+    role: oneOf(["voter", "standby", "witness"]),
+    zone: parsed(parseZone),
+    "leave-on-stop": yes,
     "initial-cluster": listOf(parsed(parseTarget)),
     "initial-cluster-token": v.pipe(
       text,
@@ -171,6 +180,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     restores: read.restore !== undefined,
     join: read.join,
     standby: read.standby ?? false,
+    role: read.role,
     node,
     initialCluster: read["initial-cluster"],
     token: read["initial-cluster-token"] ?? "quorate",
@@ -184,6 +194,9 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     listenHttp,
     advertiseUrl: read["advertise-url"],
     bootstrapMode,
+    role: read.role,
+    zone: read.zone,
+    leavesOnStop: read["leave-on-stop"],
     restore: read.restore && backupFiles(read.restore, read["passphrase-file"]),
     machineFiles: (read.machines ?? []).map((file) => resolve(file)),
     requestTimeoutMs: read["request-timeout"] ?? 5_000,
@@ -210,6 +223,12 @@ function parseTarget(text: string): Target {
   const [, node = "", address = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
   if (!namePattern.test(node)) throw new Error(`must be NAME=URL, such as n1=http://127.0.0.1:4270, got "${text}"`);
   return { node: node as NodeId, address: parsePeerUrl(address) };
+}
+
+function parseZone(text: string): string {
+  const problem = zoneProblem(text);
+  if (problem !== undefined) throw new Error(problem);
+  return text;
 }
 
 function sanitised(host: string): string {

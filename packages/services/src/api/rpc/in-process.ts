@@ -1,23 +1,8 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../auth/caller.ts";
+import type { CallEvents, ClientCall, Ending } from "../../relay/port.ts";
 import { failureOf } from "../failure.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";
-
-/** The client's callbacks for one call. None is invoked synchronously, and `ended` is invoked exactly once, last. */
-export interface CallEvents {
-  message(bytes: Buffer): void;
-  drained?(): void;
-  ended(how: { readonly kind: "ok" } | { readonly kind: "unsent" } | SessionFailure): void;
-}
-
-/** The client's end of a call, which carries encoded protobuf messages. */
-export interface ClientCall {
-  write(message: Uint8Array): boolean;
-  end(): void;
-  pause(): void;
-  resume(): void;
-  cancel(): void;
-}
 
 /** Has the shape of `Connection` in `@quorate/client/local`. */
 export interface InProcessConnection {
@@ -36,8 +21,6 @@ export interface InProcessOptions {
   readonly isServing?: () => boolean;
 }
 
-type Ending = Parameters<CallEvents["ended"]>[0];
-
 const healthPath = "/grpc.health.v1.Health/Check";
 
 /** Connects a client to a node in the same process, without a socket. Messages are delivered through the node's clock. */
@@ -50,7 +33,7 @@ export function inProcessConnection(server: RpcServer, options: InProcessOptions
     },
     isProxied: false,
     call(path, timeoutMs, events, trace) {
-      const metadata = { ...trace, authorization: options.authorization?.() };
+      const metadata = { authorization: options.authorization?.(), ...trace };
       const call: InProcessCall = new InProcessCall(server, path, timeoutMs ?? Number.POSITIVE_INFINITY, metadata, {
         message: (bytes) => events.message(bytes),
         drained: () => events.drained?.(),

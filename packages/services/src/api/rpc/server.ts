@@ -1,6 +1,14 @@
-import { isMalformed, lenient, operateMethod, services as definitions } from "@quorate/protos/codecs";
+import {
+  DecodeError,
+  type RelayCallRequestReceived,
+  isMalformed,
+  lenient,
+  operateMethod,
+  services as definitions,
+} from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import type { Credentials } from "../../auth/caller.ts";
+import { withCaller } from "../../auth/context.ts";
 import { anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
@@ -14,10 +22,14 @@ import { Lease } from "../operations/leases.ts";
 import { Lock } from "../operations/locks.ts";
 import { Machine } from "../operations/machines.ts";
 import { Maintenance } from "../operations/maintenance.ts";
+import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, rejection } from "../pipeline.ts";
+import { type ReceivedOperation, isRelayed, receivedSessionRequest } from "../relayed.ts";
+import { receivedRpc, relayStream, relayedRpc } from "./relayed-rpc.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
-import { invalid } from "../../base/error.ts";
+import { ServiceError, invalid } from "../../base/error.ts";
+import { RelayedClient, relayedForKey } from "../../relay/identity.ts";
 
 /** An RPC: its definition in the form that grpc-js uses, and its operation. */
 export interface Method extends Definition {
@@ -33,6 +45,8 @@ export interface RpcCall extends Stream<unknown, unknown>, Pick<Call, "peer"> {
   credentials(): Credentials;
 }
 
+export type ReceiveHttp = (request: Buffer) => ReceivedOperation;
+
 /** Serves the client RPCs of a node over any transport. The transport only decodes and encodes messages. */
 export class RpcServer {
   readonly services: Services;
@@ -42,8 +56,12 @@ export class RpcServer {
   readonly #sessions = new Set<Session>();
   #state: "open" | "draining" | "closed" = "open";
 
-  constructor(services: Services) {
+  readonly #receiveHttp: ReceiveHttp | undefined;
+
+  /** `receiveHttp` decodes the REST requests that other nodes relay. */
+  constructor(services: Services, receiveHttp?: ReceiveHttp) {
     this.services = services;
+    this.#receiveHttp = receiveHttp;
     this.pipeline = new Pipeline(services);
     // Each operation of a session, and each watch, is authorized separately.
     const Operate: StreamOperation<unknown, Buffer, Buffer> = {
@@ -54,7 +72,7 @@ export class RpcServer {
       permission: () => anyUser,
       serve: (context, _, stream) => new WatchStream(context, stream).ended,
     };
-    const table = { KV, Machine, Watch: { Watch }, Lease, Lock, Cluster, Maintenance, Auth, Autopilot };
+    const table = { KV, Machine, Watch: { Watch }, Lease, Lock, Cluster, Maintenance, Auth, Autopilot, Standby };
     const methods = Object.entries(table).flatMap(([service, operations]) =>
       Object.entries(lenient(definitions[service as keyof typeof table] as Record<string, Definition>)).map(
         ([name, definition]) => ({ ...definition, operation: (operations as Record<string, unknown>)[name] }),
@@ -68,30 +86,87 @@ export class RpcServer {
   }
 
   /** Serves a unary call. `bytes` is the size of the request, unless the transport has reserved memory for it. */
-  async unary({ path, operation: declared }: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
+  async unary(method: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
     const error = requestError(request, rpc);
-    const operation = (error === undefined ? declared : rejection) as Operation<unknown, object>;
+    const { services, pipeline } = this;
+    if (error === undefined && method.operation === Standby.Call && rpc.metadata(relayedForKey).length > 0) {
+      return await this.#serveRelayed(request as RelayCallRequestReceived, rpc, bytes);
+    }
+    const operation = (error === undefined ? method.operation : rejection) as Operation<unknown, object>;
+    const isRelayable = error === undefined && method.operation !== Standby.Call;
+    const toRelayed = isRelayable ? () => relayedRpc(services.name, method, request) : undefined;
+    const context = pipeline.contextFor(operation, rpc);
+    const output = await this.#invoke(
+      context,
+      operation,
+      error ?? request,
+      { name: method.path, toRelayed },
+      rpc,
+      bytes,
+    );
+    return { header: headerOf(services), ...output };
+  }
+
+  /** Runs an operation for the client of a node that is not a voter (G2). */
+  async #serveRelayed({ form, request }: RelayCallRequestReceived, rpc: RpcCall, bytes: number): Promise<object> {
+    const context = this.#relayedContext(rpc);
+    const { operation, input, encode, ...call } = this.#received(form, request);
+    return { response: encode(await this.#invoke(context, operation, input, call, rpc, bytes)) };
+  }
+
+  #received(form: string, request: Buffer): ReceivedOperation {
+    try {
+      if (form === "session") return receivedSessionRequest(request);
+      if (form === "http" && this.#receiveHttp !== undefined) return this.#receiveHttp(request);
+    } catch (error) {
+      throw error instanceof DecodeError ? malformedError(error) : error;
+    }
+    const method = this.methods.get(form);
+    if (method === undefined || method.responseStream) {
+      throw new ServiceError("MEMBER_OUTDATED", `${this.services.name} does not support the relayed call; update it`);
+    }
+    return receivedRpc(method, request, (output) => ({ header: headerOf(this.services), ...output }));
+  }
+
+  /** The context of the client whose call another node relays. The connection's own rights do not count. */
+  #relayedContext(rpc: RpcCall): RequestContext {
+    const { access, role, name } = this.services;
+    if (role.current !== "voter") throw new ServiceError("NOT_READY", `${name} is not a voter`);
+    const caller = new RelayedClient(
+      access,
+      access.callerWith(rpc.credentials()),
+      rpc.metadata(relayedForKey)[0] ?? "",
+    );
+    if (access.userIndex.users.isEnabled && !caller.hasTrustedRelay) {
+      throw new ServiceError("NOT_READY", `the node that relays this call is not registered with ${name}`);
+    }
+    return withCaller(this.services, caller);
+  }
+
+  async #invoke<Output>(
+    context: RequestContext,
+    operation: Operation<unknown, Output>,
+    input: unknown,
+    { name, idempotencyKey, toRelayed }: Pick<Call, "name" | "idempotencyKey" | "toRelayed">,
+    rpc: RpcCall,
+    bytes: number,
+  ): Promise<Output> {
     const { services, pipeline } = this;
     const cancellation = operation.blocks && new AbortController();
     const stopListening = cancellation && rpc.onClose(() => cancellation.abort());
     const call: Call = {
-      name: path,
+      name,
       deadline: deadlineOf(services.clock, operation.timeoutMs?.(services) ?? services.requestTimeoutMs, rpc.timeoutMs),
-      peer: rpc.peer,
+      idempotencyKey,
+      toRelayed,
+      peer: peerOf(context, rpc),
       signal: cancellation?.signal,
       isClosed: () => rpc.isClosed(),
       traceparent: services.tracing && rpc.metadata("traceparent"),
       tracestate: services.tracing && rpc.metadata("tracestate"),
     };
     try {
-      const output = await pipeline.invoke(
-        pipeline.contextFor(operation, rpc),
-        operation,
-        error ?? request,
-        call,
-        bytes,
-      );
-      return { header: headerOf(services), ...output };
+      return await pipeline.invoke(context, operation, input, call, bytes);
     } finally {
       // A call that ends normally closes too, which must not count as a cancellation.
       stopListening?.();
@@ -99,9 +174,14 @@ export class RpcServer {
   }
 
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
-  async stream({ path, operation: declared }: Method, request: unknown, rpc: RpcCall): Promise<void> {
+  async stream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
+    const { path } = method;
     const error = requestError(request, rpc);
-    const operation = declared as StreamOperation<unknown, unknown, unknown>;
+    const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
+    // A session stays on this node, and its operations are relayed one by one.
+    if (error === undefined && path !== operateMethod.path && isRelayed(this.services, operation, request)) {
+      return await relayStream(this.#streamContext(rpc), method, request, rpc);
+    }
     const context = await this.open(
       path,
       (error === undefined ? operation : rejection) as typeof operation,
@@ -114,9 +194,14 @@ export class RpcServer {
 
   /** Authorizes the start of a stream. The caller is always identified, since authentication may be enabled while it is open. */
   async open<Input>(path: string, rule: AccessRule<Input>, input: Input, rpc: RpcCall): Promise<RequestContext> {
-    const context = this.pipeline.contextFor({ needsCaller: true }, rpc);
-    await authorize(context, rule, input, { name: path, peer: rpc.peer });
+    const context = this.#streamContext(rpc);
+    await authorize(context, rule, input, { name: path, peer: peerOf(context, rpc) });
     return context;
+  }
+
+  #streamContext(rpc: RpcCall): RequestContext {
+    if (rpc.metadata(relayedForKey).length > 0) return this.#relayedContext(rpc);
+    return this.pipeline.contextFor({ needsCaller: true }, rpc);
   }
 
   /** Tells the clients of all current and future sessions to move to another node. */
@@ -138,6 +223,11 @@ export class RpcServer {
     if (this.#state === "closed") session.close();
     return session.ended.finally(() => this.#sessions.delete(session));
   }
+}
+
+/** The certificate of a relaying node says nothing about its client, whose permissions must be current (R27). */
+function peerOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
+  return caller instanceof RelayedClient ? undefined : rpc.peer;
 }
 
 function requestError(request: unknown, rpc: RpcCall): Error | undefined {

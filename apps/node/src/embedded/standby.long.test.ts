@@ -1,0 +1,160 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { defineMachine } from "@quorate/machine";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { addAdministrator, testNodes } from "./cluster.test-support.ts";
+import type { OpenNode } from "./open.ts";
+
+const patiently = { timeout: 30_000, interval: 25 };
+
+function clientOf({ url }: OpenNode, token?: string): Client {
+  const client = connect({ endpoints: [url], token, discovery: false, timeoutMs: 30_000 });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+const text = async (client: Pick<Client, "get">, key: string): Promise<string> =>
+  Buffer.from((await client.get(key))?.value ?? []).toString();
+
+const standbysOf = async (node: Pick<Client, "members">): Promise<string[]> =>
+  ((await node.members()).standbys ?? []).map(({ name }) => name);
+
+const untilRole = (node: OpenNode, role: string): Promise<void> =>
+  vi.waitFor(
+    async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]),
+    patiently,
+  );
+
+it("serves keys, watches and locks through a voter, and runs transitions there", async () => {
+  const { start } = testNodes();
+  const machineOn = (node: string) =>
+    defineMachine({
+      name: "where",
+      initial: {},
+      transitions: { ask: { apply: (state) => ({ state, output: node }) } },
+    });
+  const voter = await start("a", { machines: [machineOn("a")], zone: "east" });
+  const standby = await start("s", {
+    join: [voter.url],
+    role: "standby",
+    zone: "west",
+    machines: [machineOn("s")],
+    http: "http://127.0.0.1:0",
+  });
+  expect(await standby.members()).toMatchObject({
+    members: [{ name: "a", zone: "east" }],
+    standbys: [{ name: "s", zone: "west", role: "standby" }],
+  });
+  expect(await standby.machine("where", "1").execute("ask")).toMatchObject({ output: "a" });
+
+  const events = await fetch(`${standby.httpUrl}/v1/watch?key=k`);
+  for (const client of [standby, clientOf(standby)]) {
+    const value = String(client === standby);
+    const watch = client.watch({ key: "k" });
+    await client.put("k", value);
+    for await (const event of watch) if (event.type === "put" && Buffer.from(event.value).toString() === value) break;
+    const held = await voter.lock("l");
+    const waiting = client.lock("l");
+    await vi.waitFor(
+      async () => expect(await (await fetch(`${standby.httpUrl}/v1/locks/l`)).json()).toMatchObject({ waiting: 1 }),
+      patiently,
+    );
+    await held.release();
+    const next = await waiting;
+    expect(next.fence).toBeGreaterThan(held.fence);
+    await next.release();
+  }
+  let received = "";
+  for await (const chunk of events.body ?? []) {
+    received += Buffer.from(chunk).toString();
+    if (received.includes('"value":"false"')) break;
+  }
+  expect(received).toContain('"value":"false"');
+  expect(await standby.status()).toMatchObject({
+    role: "standby",
+    stage: "blank",
+    registers: 0,
+    clusterId: (await voter.status()).clusterId,
+  });
+  expect((await voter.status()).epoch).toBe(1);
+
+  await standby.close();
+  expect(await standbysOf(voter)).toEqual([]);
+});
+
+it("is promoted in place, and restarts with the same options after the node in `join` is gone", async () => {
+  const { start, directoryOf } = testNodes();
+  const first = await start("a");
+  const token = await addAdministrator(first);
+  await first.auth.change({ enabled: true });
+  await first.put("k", "1");
+  const options = { join: [first.url], role: "standby", zone: "z" } as const;
+  const [promoted, other] = await Promise.all([start("b", { ...options, token }), start("c", { ...options, token })]);
+  const client = clientOf(promoted, token);
+  expect(await text(client, "k")).toBe("1");
+
+  await client.replaceMember("a", "b", promoted.url);
+  expect(await first.closed).toEqual({ reason: "removed" });
+  await untilRole(promoted, "voter");
+  await other.put("k", "2");
+  expect(await text(client, "k")).toBe("2");
+  await vi.waitFor(() => expect(existsSync(join(directoryOf("b"), "quorate-standby.json"))).toBe(false), patiently);
+  await other.close();
+  await promoted.close();
+
+  // Neither needs the administrator's token again.
+  const [voter, standby] = await Promise.all([start("b", options), start("c", options)]);
+  expect(await text(standby, "k")).toBe("2");
+  expect(await voter.members()).toMatchObject({ members: [{ name: "b", zone: "z" }], standbys: [{ name: "c" }] });
+  await expect(clientOf(standby).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await expect(clientOf(standby).status(standby.url)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+});
+
+it("becomes a standby with a new store when it is removed, if it was started as one", async () => {
+  const { start, directoryOf } = testNodes();
+  const voter = await start("a");
+  const node = await start("s", { join: [voter.url], role: "standby" });
+  const stores = new Set<string>();
+  for (const value of ["1", "2"]) {
+    stores.add((await node.status()).storeId);
+    await voter.addMember("s", node.url);
+    await untilRole(node, "voter");
+    await node.put("k", value);
+    await voter.removeMember("s");
+    await untilRole(node, "standby");
+    expect(await text(node, "k")).toBe(value);
+    expect(await node.status()).toMatchObject({ stage: "blank", registers: 0 });
+  }
+  expect(stores.size).toBe(2);
+  expect(existsSync(join(directoryOf("s"), "quorate-removed.json"))).toBe(false);
+});
+
+it("relays through a witness, also if authentication is enabled after it has joined", async () => {
+  const { start } = testNodes();
+  const a = await start("a");
+  const b = await start("b", { join: [a.url] });
+  const witness = await start("w", { join: [a.url], role: "witness" });
+  await witness.put("k", "1");
+  const token = await addAdministrator(witness);
+  await witness.auth.change({ enabled: true });
+  await expect(clientOf(witness).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await a.close();
+  await clientOf(witness, token).put("k", "2");
+  expect(await text(b, "k")).toBe("2");
+  await b.close();
+  await witness.close();
+  await expect(start("w", { join: [a.url], role: "voter" })).rejects.toThrow(
+    "w is a witness of its cluster, got role voter",
+  );
+});
+
+it("rejects the name of a member", async () => {
+  const { start, directoryOf } = testNodes();
+  const voter = await start("a");
+  await expect(
+    start("other", { name: "a", dir: directoryOf("other"), join: [voter.url], role: "standby" }),
+  ).rejects.toMatchObject({
+    reason: "MEMBER_EXISTS",
+  });
+});

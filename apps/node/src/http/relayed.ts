@@ -1,0 +1,93 @@
+import { type ReceivedOperation, type RelayedRequest, ServiceError, invalid } from "@quorate/services/internal";
+import * as v from "valibot";
+import { readQuery } from "./query.ts";
+import type { Decoded, Route } from "./route.ts";
+
+// The form in which a REST request travels to a voter (G2): as it was received, so that the voter parses it with its own
+// route, and no option can be lost on the way. The relaying node renders the operation's output.
+
+const text = v.string();
+const headerNames = ["if-match", "if-none-match"] as const;
+
+const envelope = v.object({
+  route: text,
+  params: v.record(text, text),
+  query: v.record(text, v.union([text, v.array(text)])),
+  headers: v.record(v.picklist(headerNames), text),
+  idempotencyKey: v.optional(text),
+});
+
+/** The parts of a request that an operation's input can depend on. */
+export interface RawRequest extends Pick<Decoded, "params" | "headers"> {
+  readonly query: unknown;
+  readonly body: Uint8Array;
+  readonly idempotencyKey: string | undefined;
+}
+
+/** Probes and metrics, which are not under `/v1/`, describe the node that receives them. */
+export function isRelayable({ path }: Route): boolean {
+  return path.startsWith("/v1/");
+}
+
+/** One line of JSON, followed by the body. */
+export function relayedHttp(route: Route, { body, headers, ...rest }: RawRequest): RelayedRequest<unknown> {
+  const conditions = Object.fromEntries(headerNames.map((name) => [name, headers[name]]));
+  const head = Buffer.from(`${JSON.stringify({ ...rest, route: route.id, headers: conditions })}\n`);
+  return { form: "http", request: Buffer.concat([head, body]), isRead: route.method === "GET", decode: decodeOutput };
+}
+
+/** Returns the decoder of the requests that {@link relayedHttp} encodes. */
+export function httpReceiver(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
+  return (request) => {
+    const end = request.indexOf("\n");
+    const {
+      route: id,
+      params: given,
+      query,
+      headers,
+      idempotencyKey,
+    } = envelopeIn(request.subarray(0, Math.max(0, end)));
+    const route = routes.find((each) => each.id === id);
+    const unknown = Object.keys(query).find((name) => !Object.hasOwn(route?.query ?? {}, name));
+    if (route === undefined || !("operation" in route) || !isRelayable(route) || unknown !== undefined) {
+      throw new ServiceError("MEMBER_OUTDATED", "the voter does not support the relayed REST request; update it");
+    }
+    const names = [...route.path.replace("*", ":key").matchAll(/:(\w+)/g)].map(([, name = ""]) => name);
+    const input = route.input({
+      params: Object.fromEntries(names.map((name) => [name, given[name] ?? ""])) as Decoded["params"],
+      query: readQuery(route.query ?? {}, { query, url: "" }),
+      body: route.body?.read(request.subarray(end + 1)),
+      headers,
+    });
+    const { operation, method, path } = route;
+    return { name: `${method} ${path}`, operation, input, idempotencyKey, encode: encodeOutput };
+  };
+}
+
+function envelopeIn(line: Buffer): v.InferOutput<typeof envelope> {
+  try {
+    return v.parse(envelope, JSON.parse(line.toString()));
+  } catch {
+    throw invalid("request", "the relayed REST request is malformed; only nodes of the cluster may send it");
+  }
+}
+
+function encodeOutput(output: unknown): Buffer {
+  return Buffer.from(JSON.stringify({ output: withBase64(output) }));
+}
+
+/** A replacer function would come too late: `Buffer.toJSON` first makes an array of all bytes. */
+function withBase64(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) {
+    return { $base64: Buffer.from(value.buffer, value.byteOffset, value.length).toString("base64") };
+  }
+  if (Array.isArray(value)) return value.map(withBase64);
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withBase64(field)]));
+}
+
+function decodeOutput(response: Buffer): unknown {
+  const revive = (_: string, value: { readonly $base64?: string } | null): unknown =>
+    value?.$base64 === undefined ? value : Buffer.from(value.$base64, "base64");
+  return (JSON.parse(response.toString(), revive) as { output: unknown }).output;
+}

@@ -1,0 +1,38 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Services } from "@quorate/services/internal";
+import type { GrpcServer } from "../../grpc/server.ts";
+import type { Host } from "../host.ts";
+
+/** How long an embedding program's own calls, and then the update of the directory, may delay a standby's shutdown. */
+const withdrawMs = 1_000;
+
+/** How long a voter that leaves waits for a standby to take over. */
+const leaveMs = 60_000;
+
+interface Surroundings {
+  readonly grpc: Pick<GrpcServer, "drain">;
+  readonly host: Pick<Host, "begun">;
+}
+
+/** Tells the cluster that this node is stopping. A voter that will not return hands its vote to a standby (G7). */
+export async function depart(services: Services, surroundings: Surroundings, isLeaving: boolean): Promise<void> {
+  const { role, autopilot, clock, log, name } = services;
+  if (role.current === undefined) return;
+  if (role.current === "standby") await withdraw(services, surroundings);
+  if (!isLeaving) return;
+  // The program's pending calls need this node to be a member.
+  await Promise.race([surroundings.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
+  if (await autopilot.leave(clock.now() + leaveMs)) return;
+  log.warn(`${name} could not hand over its vote, and remains a member; \`quorate autopilot status\` shows the reason`);
+}
+
+/** Takes a standby off the list, so that nothing promotes it. */
+async function withdraw({ relay, health, watchers, clock }: Services, { grpc, host }: Surroundings): Promise<void> {
+  // Voters reject the calls of a standby that is not listed, so its clients must move first.
+  health.stop();
+  await Promise.race([host.begun, sleep(withdrawMs, undefined, { ref: false })]);
+  grpc.drain();
+  watchers.drain();
+  relay.drain();
+  await relay.registration.withdraw(clock.now() + withdrawMs);
+}

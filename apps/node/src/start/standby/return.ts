@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { levelOf, rolesLevel } from "@quorate/membership";
+import { type Retirement, askAboutRetirement, viewOf } from "@quorate/services/internal";
+import { damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
+import type { Contacts, StandbyNode } from "./serve.ts";
+
+// Turns a removed member into a standby with a new store (G8).
+
+/** The pause between two rounds of questions to the members. */
+const retryMs = 500;
+
+type Removed = Pick<StandbyNode, "services" | "replica" | "options">;
+
+/** Whether a removed member becomes a standby: it was started as one, or autopilot replaced it. Otherwise it exits. */
+export async function returnsAsStandby(node: Removed): Promise<boolean> {
+  const { configuration } = node.replica.status();
+  if (configuration === undefined || levelOf(configuration) < rolesLevel) return false;
+  const { role, bootstrapMode } = node.options;
+  return role === "standby" || bootstrapMode.kind === "registered" || (await ask(node)).isInvited === true;
+}
+
+/** Waits until the removed store is no longer needed, and erases it. Resolves with the way back to the cluster. */
+export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
+  const { replica, options, address, signal, log } = node;
+  const { dataDirectory: directory, name } = options;
+  log.info(`${name} was removed from the cluster; it becomes a standby once the members have confirmed that`);
+  let retirement = await ask(node);
+  for (let isLogged = false; !retirement.mayErase; retirement = await ask(node)) {
+    if (retirement.isRejected && !isLogged) {
+      isLogged = true;
+      log.warn(
+        `the members no longer accept the token of ${name}; set QUORATE_TOKEN_FILE to a file with an administrator's token`,
+      );
+    }
+    await sleep(retryMs, undefined, { signal });
+  }
+  signal.throwIfAborted();
+  const { cluster, members } = retirement.view;
+  const seeds = [...new Set([...members.map((member) => member.address), ...seedsIn(node)])];
+  // Written first: with a blank store and without this file, a restart with --form would create another cluster.
+  await standbyNote.write(directory, { cluster, url: address, seeds });
+  await memberNote.remove(directory);
+  await damageNote.remove(directory);
+  await replica.reformat();
+  await removedNote.remove(directory);
+  log.info({ storeId: replica.status().store }, `erased the store of ${name}`);
+  return { cluster, seeds };
+}
+
+function ask(node: Removed): Promise<Retirement> {
+  const { relay, access } = node.services;
+  const { cluster = "", configuration, store } = node.replica.status();
+  if (configuration === undefined) throw new Error("internal error: a removed store has no configuration");
+  const self = { store, token: access.pass };
+  return askAboutRetirement(relay.registration, self, viewOf(cluster, configuration), seedsIn(node));
+}
+
+/** The URLs on the command line, in case all members that the store knows are gone. */
+function seedsIn({ options: { bootstrapMode } }: Removed): readonly string[] {
+  if (bootstrapMode.kind === "initial-cluster") return bootstrapMode.members.map(({ address }) => address);
+  return "urls" in bootstrapMode ? bootstrapMode.urls : [];
+}

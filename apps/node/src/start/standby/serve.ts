@@ -1,0 +1,110 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import type { ServiceError, Services } from "@quorate/services/internal";
+import { ExitCode } from "../../base/exit-code.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
+import type { Bootstrap } from "../joining/context.ts";
+import { type StandbyNote, standbyNote } from "../member-note.ts";
+import { saveMemberToken } from "../security/member-token.ts";
+
+/** How often a standby checks its own state. */
+const pollMs = 50;
+/** A name that stays taken for this long belongs to a standby that is running. */
+const takenMsMax = 30_000;
+
+/** Reasons that no retry can fix. */
+const permanentReasons: ReadonlySet<string> = new Set([
+  "INVALID_ARGUMENT",
+  "CLUSTER_ID_MISMATCH",
+  "MEMBER_EXISTS",
+  "MEMBER_OUTDATED",
+  "VALUE_TOO_LARGE",
+]);
+
+/** A node that can be a standby. */
+export interface StandbyNode extends Bootstrap {
+  readonly services: Services;
+  /** Explains why a URL is unreachable; resolves with an empty string if the cause is unknown. */
+  readonly diagnose: (url: string) => Promise<string>;
+}
+
+/** How a standby finds its cluster. `cluster` is undefined until it has registered once. */
+export interface Contacts {
+  readonly cluster?: string | undefined;
+  readonly seeds: readonly string[];
+}
+
+/**
+ * Registers a node with a blank store and lets it relay calls (G1, G2). Calls `onReady` when it first can serve, and
+ * resolves when a membership change has made it a member. Rejects with a {@link StartRefusal} if its first registration
+ * can never succeed.
+ */
+export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onReady: () => void): Promise<void> {
+  const { services, replica, options, address, signal, log } = node;
+  const { role, relay, access } = services;
+  const { dataDirectory: directory, name } = options;
+  if (contacts.cluster === undefined && contacts.seeds.every((url) => url === address)) {
+    const message = `--join ${address} points to ${name} itself; pass the URL of a running node of the cluster`;
+    throw new StartRefusal(ExitCode.usage, "INVALID_ARGUMENT", message);
+  }
+  await saveMemberToken(directory, access);
+  const failures = new RegistrationFailures(node, () => contacts.cluster === undefined && role.view === undefined);
+  relay.registration.onError = (error, url) => failures.add(error, url);
+  relay.registration.becomeStandby({ url: address, ...contacts });
+  let saved: StandbyNote | undefined;
+  let isReady = false;
+  const keepNote = async (): Promise<void> => {
+    const note = role.view && { cluster: role.view.cluster, url: address, seeds: relay.registration.seeds };
+    if (note === undefined || isDeepStrictEqual(note, saved)) return;
+    await standbyNote.write(directory, note);
+    saved = note;
+  };
+  for (; role.current === "standby"; await sleep(isReady ? 4 * pollMs : pollMs, undefined, { signal })) {
+    if (failures.refusal !== undefined) throw failures.refusal;
+    const { stage } = replica.status();
+    if (stage.kind === "retired" && stage.removed) return;
+    if (stage.kind === "retired") {
+      await replica.reformat();
+      log.warn({ storeId: replica.status().store }, `the promotion of ${name} was aborted; it remains a standby`);
+    }
+    // A full disk must not stop a node that stores nothing. The next round tries again.
+    await keepNote().catch((error: unknown) => log.debug({ err: error }, "failed to write quorate-standby.json"));
+    if (isReady || !role.isServing) continue;
+    isReady = true;
+    log.info({ clusterId: role.view?.cluster, storeId: replica.status().store }, "running as a standby of the cluster");
+    onReady();
+  }
+}
+
+/** Logs each distinct failure of a registration once, and decides whether to give up. */
+class RegistrationFailures {
+  refusal: StartRefusal | undefined;
+  readonly #node: StandbyNode;
+  readonly #isFirst: () => boolean;
+  /** The last logged reason, by URL. */
+  readonly #logged = new Map<string, string>();
+  #takenSince: number | undefined;
+
+  constructor(node: StandbyNode, isFirst: () => boolean) {
+    this.#node = node;
+    this.#isFirst = isFirst;
+  }
+
+  add({ reason, message }: ServiceError, url: string): void {
+    const { options, log, diagnose } = this.#node;
+    if (reason === "NAME_EXISTS") this.#takenSince ??= performance.now();
+    const isTaken = reason === "NAME_EXISTS" && performance.now() - (this.#takenSince ?? 0) > takenMsMax;
+    if (this.#isFirst() && (isTaken || permanentReasons.has(reason))) {
+      this.refusal = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
+    }
+    if (this.#logged.get(url) === reason || this.refusal !== undefined) return;
+    if (this.#logged.size >= 256) this.#logged.clear();
+    this.#logged.set(url, reason);
+    const isDenied = reason === "UNAUTHENTICATED" || reason === "PERMISSION_DENIED";
+    const hint = isDenied ? "; to register, set QUORATE_TOKEN_FILE to a file with an administrator's token" : "";
+    const cause = reason === "MEMBER_UNREACHABLE" ? diagnose(url) : Promise.resolve(hint);
+    void cause.then((more) =>
+      log.warn({ url, reason }, `cannot register with the cluster yet, retrying: ${message}${more}`),
+    );
+  }
+}

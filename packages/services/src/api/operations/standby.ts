@@ -1,0 +1,136 @@
+import type { MemberReceived, RegisterRequestReceived } from "@quorate/protos/codecs";
+import type { RequestContext } from "../../assembly/services.ts";
+import { hashOf } from "../../auth/caller.ts";
+import { accessRegister } from "../../auth/content.ts";
+import { allow } from "../../auth/context.ts";
+import { keysOf, presentsKey } from "../../auth/peer-keys.ts";
+import { administrator, anyUser, everything, nothing } from "../../auth/required-permissions.ts";
+import { ServiceError, invalid } from "../../base/error.ts";
+import { UrlError, parsePeerUrl } from "../../base/url.ts";
+import { type Registration, encodeDirectory } from "../../directory/content.ts";
+import type { ClusterView } from "../../directory/local-role.ts";
+import { zoneProblem } from "../../directory/zone.ts";
+import { viewOf, wireView } from "../../relay/view.ts";
+import type { Service } from "../operation.ts";
+
+/** The total length of the machine names in one entry. */
+const machinesLengthMax = 2_048;
+
+// Register and Heartbeat authorize their callers themselves: they also accept the token of a node that is not listed.
+export const Standby: Service<"Standby"> = {
+  Register: {
+    permission: () => nothing,
+    needsCaller: true,
+    async run(context, request, { deadline }) {
+      const { access, directory } = context;
+      const { cluster } = ownView(context);
+      if (request.clusterId !== "" && request.clusterId !== cluster) {
+        const message = `${context.name} belongs to cluster ${cluster}, but the node has registered with cluster ${request.clusterId}`;
+        throw new ServiceError("CLUSTER_ID_MISMATCH", `${message}; to move it, start it with an empty data directory`);
+      }
+      // Current users decide, because a registration that passes for anonymous would outlive `auth enable`.
+      await Promise.all([access.ask(deadline), directory.refresh()]);
+      if (!isKnown(context, request)) allow(context, "/quorate.v1.Standby/Register", administrator);
+      const node = registrationIn(request);
+      await (request.stopping ? directory.deregister(node.store, deadline) : directory.register(node, deadline));
+      return { view: wireView(ownView(context)) };
+    },
+  },
+  Heartbeat: {
+    permission: () => nothing,
+    needsCaller: true,
+    async run(context, { storeId, token, directoryVersion, usersVersion, readUsers }, { deadline }) {
+      const { access, directory, role, clock } = context;
+      const { cluster } = ownView(context);
+      const hash = hashOf(token);
+      const isRegistered = (): boolean => directory.storeOfToken(hash) === storeId;
+      if (readUsers && role.relays) throw new ServiceError("NOT_READY", `${context.name} is not a voter`);
+      // The caller may have registered, or been invited, through another voter a moment ago.
+      const isCurrent = isRegistered() || (role.isServing && (await directory.refresh().then(yes, no)));
+      const askedAt = clock.now();
+      const users = readUsers ? await context.replica().read(accessRegister, deadline) : undefined;
+      if (readUsers) access.heardOf(users, askedAt);
+      // The caller is authorized after the read, with the users that it would receive.
+      const isEnabled = access.userIndex.users.isEnabled;
+      const invitation = directory.entries.find(({ kind, store }) => kind === "absent" && store === storeId);
+      const isNode = !isEnabled || context.caller.known?.isNode === true;
+      if (!isNode && invitation?.tokenHash !== hash) {
+        if (!isCurrent)
+          throw new ServiceError("NOT_READY", `${context.name} cannot identify the caller without a quorum`);
+        allow(context, "/quorate.v1.Standby/Heartbeat", everything);
+      }
+      if (isRegistered()) directory.heard(storeId);
+      const { version, entries } = directory;
+      const isNewer = version > Number(directoryVersion);
+      return {
+        view: wireView(ownView(context)),
+        storeId: context.replica().status().store,
+        serving: role.current === "voter" && role.isServing && isCurrent,
+        registered: isRegistered() && !entries.some((entry) => entry.store === storeId && entry.isSuspect === true),
+        invited: invitation !== undefined,
+        directory: isNode ? { version, payload: isNewer ? encodeDirectory(cluster, entries) : undefined } : null,
+        users:
+          isNode && users !== undefined && users.version > Number(usersVersion)
+            ? { version: users.version, payload: users.payload }
+            : null,
+      };
+    },
+  },
+  // RpcServer runs the operation inside. This entry answers only a call that names no client.
+  Call: {
+    permission: () => anyUser,
+    run: () =>
+      Promise.reject(invalid("quorate-relayed-for", "a relayed call must have the metadata quorate-relayed-for")),
+  },
+};
+
+const [yes, no] = [() => true, () => false];
+
+/** The configuration of this member, or what this standby has heard. */
+function ownView({ replica, role, name }: RequestContext): ClusterView {
+  const { cluster, configuration, stage } = replica().status();
+  if (stage.kind === "member" && cluster !== undefined && configuration !== undefined)
+    return viewOf(cluster, configuration);
+  if (role.current === "standby" && role.view !== undefined) return role.view;
+  throw new ServiceError("NOT_READY", `${name} is not a member of a cluster`);
+}
+
+/** Whether the request proves that it comes from a node of this cluster. */
+function isKnown(
+  { access, directory, replica }: RequestContext,
+  { token, peerKeys }: RegisterRequestReceived,
+): boolean {
+  const hash = hashOf(token);
+  if (access.userIndex.ofToken(hash)?.isNode === true) return true;
+  if (directory.entries.some(({ kind, tokenHash }) => kind === "absent" && tokenHash === hash)) return true;
+  const key = keysOf(access.userIndex.users.peerKeys, replica().status().cluster)?.current;
+  return key !== undefined && presentsKey(peerKeys, key);
+}
+
+function registrationIn({ node, token, machines }: RegisterRequestReceived): Registration {
+  if (node === null) throw invalid("node", "node is required");
+  const { name, storeId: store, zone } = node;
+  if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name)) {
+    throw invalid("name", "a node's name must be 1 to 64 letters, digits, dots, dashes or underscores");
+  }
+  if (!/^[!-~]{1,64}$/.test(store)) throw invalid("store_id", "store_id must be 1 to 64 printable characters");
+  if (token.length < 16) throw invalid("token", `token must have at least 16 characters, got ${token.length}`);
+  const problem = zone === "" ? undefined : zoneProblem(zone);
+  if (problem !== undefined) throw invalid("zone", `zone ${problem}`);
+  const { length } = machines.join(",");
+  if (length > machinesLengthMax) {
+    throw invalid(
+      "machines",
+      `the names of a standby's machines must total at most ${machinesLengthMax} characters, got ${length}`,
+    );
+  }
+  return { name, url: urlOf(node), store, zone: zone || undefined, machines, tokenHash: hashOf(token) };
+}
+
+function urlOf({ peerUrl }: MemberReceived): string {
+  try {
+    return parsePeerUrl(peerUrl);
+  } catch (error) {
+    throw error instanceof UrlError ? invalid("peer_url", error.message) : error;
+  }
+}

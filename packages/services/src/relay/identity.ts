@@ -1,0 +1,75 @@
+import type { Access } from "../auth/access.ts";
+import { Caller, type Credentials, system } from "../auth/caller.ts";
+import type { Identity } from "../auth/user-index.ts";
+import { invalid } from "../base/error.ts";
+import type { Metadata } from "./port.ts";
+
+// Carries the identity of a client from the node that relays its call to the voter that authorizes it (G2, R27).
+
+/** The metadata key of the client's credentials. */
+export const relayedForKey = "quorate-relayed-for";
+
+/** A client's credentials as the relaying node saw them. */
+interface Presented {
+  readonly authorization?: string | undefined;
+  readonly certified?: string | undefined;
+  readonly from: string;
+  readonly isNode?: boolean | undefined;
+  readonly unlessUser?: readonly string[] | undefined;
+}
+
+/** The metadata with which a node authenticates itself. */
+export function ownMetadata({ pass }: { readonly pass: string | undefined }): Metadata {
+  return pass === undefined ? {} : { authorization: `Bearer ${pass}` };
+}
+
+/** The metadata of a call that this node relays for `caller`. */
+export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
+  const own = ownMetadata(access);
+  const { authorization, certified, from, isNode, unlessUser } = caller.credentials;
+  const presented: Presented =
+    caller === system
+      ? { authorization: own["authorization"], from: "in-process" }
+      : { authorization, certified: certified(), from: from(), isNode, unlessUser };
+  return { ...own, [relayedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
+}
+
+/**
+ * The client of a relayed call. The relaying node vouches for its certificate, so it is identified only as long as that
+ * node is authenticated. It never has the rights of that node.
+ */
+export class RelayedClient extends Caller {
+  readonly #relay: Caller;
+
+  /** Throws INVALID_ARGUMENT if `metadata` is malformed. */
+  constructor(access: Pick<Access, "userIndex">, relay: Caller, metadata: string) {
+    super(() => access.userIndex, credentialsIn(metadata, relay));
+    this.#relay = relay;
+  }
+
+  get hasTrustedRelay(): boolean {
+    return this.#relay.known?.isNode === true;
+  }
+
+  override get known(): Identity | undefined {
+    return this.hasTrustedRelay ? super.known : undefined;
+  }
+}
+
+function credentialsIn(metadata: string, relay: Caller): Credentials {
+  const { authorization, certified, from, isNode = false, unlessUser = [] } = parse(metadata);
+  return { authorization, certified: () => certified, from: () => `${from} via ${relay.from()}`, isNode, unlessUser };
+}
+
+function parse(metadata: string): Presented {
+  try {
+    const presented = JSON.parse(Buffer.from(metadata, "base64url").toString()) as Presented;
+    const { authorization = "", certified = "", from, isNode = false, unlessUser = [] } = presented;
+    const texts = [authorization, certified, from, ...unlessUser];
+    const isValid = Array.isArray(unlessUser) && typeof isNode === "boolean";
+    if (isValid && texts.every((text) => typeof text === "string")) return presented;
+  } catch {
+    // Reported below.
+  }
+  throw invalid(relayedForKey, `the metadata ${relayedForKey} is malformed; only nodes of the cluster may send it`);
+}

@@ -1,0 +1,33 @@
+import { type Configuration, type Member, type Role, levelOf, roleFields, roleOf } from "@quorate/membership";
+import type { ClusterView as WireView, ClusterViewReceived, MemberReceived } from "@quorate/protos/codecs";
+import type { ClusterView } from "../directory/local-role.ts";
+
+/** The view of a member. */
+export function viewOf(cluster: string, configuration: Configuration): ClusterView {
+  const common = { cluster, epoch: configuration.epoch, level: levelOf(configuration) };
+  return configuration.kind === "stable"
+    ? { ...common, members: configuration.members, joining: [] }
+    : { ...common, members: configuration.old, joining: configuration.new };
+}
+
+export function wireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
+  const wire = (member: Member) => ({
+    name: member.node,
+    storeId: member.store,
+    peerUrl: member.address,
+    role: roleOf(member),
+  });
+  return { clusterId: cluster, epoch, level, members: members.map(wire), joining: joining.map(wire) };
+}
+
+export function viewIn({ clusterId, epoch, level, members, joining }: ClusterViewReceived): ClusterView {
+  const member = ({ name, storeId, peerUrl, role }: MemberReceived): Member =>
+    ({ node: name, store: storeId, address: peerUrl, ...roleFields(role as Role) }) as Member;
+  return {
+    cluster: clusterId,
+    epoch: Number(epoch),
+    level,
+    members: members.map(member),
+    joining: joining.map(member),
+  };
+}

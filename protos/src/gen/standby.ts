@@ -1,0 +1,71 @@
+import type * as grpc from '@grpc/grpc-js';
+import type { MessageTypeDefinition } from '@grpc/proto-loader';
+
+import type { AbortRequest as _quorate_v1_AbortRequest, AbortRequest__Output as _quorate_v1_AbortRequest__Output } from './quorate/v1/AbortRequest.ts';
+import type { AbortResponse as _quorate_v1_AbortResponse, AbortResponse__Output as _quorate_v1_AbortResponse__Output } from './quorate/v1/AbortResponse.ts';
+import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output as _quorate_v1_ChangeOptions__Output } from './quorate/v1/ChangeOptions.ts';
+import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from './quorate/v1/ChangeProgress.ts';
+import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _quorate_v1_ClusterDefinition } from './quorate/v1/Cluster.ts';
+import type { ClusterView as _quorate_v1_ClusterView, ClusterView__Output as _quorate_v1_ClusterView__Output } from './quorate/v1/ClusterView.ts';
+import type { HeartbeatRequest as _quorate_v1_HeartbeatRequest, HeartbeatRequest__Output as _quorate_v1_HeartbeatRequest__Output } from './quorate/v1/HeartbeatRequest.ts';
+import type { HeartbeatResponse as _quorate_v1_HeartbeatResponse, HeartbeatResponse__Output as _quorate_v1_HeartbeatResponse__Output } from './quorate/v1/HeartbeatResponse.ts';
+import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member__Output } from './quorate/v1/Member.ts';
+import type { MemberAddRequest as _quorate_v1_MemberAddRequest, MemberAddRequest__Output as _quorate_v1_MemberAddRequest__Output } from './quorate/v1/MemberAddRequest.ts';
+import type { MemberChangeRequest as _quorate_v1_MemberChangeRequest, MemberChangeRequest__Output as _quorate_v1_MemberChangeRequest__Output } from './quorate/v1/MemberChangeRequest.ts';
+import type { MemberListRequest as _quorate_v1_MemberListRequest, MemberListRequest__Output as _quorate_v1_MemberListRequest__Output } from './quorate/v1/MemberListRequest.ts';
+import type { MemberListResponse as _quorate_v1_MemberListResponse, MemberListResponse__Output as _quorate_v1_MemberListResponse__Output } from './quorate/v1/MemberListResponse.ts';
+import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemoveRequest__Output as _quorate_v1_MemberRemoveRequest__Output } from './quorate/v1/MemberRemoveRequest.ts';
+import type { MemberReplaceRequest as _quorate_v1_MemberReplaceRequest, MemberReplaceRequest__Output as _quorate_v1_MemberReplaceRequest__Output } from './quorate/v1/MemberReplaceRequest.ts';
+import type { MemberReplacement as _quorate_v1_MemberReplacement, MemberReplacement__Output as _quorate_v1_MemberReplacement__Output } from './quorate/v1/MemberReplacement.ts';
+import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as _quorate_v1_ReconfigurationStatusRequest__Output } from './quorate/v1/ReconfigurationStatusRequest.ts';
+import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
+import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from './quorate/v1/ReconfigureRequest.ts';
+import type { RegisterCopy as _quorate_v1_RegisterCopy, RegisterCopy__Output as _quorate_v1_RegisterCopy__Output } from './quorate/v1/RegisterCopy.ts';
+import type { RegisterRequest as _quorate_v1_RegisterRequest, RegisterRequest__Output as _quorate_v1_RegisterRequest__Output } from './quorate/v1/RegisterRequest.ts';
+import type { RegisterResponse as _quorate_v1_RegisterResponse, RegisterResponse__Output as _quorate_v1_RegisterResponse__Output } from './quorate/v1/RegisterResponse.ts';
+import type { RelayCallRequest as _quorate_v1_RelayCallRequest, RelayCallRequest__Output as _quorate_v1_RelayCallRequest__Output } from './quorate/v1/RelayCallRequest.ts';
+import type { RelayCallResponse as _quorate_v1_RelayCallResponse, RelayCallResponse__Output as _quorate_v1_RelayCallResponse__Output } from './quorate/v1/RelayCallResponse.ts';
+import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
+import type { StandbyClient as _quorate_v1_StandbyClient, StandbyDefinition as _quorate_v1_StandbyDefinition } from './quorate/v1/Standby.ts';
+import type { TargetMembers as _quorate_v1_TargetMembers, TargetMembers__Output as _quorate_v1_TargetMembers__Output } from './quorate/v1/TargetMembers.ts';
+import type { UpgradeRequest as _quorate_v1_UpgradeRequest, UpgradeRequest__Output as _quorate_v1_UpgradeRequest__Output } from './quorate/v1/UpgradeRequest.ts';
+
+type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
+  new(...args: ConstructorParameters<Constructor>): Subtype;
+};
+
+export interface ProtoGrpcType {
+  quorate: {
+    v1: {
+      AbortRequest: MessageTypeDefinition<_quorate_v1_AbortRequest, _quorate_v1_AbortRequest__Output>
+      AbortResponse: MessageTypeDefinition<_quorate_v1_AbortResponse, _quorate_v1_AbortResponse__Output>
+      ChangeOptions: MessageTypeDefinition<_quorate_v1_ChangeOptions, _quorate_v1_ChangeOptions__Output>
+      ChangeProgress: MessageTypeDefinition<_quorate_v1_ChangeProgress, _quorate_v1_ChangeProgress__Output>
+      Cluster: SubtypeConstructor<typeof grpc.Client, _quorate_v1_ClusterClient> & { service: _quorate_v1_ClusterDefinition }
+      ClusterView: MessageTypeDefinition<_quorate_v1_ClusterView, _quorate_v1_ClusterView__Output>
+      HeartbeatRequest: MessageTypeDefinition<_quorate_v1_HeartbeatRequest, _quorate_v1_HeartbeatRequest__Output>
+      HeartbeatResponse: MessageTypeDefinition<_quorate_v1_HeartbeatResponse, _quorate_v1_HeartbeatResponse__Output>
+      Member: MessageTypeDefinition<_quorate_v1_Member, _quorate_v1_Member__Output>
+      MemberAddRequest: MessageTypeDefinition<_quorate_v1_MemberAddRequest, _quorate_v1_MemberAddRequest__Output>
+      MemberChangeRequest: MessageTypeDefinition<_quorate_v1_MemberChangeRequest, _quorate_v1_MemberChangeRequest__Output>
+      MemberListRequest: MessageTypeDefinition<_quorate_v1_MemberListRequest, _quorate_v1_MemberListRequest__Output>
+      MemberListResponse: MessageTypeDefinition<_quorate_v1_MemberListResponse, _quorate_v1_MemberListResponse__Output>
+      MemberRemoveRequest: MessageTypeDefinition<_quorate_v1_MemberRemoveRequest, _quorate_v1_MemberRemoveRequest__Output>
+      MemberReplaceRequest: MessageTypeDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_MemberReplaceRequest__Output>
+      MemberReplacement: MessageTypeDefinition<_quorate_v1_MemberReplacement, _quorate_v1_MemberReplacement__Output>
+      ReconfigurationStatusRequest: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusRequest, _quorate_v1_ReconfigurationStatusRequest__Output>
+      ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>
+      ReconfigureRequest: MessageTypeDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ReconfigureRequest__Output>
+      RegisterCopy: MessageTypeDefinition<_quorate_v1_RegisterCopy, _quorate_v1_RegisterCopy__Output>
+      RegisterRequest: MessageTypeDefinition<_quorate_v1_RegisterRequest, _quorate_v1_RegisterRequest__Output>
+      RegisterResponse: MessageTypeDefinition<_quorate_v1_RegisterResponse, _quorate_v1_RegisterResponse__Output>
+      RelayCallRequest: MessageTypeDefinition<_quorate_v1_RelayCallRequest, _quorate_v1_RelayCallRequest__Output>
+      RelayCallResponse: MessageTypeDefinition<_quorate_v1_RelayCallResponse, _quorate_v1_RelayCallResponse__Output>
+      ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>
+      Standby: SubtypeConstructor<typeof grpc.Client, _quorate_v1_StandbyClient> & { service: _quorate_v1_StandbyDefinition }
+      TargetMembers: MessageTypeDefinition<_quorate_v1_TargetMembers, _quorate_v1_TargetMembers__Output>
+      UpgradeRequest: MessageTypeDefinition<_quorate_v1_UpgradeRequest, _quorate_v1_UpgradeRequest__Output>
+    }
+  }
+}
+
