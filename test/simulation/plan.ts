@@ -80,8 +80,14 @@ export interface Plan {
   readonly cluster: Readonly<Record<string, unknown>>;
 }
 
-/** Generates the plan of a seed. */
+/** Generates the plan of a seed. One seed in seven runs on two voters and a witness. */
 export function planOf(seed: number): Plan {
+  const plan = workloadPlanOf(seed);
+  if (seed % 7 !== 3) return plan;
+  return { ...plan, cluster: { ...plan.cluster, nodes: 3, birth: "form", witness: true, witnessChanges: 0.7 } };
+}
+
+function workloadPlanOf(seed: number): Plan {
   const stream = streamOf(seed).fork("client plan");
   const plan = mixedPlan(stream);
   if (seed % 5 === 0) return { ...plan, ...contendedTransactions(stream, plan) };
