@@ -83,16 +83,21 @@ function pendingIn(members: readonly SimNode[]): number {
   return members.reduce((sum, { replica }) => sum + (replica?.status().pendingOperations ?? 0), 0);
 }
 
-/** Reads every key through a node. Retries if the process crashes from a fault that was already in progress. */
+/** Whether a node is up and not suspended. A fault that was already in progress can still cause a crash or a failover. */
+function isAvailable(node: SimNode): boolean {
+  return node.isUp && node.replica?.status().role !== "suspended";
+}
+
+/** Reads every key through a node. Retries if the node becomes unavailable. */
 async function readAll({ workload, time, watch }: FinishOptions, node: SimNode): Promise<void> {
   let unread = workload.keys;
   while (unread.length > 0) {
-    while (!node.isUp) await time.sleep(lookMs);
+    while (!isAvailable(node)) await time.sleep(lookMs);
     const { starts } = node;
     const reader = `reader at ${node.name}`;
     const contents = await Promise.all(unread.map((key) => workload.read(reader, node, key)));
     unread = unread.filter((_, index) => contents[index] === undefined);
-    if (unread.length === 0 || !node.isUp || node.starts !== starts) continue;
+    if (unread.length === 0 || !isAvailable(node) || node.starts !== starts) continue;
     const detail = `cannot read ${unread.join(", ")} through ${node.name}`;
     return watch.accuse("every key is readable through every member", "liveness", detail);
   }
@@ -171,10 +176,7 @@ async function unmarked(options: ClusterUnderTest): Promise<void> {
   }
 }
 
-/**
- * Reads all bank accounts through every member. Retries if the process crashes from a fault that was already in
- * progress.
- */
+/** Reads all bank accounts through every voter. Retries if the node becomes unavailable. */
 async function audited(options: FinishOptions): Promise<void> {
   const { bank, time, watch } = options;
   if (bank.history.length === 0) return;
@@ -183,10 +185,10 @@ async function audited(options: FinishOptions): Promise<void> {
     // A cluster of an earlier release has no transactions.
     if (configuration === undefined || levelOf(configuration) < transactionsLevel) return;
     for (let starts = -1; ; ) {
-      while (!node.isUp) await time.sleep(lookMs);
+      while (!isAvailable(node)) await time.sleep(lookMs);
       starts = node.starts;
       if ((await bank.sum(node)) !== undefined) break;
-      if (!node.isUp || node.starts !== starts) continue;
+      if (!isAvailable(node) || node.starts !== starts) continue;
       return watch.accuse("every transaction ends", "R23, liveness", `cannot read the accounts through ${node.name}`);
     }
   }
