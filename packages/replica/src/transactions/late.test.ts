@@ -27,6 +27,7 @@ it("ends at its deadline though nobody answers any more what it gives up", async
     inForce: { configuration: undefined },
     heldOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),
+    read: () => Promise.resolve(undefined),
     isMember: () => true,
     phaseMs: () => 1,
     failpoint: () => Promise.resolve(),
