@@ -4,17 +4,17 @@ import type { Replica } from "./api/replica.ts";
 
 /**
  * Adds a running replica with a blank store to the cluster of `replica`, which coordinates the change. Resolves with the
- * new configuration once the new member holds all data. Rejects with `MEMBER_EXISTS` if a member has that name or
- * address, and otherwise like {@link Replica.reconfigure}.
+ * new configuration once the change is committed; a new voter, the default role, then holds all data. Rejects with
+ * `MEMBER_EXISTS` if a member has that name or address, and otherwise like {@link Replica.reconfigure}.
  */
 export function addMember(
   replica: Replica,
-  { node, address }: { readonly node: string; readonly address: string },
+  { node, address, role }: { readonly node: string; readonly address: string; readonly role?: "voter" | "witness" },
   deadline: number,
 ): Promise<Link> {
   return changeMembers(replica, deadline, (members) => {
     const existing = members.find((member) => member.node === node || member.address === address);
-    if (existing === undefined) return [...members, { node: node as NodeId, address }];
+    if (existing === undefined) return [...members, { node: node as NodeId, address, role }];
     const message = `cannot add ${node} at ${address}: ${existing.node} at ${existing.address} is already a member`;
     throw new OperationError("MEMBER_EXISTS", "not-applied", message);
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { LostDataError } from "../api/error.ts";
 import type { Frame } from "../api/frame.ts";
+import { addMember } from "../member-changes.ts";
 import { type TestNode, testLimits } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import {
@@ -169,7 +170,7 @@ describe("a node that was started as a witness", () => {
       reason: "INVALID_ARGUMENT",
       message: expect.stringContaining("was started as a witness"),
     });
-    await changeTo(a, [a, b, withRole(w, "witness")]);
+    await addMember(a.replica, { ...w, role: "witness" }, Number.POSITIVE_INFINITY);
     expect(w.replica.role?.()).toBe("witness");
   });
 });
