@@ -38,8 +38,8 @@ afterAll(async () => {
   await cluster.close();
 });
 
-function clientAt(name: string, token?: string): Client {
-  const made = connect({ endpoints: [cluster.node(name).info.grpcUrl], tls, token, timeoutMs: 30_000 });
+function clientAt(name: string, token?: string, discovery = true): Client {
+  const made = connect({ endpoints: [cluster.node(name).info.grpcUrl], tls, token, discovery, timeoutMs: 30_000 });
   onTestFinished(() => made.close());
   return made;
 }
@@ -56,10 +56,15 @@ async function cli(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-async function http(method: string, path: string, body?: string): Promise<readonly [number | undefined, string]> {
+async function http(
+  method: string,
+  path: string,
+  body?: string,
+  name = "n2",
+): Promise<readonly [number | undefined, string]> {
   const files = { ca: readFileSync(tls.ca), cert: readFileSync(tls.cert), key: readFileSync(tls.key) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(cluster.node("n2").info.httpUrl + path, { method, ...files }, resolve)
+    request(cluster.node(name).info.httpUrl + path, { method, ...files }, resolve)
       .on("error", reject)
       .end(body);
   });
@@ -139,6 +144,54 @@ it("denies a user without permission", async () => {
   await client.auth.change({ addUser: "guest" });
   const { token } = await client.auth.change({ addToken: "guest" });
   await expect(clientAt("n1", token).put("k", "x")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+});
+
+async function tokenOfNewUser(user: string, role?: string): Promise<string | undefined> {
+  await client.auth.change({ addUser: user });
+  if (role !== undefined) await client.auth.change({ giveRole: { user, role } });
+  return (await client.auth.change({ addToken: user })).token;
+}
+
+async function forwardedTransactions(name: string): Promise<number> {
+  const [, metrics] = await http("GET", "/metrics", undefined, name);
+  return Number(/^quorate_transactions_forwarded_total (\d+)$/m.exec(metrics)?.[1] ?? 0);
+}
+
+it("forwards contended writes to one node with their user, and only those that the user may make", async () => {
+  const names = ["n1", "n2", "n3"];
+  await client.auth.change({ addRole: "writer" });
+  await client.auth.change({ grant: { role: "writer", permission: { right: "write", on: "kv/hot/", prefix: true } } });
+  // Clients that fail over could all end up at one node, which would leave nothing to forward.
+  const clientsOf = (token: string | undefined) => names.map((name) => clientAt(name, token, false));
+  const ann = clientsOf(await tokenOfNewUser("ann", "writer"));
+  const bob = clientsOf(await tokenOfNewUser("bob", "writer"));
+  const eve = clientsOf(await tokenOfNewUser("eve"));
+  // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
+  const both = (other: string) => ({ then: ["hot/a", other].map((key) => ({ put: { key, value: "x" } })) });
+  const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
+  let rounds = 0;
+  const round = async (): Promise<void> => {
+    const once = { idempotencyKey: `round ${rounds++}` };
+    const versionsOf = async (clients: readonly Client[]) =>
+      new Set(await Promise.all(clients.map(async (one) => (await one.put("hot/a", "x", once)).version)));
+    const [ofAnn, ofBob] = await Promise.all([
+      versionsOf(ann),
+      versionsOf(bob),
+      ...ann.map((one) => one.txn(both("hot/b"))),
+      ...ann.map((one) => expect(one.txn(both("cold"))).rejects.toMatchObject(denied)),
+      ...eve.map((one) => expect(one.put("hot/a", "x", once)).rejects.toMatchObject(denied)),
+    ]);
+    // All nodes return one result for each user.
+    expect([ofAnn.size, ofBob.size, new Set([...ofAnn, ...ofBob]).size]).toEqual([1, 1, 2]);
+  };
+  // Forwarding starts once the nodes have met each other's locks. A round sends three permitted writes to each node.
+  for (let forwarded = 0; forwarded < 12; ) {
+    expect(rounds).toBeLessThan(200);
+    await round();
+    forwarded = (await Promise.all(names.map(forwardedTransactions))).reduce((sum, count) => sum + count);
+  }
+  const entries = await Promise.all(["hot/a", "hot/b", "cold"].map((key) => client.get(key)));
+  expect(entries.map((entry) => entry?.version)).toEqual([5 * rounds, 3 * rounds, undefined]);
 });
 
 it("serves REST, metrics and the visualizer", async () => {

@@ -152,6 +152,7 @@ function metricsOf(node: Services, options: StartOptions, { peers, status, certi
     peers: () => peers.among(status()),
     watchers: node.watchers,
     inFlight: () => node.inFlight.count,
+    forwardedTransactions: () => node.router.forwarded,
     probes: () => node.access.ownReads,
     damaged: () => damagedIn(options.dataDirectory).length,
     dataDirectory: options.dataDirectory,

@@ -36,6 +36,8 @@ export interface MetricsSources {
   readonly inFlight?: () => number;
   /** The number of reads that the node made as readiness probes. */
   readonly probes?: () => number;
+  /** The number of transactions that another node ran for this one. */
+  readonly forwardedTransactions?: () => number;
   /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
   readonly isAsked?: boolean;
 }
@@ -193,7 +195,7 @@ const statusGauges: readonly StatusGauge[] = [
 
 function addNodeMetrics(
   registry: MetricRegistry,
-  { version, status, inFlight, damaged, probes }: MetricsSources,
+  { version, status, inFlight, damaged, probes, forwardedTransactions }: MetricsSources,
 ): void {
   const build = { version, node_version: process.versions.node };
   registry.gauge(
@@ -227,6 +229,11 @@ function addNodeMetrics(
     "quorate_proposer_probes_total",
     "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
     () => probes?.() ?? 0,
+  );
+  registry.total(
+    "quorate_transactions_forwarded_total",
+    "Transactions and idempotent writes on contended keys that another node ran for this one",
+    () => forwardedTransactions?.() ?? 0,
   );
 }
 

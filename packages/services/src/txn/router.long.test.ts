@@ -109,6 +109,20 @@ describe("routing", () => {
     expect((await load(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
   });
 
+  it("batches concurrent requests and their responses into one frame each", async () => {
+    const { cluster, clock, sender } = await relaying();
+    await clock.run(send(sender));
+    const batches: Partial<Record<Kind, number[]>> = { relay: [], relayed: [] };
+    cluster.route = (frame, deliver) => {
+      for (const [kind, messages] of Map.groupBy(frame.messages, ({ body }) => body.kind)) {
+        batches[kind]?.push(messages.length);
+      }
+      deliver();
+    };
+    await clock.run(Promise.all(Array.from({ length: 32 }, (_, index) => send(sender, undefined, `key ${index}`))));
+    expect(batches).toEqual({ relay: [32], relayed: [32] });
+  });
+
   it("serves more concurrent writes than one session holds", async () => {
     const { cluster, clock, sender, ranLocally } = await relaying();
     await clock.run(Promise.all(Array.from({ length: 300 }, () => send(sender))));

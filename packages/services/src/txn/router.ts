@@ -42,6 +42,8 @@ const requestBytesMax = 64 * 1024;
 export class Router {
   /** Used while this node is the coordinator. */
   readonly users: RegisterUsers = new RegisterUsers();
+  /** The number of transactions whose result came from a coordinator. */
+  forwarded = 0;
   readonly #hot = new HotRegisters();
   /** One per coordinator, so that coordinators do not compete for a session. */
   readonly #sessions = new Map<StoreId, OpenSession>();
@@ -94,6 +96,7 @@ export class Router {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
     if (status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
+    this.forwarded++;
     return answerIn(response.subarray(1));
   }
 
