@@ -82,7 +82,9 @@ export function withRegistration(
   }
   const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
   // The same name at the same URL is a node that has lost its store.
-  const member = membersOf(configuration).find((each) => collides(each.node, each.address));
+  const member = membersOf(configuration).find(
+    (each) => each.store !== node.store && collides(each.node, each.address),
+  );
   if (member !== undefined) throw taken("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
   const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
   const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));

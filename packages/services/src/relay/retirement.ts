@@ -26,8 +26,8 @@ export function mayErase(store: string, removal: ClusterView, reports: readonly 
 
 /** What the members say about a removed store. */
 export interface Retirement {
-  /** Whether the cluster wants the node back as a standby; undefined if no voter could tell. */
-  readonly isInvited: boolean | undefined;
+  /** Whether the cluster wants the node back as a standby. */
+  readonly isInvited: boolean;
   /** Whether a member rejected the node's credentials. */
   readonly isRejected: boolean;
   readonly mayErase: boolean;
@@ -43,7 +43,7 @@ export async function askAboutRetirement(
   seeds: readonly string[] = [],
 ): Promise<Retirement> {
   const request = { storeId: self.store, token: self.token ?? "" };
-  const reports: (Report & { readonly invited: boolean; readonly serving: boolean })[] = [];
+  const reports: (Report & { readonly invited: boolean })[] = [];
   const asked = new Set<string>();
   let isRejected = false;
   let view = removal;
@@ -64,7 +64,6 @@ export async function askAboutRetirement(
     if (urls.size === 0) break;
     await Promise.all([...urls].map(ask));
   }
-  const isAnswered = isRejected || reports.some(({ serving }) => serving);
-  const isInvited = reports.some(({ invited }) => invited) || (isAnswered ? false : undefined);
+  const isInvited = reports.some(({ invited }) => invited);
   return { isInvited, isRejected, mayErase: mayErase(self.store, removal, reports), view };
 }

@@ -18,7 +18,7 @@ import {
 } from "@quorate/replica/memory";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import { onTestFinished } from "vitest";
-import { type RequestContext, createServices } from "../assembly/services.ts";
+import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
@@ -39,6 +39,8 @@ export interface VirtualClusterOptions {
   readonly level?: number;
   /** The registers of a backup to restore. */
   readonly restore?: readonly Kept[];
+  /** Further options of a node's services. */
+  readonly optionsOf?: (name: string) => Partial<ServicesOptions>;
 }
 
 /** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
@@ -48,11 +50,13 @@ export class VirtualCluster {
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
   readonly #nodes = new Map<string, RequestContext>();
+  #optionsOf: VirtualClusterOptions["optionsOf"];
   #isClosed = false;
 
   /** Starts the members with these names. The address of a node is its name. */
   static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
     const cluster = new VirtualCluster();
+    cluster.#optionsOf = options.optionsOf;
     const running = cluster.#run();
     onTestFinished(async () => {
       await Promise.all([...cluster.#nodes.keys()].map((name) => cluster.stop(name)));
@@ -97,7 +101,7 @@ export class VirtualCluster {
     const { after, defer } = this.#clock;
     const wall = (): number => 1_700_000_000_000 + this.now() + host.wallErrorMs;
     const clock: Clock = { now: () => this.now() - startedAt, after, defer, wall };
-    const services = createServices({ name, clock, random, log });
+    const services = createServices({ name, clock, random, log, ...this.#optionsOf?.(name) });
     services.leaseExpiry.ages.resume(host.ageLog, {
       append: async (lines) => void (host.ageLog += [...lines].join("")),
       replace: async (lines) => void (host.ageLog = [...lines].join("")),

@@ -15,8 +15,9 @@ type Removed = Pick<StandbyNode, "services" | "replica" | "options">;
 export async function returnsAsStandby(node: Removed): Promise<boolean> {
   const { configuration } = node.replica.status();
   if (configuration === undefined || levelOf(configuration) < rolesLevel) return false;
-  const { role, bootstrapMode } = node.options;
-  return role === "standby" || bootstrapMode.kind === "registered" || (await ask(node)).isInvited === true;
+  const { role, dataDirectory } = node.options;
+  // With that file, the node has decided to return, and stopped before it erased its store.
+  return role === "standby" || (await standbyNote.read(dataDirectory)) !== undefined || (await ask(node)).isInvited;
 }
 
 /** Waits until the removed store is no longer needed, and erases it. Resolves with the way back to the cluster. */

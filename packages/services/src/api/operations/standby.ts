@@ -86,12 +86,11 @@ export const Standby: Service<"Standby"> = {
 
 const [yes, no] = [() => true, () => false];
 
-/** The configuration of this member, or what this standby has heard. */
+/** What this standby has heard, or else this node's configuration. A removed member thus names its successors. */
 function ownView({ replica, role, name }: RequestContext): ClusterView {
-  const { cluster, configuration, stage } = replica().status();
-  if (stage.kind === "member" && cluster !== undefined && configuration !== undefined)
-    return viewOf(cluster, configuration);
+  const { cluster, configuration } = replica().status();
   if (role.current === "standby" && role.view !== undefined) return role.view;
+  if (cluster !== undefined && configuration !== undefined) return viewOf(cluster, configuration);
   throw new ServiceError("NOT_READY", `${name} is not a member of a cluster`);
 }
 

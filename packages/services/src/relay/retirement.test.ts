@@ -1,0 +1,59 @@
+import { expect, it } from "vitest";
+import { hashOf } from "../auth/caller.ts";
+import type { ClusterView } from "../directory/local-role.ts";
+import { memberNamed } from "../testing/memory-node.test-support.ts";
+import { StandbyCluster } from "../testing/standby-cluster.test-support.ts";
+import { askAboutRetirement, mayErase } from "./retirement.ts";
+import { viewOf } from "./view.ts";
+
+const members = (names: string) => names.split("").map((name) => memberNamed(name, name));
+const view = (epoch: number, names: string, joining = "", cluster = "c"): ClusterView => ({
+  cluster,
+  epoch,
+  level: 4,
+  members: members(names),
+  joining: members(joining),
+});
+const removal = view(3, "bcd");
+
+it.each<[string, boolean, Record<string, ClusterView>]>([
+  ["a majority has adopted the removal", true, { b: removal, d: removal }],
+  ["a majority of later members has", true, { d: view(7, "def"), e: view(7, "def") }],
+  ["one of three has", false, { b: removal }],
+  [
+    "the others are still in the joint epoch",
+    false,
+    { b: removal, c: view(2, "abc", "bcd"), d: view(2, "abc", "bcd") },
+  ],
+  ["the second answer is from a standby", false, { b: removal, s: removal }],
+  ["the second answer is from another cluster", false, { b: removal, c: view(3, "bcd", "", "other") }],
+])("a removed store is erased only after a majority of the new members has adopted that: %s", (_, expected, views) => {
+  const reports = Object.entries(views).map(([store, seen]) => ({ store, view: seen }));
+  expect(mayErase("a", removal, reports)).toBe(expected);
+});
+
+it("lets only an invited member return, with its own token", async () => {
+  const bed = await StandbyCluster.of(["a", "b", "c"]);
+  const { directory, replica } = bed.node("a");
+  const [, invited] = viewOf("", replica().status().configuration!).members;
+  await bed.enableAuthentication("a");
+  for (const name of ["b", "c"]) {
+    const { store } = bed.node(name).replica().status();
+    bed.node(name).access.pass = `the-own-token-of-${name}`;
+    await directory.register({ name, url: name, store, tokenHash: hashOf(`the-own-token-of-${name}`) }, Infinity);
+  }
+  await directory.invite(invited!, Number.POSITIVE_INFINITY);
+  await bed.cluster.reconfigure("a", ["a"]);
+  const ask = async (name: string) => {
+    const node = bed.node(name);
+    await bed.cluster.until(() => node.replica().status().stage.kind === "retired");
+    const { store, cluster = "", configuration } = node.replica().status();
+    return await askAboutRetirement(
+      node.relay.registration,
+      { store, token: node.access.pass },
+      viewOf(cluster, configuration!),
+    );
+  };
+  expect(await ask("b")).toMatchObject({ isInvited: true, mayErase: true });
+  expect(await ask("c")).toMatchObject({ isInvited: false, isRejected: true, mayErase: false });
+});

@@ -1,0 +1,140 @@
+import { type SessionFailure, services } from "@quorate/protos/codecs";
+import { inProcessConnection } from "../api/rpc/in-process.ts";
+import { RpcServer } from "../api/rpc/server.ts";
+import type { RequestContext } from "../assembly/services.ts";
+import type { Metadata, NodeConnection } from "../relay/port.ts";
+import { type Callee, type UnaryMethod, callUnary } from "../relay/unary.ts";
+import { VirtualCluster, type VirtualClusterOptions } from "./virtual-cluster.test-support.ts";
+
+export const connectionDropped: SessionFailure = {
+  kind: "error",
+  code: 14,
+  message: "Connection dropped",
+  reason: "",
+  outcome: "",
+  metadata: {},
+};
+
+/** Voters and standbys in virtual time, which call each other in process. */
+export class StandbyCluster {
+  /** The nodes that have received a relayed operation, in order. */
+  readonly relayedTo: string[] = [];
+  /** The links that are down, as `FROM TO`. */
+  readonly cut: Set<string> = new Set();
+  /** Replaces the end of a relayed operation that has run. */
+  replaceEnding: (() => SessionFailure | undefined) | undefined;
+  /** The administrator's token that standbys get when they start. */
+  token: string | undefined;
+  /** Whether the connections between nodes have a node certificate, which has every right. */
+  hasCertificates = false;
+  cluster!: VirtualCluster;
+
+  static async of(
+    voters: readonly [string, ...string[]],
+    options: VirtualClusterOptions = {},
+  ): Promise<StandbyCluster> {
+    const made = new StandbyCluster();
+    made.cluster = await VirtualCluster.of(voters, {
+      ...options,
+      optionsOf: (name) => ({
+        token: made.token,
+        connect: (url) => ({ ready: Promise.resolve(made.#connect(name, url)), cancel: () => {} }),
+      }),
+    });
+    await made.cluster.until(() => voters.every((name) => made.node(name).role.isServing));
+    return made;
+  }
+
+  node(name: string): RequestContext {
+    return this.cluster.node(name);
+  }
+
+  /** Starts a standby, without waiting for its registration. */
+  async begin(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
+    await this.cluster.start(name);
+    const node = this.node(name);
+    node.access.pass = `the-own-token-of-${name}`;
+    node.relay.registration.becomeStandby({ url, seeds: [seed] });
+    return node;
+  }
+
+  /** Starts a standby, and resolves when it serves. */
+  async standby(name: string, seed: string): Promise<RequestContext> {
+    const node = await this.begin(name, seed);
+    await this.cluster.until(() => node.role.isServing);
+    return node;
+  }
+
+  listed(at: string): string[] {
+    return this.node(at)
+      .directory.standbys()
+      .map(({ name }) => name);
+  }
+
+  /** A client's connection to a node. */
+  callee(name: string): Callee {
+    const node = this.node(name);
+    return { clock: node.clock, connection: inProcessConnection(new RpcServer(node)), name };
+  }
+
+  call<Request, Response>(
+    name: string,
+    method: UnaryMethod<Request, Response>,
+    request: Request,
+    token?: string,
+    metadata: Metadata = {},
+  ): Promise<Response> {
+    const credentials = token === undefined ? {} : { authorization: `Bearer ${token}` };
+    return callUnary(this.callee(name), method, request, 5_000, { ...credentials, ...metadata }).response;
+  }
+
+  /** Adds the administrator `root` and the user `guest`, enables authentication, and returns the token of `guest`. */
+  async enableAuthentication(via: string): Promise<string> {
+    const change = (request: object) => this.call(via, services.Auth.Change, request, this.token);
+    for (const addUser of ["root", "guest"]) await change({ addUser });
+    await change({ giveRole: { user: "root", role: "admin" } });
+    const { token } = await change({ addToken: "guest" });
+    this.token = (await change({ addToken: "root" })).token;
+    await change({ enabled: true });
+    return token;
+  }
+
+  #connect(from: string, url: string): NodeConnection | undefined {
+    const to = url.replace(/^http:\/\/(.*):\d+$/, "$1");
+    const target = this.#running(to);
+    const isUp = (): boolean => !this.cut.has(`${from} ${to}`) && this.#running(to) === target;
+    if (target === undefined || !isUp()) return undefined;
+    const inner = inProcessConnection(this.hasCertificates ? withNodeCertificate(target) : new RpcServer(target));
+    return {
+      get isOpen() {
+        return inner.isOpen && isUp();
+      },
+      destroy: () => inner.destroy(),
+      retire: () => inner.retire(),
+      call: (path, timeoutMs, events, metadata) => {
+        if (path !== services.Standby.Call.path) return inner.call(path, timeoutMs, events, metadata);
+        this.relayedTo.push(to);
+        const ended: typeof events.ended = (how) => events.ended(this.replaceEnding?.() ?? how);
+        return inner.call(path, timeoutMs, { ...events, ended }, metadata);
+      },
+    };
+  }
+
+  #running(name: string): RequestContext | undefined {
+    try {
+      return this.node(name);
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+function withNodeCertificate(node: RequestContext): RpcServer {
+  const server = new RpcServer(node);
+  const unary = server.unary.bind(server);
+  server.unary = (method, request, rpc, bytes) => {
+    const credentials = rpc.credentials();
+    return unary(method, request, Object.assign(rpc, { credentials: () => ({ ...credentials, isNode: true }) }), bytes);
+  };
+  return server;
+}
