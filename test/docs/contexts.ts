@@ -287,6 +287,13 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "--role voter": { prints: /^w2,.*, witness, -$/m },
     },
   },
+  "docs/operations/standbys.md": {
+    blocks: {
+      "--form": { prints: /^hello$[^]*^s1,.*, standby, west$/m },
+      "member add": { prints: /^s1,.*, voter, west$[^]*^s1,.*, standby, west$/m },
+      "await open(": { prints: /^standby hello$/m },
+    },
+  },
   "docs/operations/upgrading.md": { setup: "start_node" },
   "docs/reference/performance.md": { blocks: { "npm run bench": listsWorkloads } },
   "apps/bench/README.md": { blocks: { "npm run bench": listsWorkloads } },
