@@ -53,3 +53,14 @@ describe("a plan with other parts", () => {
     expect(() => planWith(drawn, difference)).toThrow(message);
   });
 });
+
+describe("a plan with a witness", () => {
+  it("is rejected if the witness is requested for an impossible layout", () => {
+    expect(() => planWith(drawn, { witness: true, nodes: 5 })).toThrow(/plan.witness requires 2 or 3 nodes.*"nodes":5/);
+  });
+
+  it("loses a witness that the seed chose, if an override conflicts with it", () => {
+    expect(planOfSeed(9).witness).toBe(true);
+    expect(planWith(planOfSeed(9), { nodes: 5 })).toMatchObject({ nodes: 5, witness: false });
+  });
+});

@@ -53,6 +53,8 @@ export function planWith(drawn: Plan, difference: Readonly<Record<string, unknow
   const plan = changed(drawn, difference, "plan") as WholePlan;
   const { witness, nodes, birth, upgrades } = plan;
   if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
+    // The caller's overrides take precedence over a witness that only the seed chose.
+    if (drawn.witness === true) return { ...plan, witness: false };
     const got = JSON.stringify({ nodes, birth, upgrades });
     throw new TypeError(
       `plan.witness requires 2 or 3 nodes, birth "form" and no upgrades, got ${got}; set witness to false`,

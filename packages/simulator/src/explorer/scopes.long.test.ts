@@ -35,9 +35,26 @@ describe("the scopes", () => {
     expect(new Set(scopes.map(({ name }) => name)).size).toBe(scopes.length);
   });
 
-  it.each(["S2 two rounds", "S4 abandoned"])("%s comes to its fixpoint", slow, (name) => {
+  it.each(["S2 two rounds", "S4 abandoned", "W delete"])("%s comes to its fixpoint", slow, (name) => {
     const scope = scopeNamed(name);
     expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
+  });
+});
+
+describe("the scopes with a witness", () => {
+  /** Without W7: the catch-up acknowledges copies without storing them. */
+  const dropsCopies: Core = {
+    ...shippedCore,
+    stepStore: (store, question) => {
+      const step = shippedCore.stepStore(store, question);
+      return question.body.kind === "fill" ? { ...step, store } : step;
+    },
+  };
+
+  it.each(["W return", "W replace", "W from three voters"])("%s finds a catch-up that copies nothing", slow, (name) => {
+    const scope = scopeNamed(name);
+    const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
+    expect(violation?.reason).toMatch(/the later does not continue from the earlier/);
   });
 });
 

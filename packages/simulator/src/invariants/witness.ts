@@ -61,7 +61,7 @@ const linkPrefix = "link/";
 
 /**
  * A global view of all disks and links: the durable state of each store, the chosen configurations and the chosen
- * ballots. The invariants are checked against it.
+ * ballots. The invariants are checked against it. It is unrelated to the member role `witness`.
  */
 export class Witness {
   readonly stores: Map<StoreId, StoreView> = new Map();

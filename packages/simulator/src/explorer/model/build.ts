@@ -11,16 +11,15 @@ import type { OperationPlan } from "./proposer.ts";
 /** The epoch that models start in. */
 const firstEpoch = 1;
 
-/** A cluster of these members that nothing has changed yet. */
-export function founded(names: string): Chain {
+/** Returns the first configuration of a cluster, at format level 1 or at the level that allows roles. */
+export function founded(names: string, allowsRoles: boolean = false): Chain {
   const list = members(names);
-  const hasRoles = list.some(({ role }) => role !== undefined);
   const configuration: Stable = {
     kind: "stable",
     epoch: firstEpoch,
     id: "c1" as ConfigurationId,
     parent: undefined,
-    ...(hasRoles ? { level: rolesLevel, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
+    ...(allowsRoles ? { level: rolesLevel, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
     members: list,
   };
   return [{ configuration, ballot: ballotOf("0", 1) }];

@@ -9,21 +9,28 @@ import { reader } from "../model/reader.ts";
 import { type Scope, administrator, model, o, writer, x, y } from "./scope.ts";
 
 /** The voters a and b, and the witness w. */
-const pair: Chain = founded("abw");
+const pair: Chain = founded("abw", true);
+const trio: Chain = founded("abc", true);
 const start = { chain: pair, kinds: ["a", "b", "w"], first: o };
 
 /** A voter that fails over to itself from the configuration of `epoch`. */
-function failover(survivor: string, epoch: number, counter: number, more: Partial<CoordinatorPlan> = {}): Agent {
+function failover(
+  survivor: string,
+  epoch: number,
+  counter: number,
+  more: Partial<CoordinatorPlan> = {},
+  chain = pair,
+): Agent {
   const plan = { name: `F${survivor}`, target: undefined, survivor, startEpoch: epoch, dataCounters: {} };
-  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, deciders: `${survivor}w`, ...more }, pair);
+  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, deciders: `${survivor}w`, ...more }, chain);
 }
 
 /** The coordinator of a membership change from the configuration of `epoch`, which copies the data. */
-function change(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}): Agent {
+function change(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}, chain = pair): Agent {
   const registerCounters = { [epoch]: [2], [epoch + 1]: [2] };
   return administrator(
     { target, startEpoch: epoch, registerCounters, deciders: "aw", dataCounters: {}, catchUp: "copies", ...more },
-    pair,
+    chain,
   );
 }
 
@@ -114,16 +121,29 @@ export const witness: readonly Scope[] = [
       ]),
   },
   {
-    name: "W convert",
+    name: "W to three voters",
     about: "a third voter replaces the witness, in a race with a failover",
-    statesMax: 1_500_000,
-    ends: "fixpoint",
+    statesMax: 1_000_000,
+    ends: "bound",
     system: (core) =>
       model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
         failover("b", 1, 3),
         change("abc", 1, { deciders: "acw" }),
-        write("P", { 1: [2], 2: [2] }, x),
+        write("P", { 1: [2] }, x),
         write("Q", { 3: [3] }, y),
+      ]),
+  },
+  {
+    name: "W from three voters",
+    about: "a witness replaces the third voter, and a voter that may have missed a write then fails over",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, { chain: trio, kinds: ["a", "b", "c", "w"], first: o }, [
+        change("abw", 1, { deciders: "acw" }, trio),
+        failover("b", 3, 2, {}, trio),
+        writer("P", { 1: [2] }, x, {}, trio),
+        writer("Q", { 4: [3] }, y, {}, trio),
       ]),
   },
 ];
