@@ -6,7 +6,7 @@ export interface BankOptions {
   readonly workers: number;
   /** The URLs of the nodes that are currently serving. */
   readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
 }
 
 /** The prefix of the accounts' keys. */

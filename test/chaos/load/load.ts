@@ -17,7 +17,7 @@ export interface LoadOptions {
   readonly workers: number;
   /** The URLs of the nodes that are currently serving. A client connects to one of them first. */
   readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
 }
 
 /** The number of objects that clients contend for. */

@@ -13,7 +13,7 @@ export interface ServiceLoadOptions {
   readonly random: Random;
   /** The URLs of the nodes that are currently serving. */
   readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
 }
 
 const ttlMs = 1_000;

@@ -11,32 +11,34 @@ import { type CommandEnd, quorate } from "../support/cli.ts";
 /** The limit of every wait. A return copies all keys, so it grows with their number. */
 export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0);
 
-/** Real nodes with TLS and authentication. Each is behind a proxy, so that it can be isolated from its peers. */
+/** Real nodes with TLS and authentication. */
 export class WitnessBed {
   readonly random: Random = seeded(readSeed(process.env["SEED"]));
   readonly cluster: Cluster;
   readonly #network: Network;
   readonly #processes = new Map<string, NodeProcess>();
-  readonly #addresses = new Map<string, { readonly port: number; readonly url: string }>();
+  readonly #addresses = new Map<string, { readonly url: string; readonly peerUrl: string }>();
   readonly #clients: Client[] = [];
-  #proxies = 0;
+  readonly #hasProxies: boolean;
   #token: string | undefined;
 
-  private constructor(cluster: Cluster) {
+  private constructor(cluster: Cluster, hasProxies: boolean) {
+    this.#hasProxies = hasProxies;
     this.cluster = cluster;
     const parties = () =>
       new Map([...this.#processes].flatMap(([name, { pid }]) => (pid ? [[pid, name] as const] : [])));
     this.#network = new Network(this.random.fork(), parties);
   }
 
-  static async create(): Promise<WitnessBed> {
+  /** With `proxies`, peers reach each other through proxies, so that {@link isolate} works. Clients never use them. */
+  static async create({ proxies = false } = {}): Promise<WitnessBed> {
     const flags = [...machineFiles, reminderFile].flatMap((file) => ["--machines", file]);
-    return new WitnessBed(await createCluster({ flags, tls: true }));
+    return new WitnessBed(await createCluster({ flags, tls: true }), proxies);
   }
 
   /** The TLS files and, once authentication is enabled, the administrator's token. */
-  get credentials(): Pick<ConnectOptions, "tls" | "token"> {
-    return { tls: this.cluster.tls, token: this.#token };
+  get credentials(): Pick<ConnectOptions, "tls" | "token" | "discovery"> {
+    return { tls: this.cluster.tls, token: this.#token, discovery: !this.#hasProxies };
   }
 
   /** The environment with which a node can join. */
@@ -66,8 +68,8 @@ export class WitnessBed {
   }
 
   #spawn(name: string, flags: readonly string[]): NodeProcess {
-    const { port, url } = this.#addresses.get(name)!;
-    const urls = ["--listen-url", `https://127.0.0.1:${port}`, "--advertise-url", url];
+    const { url, peerUrl } = this.#addresses.get(name)!;
+    const urls = ["--listen-url", url, "--advertise-url", peerUrl];
     const started = this.cluster.spawn(name, [...urls, ...flags], { env: flags.includes("--join") ? this.env : {} });
     this.#processes.set(name, started);
     return started;
@@ -76,9 +78,9 @@ export class WitnessBed {
   /** Gives a stopped node a new address. */
   async move(name: string): Promise<void> {
     const port = await freePort();
-    const isFirst = !this.#addresses.has(name);
-    const url = await this.#network.front(isFirst ? name : `${name}.${++this.#proxies}`, port);
-    this.#addresses.set(name, { port, url: url.replace("http:", "https:") });
+    const url = `https://127.0.0.1:${port}`;
+    const peerUrl = this.#hasProxies ? (await this.#network.front(name, port)).replace("http:", "https:") : url;
+    this.#addresses.set(name, { url, peerUrl });
   }
 
   async enableAuthentication(via: string): Promise<void> {
@@ -97,11 +99,14 @@ export class WitnessBed {
     return client;
   }
 
-  /** Runs the CLI against one node. */
+  /** Runs the CLI against one node. It is repeated if it could not connect in time, which a busy machine can cause. */
   cli(via: string, ...words: readonly string[]): Promise<CommandEnd> {
     const { ca, cert, key } = this.cluster.tls!;
     const tls = ["--cacert", ca, "--cert", cert, "--key", key];
-    return quorate([...words, "--endpoints", this.url(via), ...tls], { env: this.env });
+    return eventually(`a connection to ${via}`, withinMs, async () => {
+      const end = await quorate([...words, "--endpoints", this.url(via), ...tls], { env: this.env });
+      return /no endpoint responded.*outcome: not-applied/.test(end.stderr) ? undefined : end;
+    });
   }
 
   /** Holds all traffic between a node and its peers. Clients still reach it. */

@@ -77,7 +77,7 @@ class Probe {
 it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} keys`, {
   timeout: (faults + 4) * withinMs,
 }, async () => {
-  const bed = await WitnessBed.create();
+  const bed = await WitnessBed.create({ proxies: true });
   onTestFinished(() => bed.close());
   onTestFailed(() => console.error(bed.cluster.logs()));
   await bed.start("n1", "--form");
@@ -121,14 +121,14 @@ it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} 
   }
 
   console.log(`write pauses with ${keys} keys: ${pauses.map(({ fault, ms }) => `${fault} ${ms} ms`).join(", ")}`);
-  const { violations, applied } = await workload.check();
-  expect(violations).toEqual([]);
-  expect([...applied.keys()]).toEqual(expect.arrayContaining(["put", "get", "increment", "transfer"]));
+  await workload.untilApplied(["put", "get", "increment", "transfer"]);
+  expect(await workload.check()).toEqual([]);
   expect(pauses.filter(({ ms }) => ms > pauseMsMax)).toEqual([]);
   let found = 0;
   for await (const _ of bed.client(["w1"]).listKeys({ prefix: marker })) found++;
   expect(found).toBe(keys);
-  expect(await filler.status(bed.url("w1"))).toMatchObject({ role: "witness", registers: 0 });
+  // The only register is that of the configuration.
+  expect(await filler.status(bed.url("w1"))).toMatchObject({ role: "witness", registers: 1 });
   await Promise.all(names.map((name) => bed.process(name).kill()));
   for (const text of [marker, "probe/", "bank/"]) {
     expect({ text, n1: await bed.hasOnDisk("n1", text), w1: await bed.hasOnDisk("w1", text) }).toEqual({

@@ -45,12 +45,12 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
 
   it("converts to two voters and a witness and back, while every service is in use", async () => {
     let names = ["n1", "n2", "n3"];
-    const workload = startWorkload(bed, () => names, true);
-    onTestFinished(() => workload.stop());
     await bed.start("w0", "--standby", "--role", "witness");
     const w0 = ["w0", "--peer-urls", bed.url("w0")];
     expect((await bed.cli("n1", "member", "add", ...w0, "--role", "witness")).stderr).toContain("at most two voters");
     expect((await bed.cli("n1", "member", "replace", "n3", ...w0)).stderr).toContain("was started as a witness");
+    const workload = startWorkload(bed, () => names, true);
+    onTestFinished(() => workload.stop());
     await change("n1", "member", "replace", "n3", ...w0, "--role", "witness");
     names = ["n1", "n2", "w0"];
     await bed.untilRoles({ ...voters, w0: "witness" });
@@ -66,10 +66,9 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     names = Object.keys(layout);
     await bed.untilRoles(layout);
 
-    const { violations, applied } = await workload.check();
-    expect(violations).toEqual([]);
     const services = ["put", "increment", "transfer", "lock", "ttl", "alarm", "watch", "snapshot", "backup"];
-    expect([...applied.keys()]).toEqual(expect.arrayContaining(services));
+    await workload.untilApplied(services);
+    expect(await workload.check()).toEqual([]);
     expect(await collect(bed.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
   });
 

@@ -1,14 +1,17 @@
 import { Bank } from "../../chaos/load/bank.ts";
 import { Load } from "../../chaos/load/load.ts";
 import { ServiceLoad } from "../../chaos/load/services.ts";
-import type { WitnessBed } from "./bed.ts";
+import { eventually } from "../support/bed.ts";
+import { type WitnessBed, withinMs } from "./bed.ts";
 
 /** Running clients of every service. */
 export interface Workload {
   /** Stops the clients without checking anything. May be called more than once. */
   stop(): Promise<void>;
-  /** Stops the clients, and resolves with every violation and the number of applied operations by kind. */
-  check(): Promise<{ readonly violations: readonly string[]; readonly applied: ReadonlyMap<string, number> }>;
+  /** Resolves once an operation of each kind has been applied. */
+  untilApplied(kinds: readonly string[]): Promise<void>;
+  /** Stops the clients, and resolves with every violation. */
+  check(): Promise<readonly string[]>;
 }
 
 /** Starts clients that connect to the named nodes, whatever their roles. `withServices` adds backups, among others. */
@@ -26,20 +29,13 @@ export function startWorkload(bed: WitnessBed, names: () => readonly string[], w
       for (const endpoint of endpoints()) await bank.audit(endpoint);
       await services?.audit();
       const histories = (await load.checkAll()).map(({ key, verdict }) => `the history of ${key}: ${verdict.kind}`);
-      const outcomes = [
-        ...load.keys.outcomes,
-        ...load.counters.outcomes,
-        ...bank.outcomes,
-        ...(services?.outcomes ?? []),
-      ];
-      return {
-        violations: [...histories, ...load.revisions.problems, ...bank.problems, ...(services?.problems ?? [])],
-        applied: new Map(
-          outcomes
-            .filter(([kind]) => kind.endsWith(" applied"))
-            .map(([kind, count]) => [kind.replace(" applied", ""), count]),
-        ),
-      };
+      return [...histories, ...load.revisions.problems, ...bank.problems, ...(services?.problems ?? [])];
+    },
+    async untilApplied(kinds) {
+      const all = [load.keys.outcomes, load.counters.outcomes, bank.outcomes, ...(services ? [services.outcomes] : [])];
+      for (const kind of kinds) {
+        await eventually(`an applied ${kind}`, withinMs, () => all.find((outcomes) => outcomes.has(`${kind} applied`)));
+      }
     },
   };
 }
