@@ -93,7 +93,8 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect(await bed.cli("w1", "backup", "save", join(bed.cluster.directory, "degraded.backup"))).toMatchObject({
       code: 0,
     });
-    expect(await bed.cli("w1", "upgrade", "--dry-run")).toMatchObject({ code: 0 });
+    // An upgrade requires every member to respond.
+    expect(await bed.cli("w1", "upgrade")).toMatchObject({ code: 4, stderr: expect.stringContaining("n2") });
   });
 
   it("follows the only voter, a suspended voter and the witness to new addresses", async () => {
@@ -110,6 +111,8 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
       await untilFollowed(name);
     }
     expect(await textOf("n2", "degraded")).toBe("written with one voter");
+    await change("w1", "upgrade");
+    await bed.untilRoles(layout);
   });
 
   it.each(["n2", "w1"])("replaces the damaged store of %s, which keeps its role", async (name) => {
