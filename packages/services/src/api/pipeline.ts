@@ -7,10 +7,9 @@ import { refusalOf } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, overdueError } from "../base/deadline.ts";
 import { type ServiceError, invalid } from "../base/error.ts";
-import type { RelayedRequest } from "../relay/relay.ts";
 import { clientErrorOf } from "./failure.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
-import { isRelayed, relayedSessionRequest } from "./relayed.ts";
+import { relay } from "./relayed.ts";
 
 /** How often the pipeline looks for overdue calls. */
 const sweepMs = 50;
@@ -133,9 +132,8 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): Promise<Output> {
     try {
-      const relayed = context.role.relays ? relayedRequest(context, operation, input, call) : undefined;
-      // The voter authorizes a relayed call.
-      if (relayed !== undefined) return context.relay.call(context.caller, relayed, call);
+      const relayed = context.role.relays ? relay(context, operation, input, call) : undefined;
+      if (relayed !== undefined) return relayed;
       const authorization = authorize(context, operation, input, call);
       if (authorization === undefined) return run(context, operation, input, call);
       return authorization.then(() => {
@@ -175,17 +173,6 @@ export class Pipeline {
       this.#scheduleSweep();
     });
   }
-}
-
-/** Undefined if this node serves the call itself. */
-function relayedRequest<Input, Output>(
-  context: RequestContext,
-  operation: Operation<Input, Output>,
-  input: Input,
-  call: Call,
-): RelayedRequest<Output> | undefined {
-  if (!isRelayed(context, operation, input)) return undefined;
-  return (call.toRelayed?.() as RelayedRequest<Output> | undefined) ?? relayedSessionRequest(operation, input);
 }
 
 /**

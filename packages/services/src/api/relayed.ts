@@ -1,21 +1,11 @@
-import {
-  type SessionAnswer,
-  type SessionOperation,
-  WireWriter,
-  readRequests,
-  readResponses,
-  writeRequest,
-  writeResponse,
-} from "@quorate/protos/codecs";
+import type { SessionOperation } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
-import { ServiceError, invalid } from "../base/error.ts";
-import type { RelayedRequest } from "../relay/relay.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Maintenance, registers } from "./operations/maintenance.ts";
 import { operationFor } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
 
-// Which operations a node relays, and the form in which the operations of sessions travel (G2).
+// Which operations a node relays (G2).
 
 /** A relayed request as a voter has decoded it. */
 export interface ReceivedOperation extends Pick<Call, "name" | "idempotencyKey"> {
@@ -42,33 +32,17 @@ export function isRelayed<Input>(
   return role.relays && !perNode.has(rule) && (role.current === "standby" || rule.isLocal?.(input) !== true);
 }
 
-const reads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
-
-/** The request of a session or an embedded client; undefined if `input` is none. */
-export function relayedSessionRequest<Output>(operation: unknown, input: unknown): RelayedRequest<Output> | undefined {
+/** Passes an operation on to a voter, which authorizes it. Returns undefined if this node must serve it. */
+export function relay<Input, Output>(
+  context: RequestContext,
+  operation: Operation<Input, Output>,
+  input: Input,
+  call: Call,
+): Promise<Output> | undefined {
+  if (!isRelayed(context, operation, input)) return undefined;
+  const { caller } = context;
+  if (call.toRelayed !== undefined) return context.relay.call(caller, call.toRelayed(), call) as Promise<Output>;
   const request = input as SessionOperation | undefined;
-  if (request?.kind === undefined || operationFor(request) !== operation) return undefined;
-  const writer = new WireWriter();
-  writeRequest(writer, 0, 0, request);
-  const decode = (response: Buffer): Output => {
-    const result = readResponses(response).responses[0]?.result;
-    if (result?.kind === request.kind) return result as Output;
-    throw new ServiceError("INTERNAL", `the voter returned no result for the relayed ${request.kind}`, {}, "unknown");
-  };
-  return { form: "session", request: writer.finish(), isRead: reads.has(request.kind), decode };
-}
-
-/** The reverse of {@link relayedSessionRequest}. */
-export function receivedSessionRequest(message: Buffer): ReceivedOperation {
-  const [first, ...more] = readRequests(message);
-  const input = first?.operation;
-  if (input === undefined || more.length > 0) {
-    throw invalid("request", "a relayed call must have exactly one operation that this node supports");
-  }
-  const encode = (answer: unknown): Uint8Array => {
-    const writer = new WireWriter();
-    writeResponse(writer, 0, answer as SessionAnswer);
-    return writer.finish();
-  };
-  return { name: input.kind, operation: operationFor(input) as Operation<unknown, unknown>, input, encode };
+  if (request?.kind === undefined || operationFor(request) !== (operation as unknown)) return undefined;
+  return context.relay.operate(caller, request, call) as Promise<Output>;
 }

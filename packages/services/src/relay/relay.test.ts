@@ -75,6 +75,23 @@ describe("a relayed write", () => {
   });
 });
 
+describe("a relayed session", () => {
+  it("repeats a read whose response is lost, but not a write, and leaves a voter that drains", async () => {
+    const bed = await withStandby();
+    const { relay, clock } = bed.node("s");
+    const operate = (kind: "put" | "get") =>
+      relay.operate(system, { kind, ...put }, { deadline: clock.now() + 5_000, isClosed: () => false });
+    bed.dropsSessionResponse = true;
+    await expect(operate("put")).rejects.toMatchObject({ outcome: "unknown" });
+    bed.dropsSessionResponse = true;
+    expect(await operate("get")).toMatchObject({ version: 1 });
+    const writes = Array.from({ length: 50 }, () => operate("put"));
+    await Promise.all(writes);
+    for (const name of ["a", "b"]) await bed.node(name).replica().drain(0);
+    expect(await operate("put")).toMatchObject({ version: 52 });
+  });
+});
+
 describe("a relayed call", () => {
   it.each([false, true])(
     "has the rights of its client, not of the standby (node certificate: %s)",

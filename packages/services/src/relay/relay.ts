@@ -1,4 +1,4 @@
-import { services } from "@quorate/protos/codecs";
+import { type SessionAnswer, type SessionOperation, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { Caller } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
@@ -6,6 +6,7 @@ import type { TraceHeaders } from "../base/tracing.ts";
 import { RelayedClient, relayMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
 import { Registration, type RegistrationContext } from "./registration.ts";
+import { RelaySession } from "./session.ts";
 import { type Downstream, pipeStream } from "./stream.ts";
 import { type Callee, type UnaryCall, callUnary } from "./unary.ts";
 import { Voters } from "./voters.ts";
@@ -14,6 +15,8 @@ import { Voters } from "./voters.ts";
 export const relayedCallsMax = 16_384;
 /** A voter accepts no larger message. */
 const requestBytesMax = 4 * 1024 * 1024;
+
+const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
 
 /** A request in the form in which a voter can run it. */
 export interface RelayedRequest<Output> {
@@ -41,6 +44,8 @@ export class Relay {
   readonly #voters: Voters;
   /** The calls that may block for long. They are cancelled when the node stops. */
   readonly #blocking = new Set<UnaryCall<unknown>>();
+  /** The latest session of each client. */
+  readonly #sessions = new WeakMap<Caller, RelaySession>();
   #pending = 0;
   #isDraining = false;
 
@@ -55,7 +60,22 @@ export class Relay {
     return this.#pending;
   }
 
-  /** Runs one operation on a voter. Rejects with a ServiceError. */
+  /** Runs an operation of a session or an embedded client on a voter. Rejects with a ServiceError. */
+  operate(caller: Caller, operation: SessionOperation, call: RelayedCall): Promise<SessionAnswer> {
+    const { deadline } = call;
+    const attempt = (callee: Callee): Promise<SessionAnswer> => {
+      let session = this.#sessions.get(caller);
+      if (session?.isOpen !== true || session.callee.connection !== callee.connection) {
+        session = new RelaySession(callee, this.#metadataFor(caller));
+        this.#sessions.set(caller, session);
+      }
+      const answer = session.operate(operation, deadline, traceMetadata(call));
+      return sessionReads.has(operation.kind) ? answer.catch(rejectAsRead) : answer;
+    };
+    return this.#counted(caller, () => this.#voters.run({ deadline, isCancelled: () => call.isClosed(), attempt }));
+  }
+
+  /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
   async call<Output>(caller: Caller, relayed: RelayedRequest<Output>, call: RelayedCall): Promise<Output> {
     const { form, request, isRead } = relayed;
     if (request.length > requestBytesMax) {
@@ -79,7 +99,7 @@ export class Relay {
       }
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
-    return relayed.decode(await this.#counted(() => this.#voters.run({ deadline, isCancelled, attempt })));
+    return relayed.decode(await this.#counted(caller, () => this.#voters.run({ deadline, isCancelled, attempt })));
   }
 
   /** Runs a streaming RPC on a voter, until either side ends it. Rejects with a ServiceError. */
@@ -95,7 +115,7 @@ export class Relay {
         throw isRead ? asRead(error) : error;
       });
     const deadline = Math.min(endsAt, clock.now() + requestTimeoutMs);
-    await this.#counted(() =>
+    await this.#counted(caller, () =>
       this.#voters.run({ deadline, isCancelled: () => client.signal.aborted, attempt, mayRepeat: () => !hasStarted }),
     );
   }
@@ -124,14 +144,13 @@ export class Relay {
     this.#voters.stop(true);
   }
 
-  /** A call takes at most one hop, so nodes that disagree about their roles cannot pass it around. */
   #metadataFor(caller: Caller): Metadata {
-    const { name, access } = this.#node;
-    if (caller instanceof RelayedClient) throw new ServiceError("NOT_READY", `${name} is not a voter`);
-    return relayMetadata(access(), caller);
+    return relayMetadata(this.#node.access(), caller);
   }
 
-  async #counted<Result>(run: () => Promise<Result>): Promise<Result> {
+  async #counted<Result>(caller: Caller, run: () => Promise<Result>): Promise<Result> {
+    // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
+    if (caller instanceof RelayedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
     if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
     if (this.#pending >= relayedCallsMax) {
       const message = `${this.#node.name} is already relaying ${relayedCallsMax} calls; send fewer at a time`;
@@ -151,6 +170,10 @@ export class Relay {
 function asRead(error: unknown): unknown {
   const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
   return isLost ? new ServiceError("NO_QUORUM", error.message) : error;
+}
+
+function rejectAsRead(error: unknown): never {
+  throw asRead(error);
 }
 
 /** A client chooses these values, and HTTP/2 accepts only printable ASCII. */

@@ -3,7 +3,7 @@ import { type ErrorReason, ServiceError, wireStatus } from "../base/error.ts";
 import type { ClientCall, Connect, Ending, Metadata, NodeConnection } from "./port.ts";
 
 /** How long past its timeout a call waits for the server's own error, which says more than a timeout does. */
-const marginMs = 250;
+export const marginMs = 250;
 
 /** The client side of an RPC's definition. */
 export interface UnaryMethod<Request, Response> {
@@ -88,6 +88,7 @@ export function errorOf(how: Exclude<Ending, { readonly kind: "ok" }>, name: str
   return new ServiceError(reason as ErrorReason, message, metadata, known);
 }
 
-function lost(name: string, cause: string): ServiceError {
+/** The error for a call that may have run. */
+export function lost(name: string, cause: string): ServiceError {
   return new ServiceError("OUTCOME_UNKNOWN", `${name} did not respond to the relayed call: ${cause}`, {}, "unknown");
 }

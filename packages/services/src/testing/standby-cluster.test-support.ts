@@ -23,6 +23,8 @@ export class StandbyCluster {
   readonly cut: Set<string> = new Set();
   /** Replaces the end of a relayed operation that has run. */
   replaceEnding: (() => SessionFailure | undefined) | undefined;
+  /** Whether the next response of a relayed session is lost with its connection. */
+  dropsSessionResponse = false;
   /** The administrator's token that standbys get when they start. */
   token: string | undefined;
   /** Whether the connections between nodes have a node certificate, which has every right. */
@@ -112,6 +114,14 @@ export class StandbyCluster {
       destroy: () => inner.destroy(),
       retire: () => inner.retire(),
       call: (path, timeoutMs, events, metadata) => {
+        if (path === services.Session.Operate.path) {
+          const message = (bytes: Buffer): void => {
+            if (!this.dropsSessionResponse) return events.message(bytes);
+            this.dropsSessionResponse = false;
+            inner.destroy();
+          };
+          return inner.call(path, timeoutMs, { ...events, message }, metadata);
+        }
         if (path !== services.Standby.Call.path) return inner.call(path, timeoutMs, events, metadata);
         this.relayedTo.push(to);
         const ended: typeof events.ended = (how) => events.ended(this.replaceEnding?.() ?? how);

@@ -1,5 +1,4 @@
 import {
-  DecodeError,
   type RelayCallRequestReceived,
   isMalformed,
   lenient,
@@ -24,7 +23,7 @@ import { Machine } from "../operations/machines.ts";
 import { Maintenance } from "../operations/maintenance.ts";
 import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, rejection } from "../pipeline.ts";
-import { type ReceivedOperation, isRelayed, receivedSessionRequest } from "../relayed.ts";
+import { type ReceivedOperation, isRelayed } from "../relayed.ts";
 import { receivedRpc, relayStream, relayedRpc } from "./relayed-rpc.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
@@ -115,12 +114,7 @@ export class RpcServer {
   }
 
   #received(form: string, request: Buffer): ReceivedOperation {
-    try {
-      if (form === "session") return receivedSessionRequest(request);
-      if (form === "http" && this.#receiveHttp !== undefined) return this.#receiveHttp(request);
-    } catch (error) {
-      throw error instanceof DecodeError ? malformedError(error) : error;
-    }
+    if (form === "http" && this.#receiveHttp !== undefined) return this.#receiveHttp(request);
     const method = this.methods.get(form);
     if (method === undefined || method.responseStream) {
       throw new ServiceError("MEMBER_OUTDATED", `${this.services.name} does not support the relayed call; update it`);
