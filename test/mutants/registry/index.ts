@@ -27,6 +27,7 @@ import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
 import { roles } from "./roles.ts";
 import { rounds } from "./rounds.ts";
+import { standbys } from "./standbys.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
@@ -49,6 +50,7 @@ export const mutants: readonly Mutant[] = [
   ...truncation,
   ...failover,
   ...autopilot,
+  ...standbys,
   ...roles,
   ...collection,
   ...durability,

@@ -1,0 +1,98 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const folder = "packages/services/src";
+const [content, directory] = [`${folder}/directory/content.ts`, `${folder}/directory/directory.ts`];
+const [identity, retirement] = [`${folder}/relay/identity.ts`, `${folder}/relay/retirement.ts`];
+const directoryTest = `${folder}/directory/directory.long.test.ts`;
+const relayTest = `${folder}/relay/relay.test.ts`;
+const retirementTest = `${folder}/relay/retirement.test.ts`;
+
+/** The directory of standbys, the relay, and the return of a removed member. */
+export const standbys: readonly Mutant[] = [
+  {
+    name: "directory-survives-a-restore",
+    rule: "G1",
+    breaks: "a restored cluster lists the standbys of the original one, and accepts their tokens",
+    rewrites: [{ file: content, from: "stored.cluster === cluster ? stored.entries : []", to: "stored.entries" }],
+    killer: scripted(directoryTest, "ignores the entries of a restored backup"),
+  },
+  {
+    name: "one-voter-drops-a-standby",
+    rule: "G1",
+    breaks: "one bad link takes a running standby off the list, which rejects its clients",
+    rewrites: [
+      {
+        file: directory,
+        from: "entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax",
+        to: "missed(entry) > missedSweepsMax",
+      },
+    ],
+    killer: scripted(directoryTest, "keeps one that reaches only some voters"),
+  },
+  {
+    name: "anyone-registers-a-standby",
+    rule: "G1",
+    breaks: "a client registers a token, and gets the rights of a node",
+    rewrites: [
+      { file: `${folder}/api/operations/standby.ts`, from: "if (!isKnown(context, request))", to: "if (false)" },
+    ],
+    killer: scripted(directoryTest, "admits a new standby only for an administrator"),
+  },
+  {
+    name: "relay-repeats-an-unknown-outcome",
+    rule: "G2",
+    breaks: "a relayed write whose outcome is unknown goes to a second voter, and is applied twice",
+    rewrites: [{ file: `${folder}/relay/voters.ts`, from: 'outcome === "not-applied" && ', to: "" }],
+    killer: scripted(relayTest, "is not repeated after"),
+  },
+  {
+    name: "relay-treats-a-write-as-a-read",
+    rule: "G2",
+    breaks: "a relayed write whose response is lost is applied twice",
+    rewrites: [{ file: `${folder}/api/rpc/relayed-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
+    killer: scripted(relayTest, "is not repeated after"),
+  },
+  {
+    name: "relay-session-repeats-after-a-failure",
+    rule: "G2",
+    breaks: "the unanswered writes of a relayed session that fails are applied twice",
+    rewrites: [
+      {
+        file: `${folder}/relay/session.ts`,
+        from: 'how.kind === "ok" ? { kind: "unsent" } : how',
+        to: '{ kind: "unsent" }',
+      },
+    ],
+    killer: scripted(relayTest, "repeats a read whose response is lost, but not a write"),
+  },
+  {
+    name: "relay-uses-its-own-token",
+    rule: "G2",
+    breaks: "every client of a standby has the rights of a node",
+    rewrites: [{ file: identity, from: "    caller === system\n", to: "    true\n" }],
+    killer: scripted(relayTest, "has the rights of its client"),
+  },
+  {
+    name: "anyone-vouches-for-a-client",
+    rule: "G2",
+    breaks: "a client claims the certificate of another user or of a node",
+    rewrites: [{ file: identity, from: "this.hasTrustedRelay ? super.known : undefined", to: "super.known" }],
+    killer: scripted(relayTest, "loses its identity when its relay is no longer a node"),
+  },
+  {
+    name: "store-erased-on-one-confirmation",
+    rule: "G8",
+    breaks: "a removed store is erased while a majority of the new members does not know the decision",
+    rewrites: [
+      { file: retirement, from: "confirming.length >= majority(members.length)", to: "confirming.length > 0" },
+    ],
+    killer: scripted(retirementTest, "is erased only after a majority"),
+  },
+  {
+    name: "store-erased-during-the-joint-epoch",
+    rule: "G8",
+    breaks: "members that have not adopted a removal count as confirming it",
+    rewrites: [{ file: retirement, from: " && view.epoch >= removal.epoch", to: "" }],
+    killer: scripted(retirementTest, "is erased only after a majority"),
+  },
+];
