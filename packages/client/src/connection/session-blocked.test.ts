@@ -38,7 +38,12 @@ it("drops expired calls while the stream is blocked, so that the idle session cl
   const closed = vi.fn<() => void>();
   const unheard = (): void => {};
   const events = { heard: unheard, silent: unheard, doubted: unheard, draining: unheard, closed, ended: unheard };
-  const session: Session = new Session(connection, { ...events, hinted: unheard, successor: () => session });
+  const session: Session = new Session(connection, {
+    ...events,
+    hinted: unheard,
+    outdated: () => {},
+    successor: () => session,
+  });
   const [sent, waiting] = [new Read(), new Read()];
   session.send(sent, 100);
   vi.advanceTimersByTime(1);
