@@ -143,6 +143,16 @@ describe("a leaving voter", () => {
     await cluster.until(() => members("s1") === "s1 s2 s3");
   });
 
+  it("waits through a loss of quorum while a standby could still take over", async () => {
+    const { cluster } = await setUp(["s1"]);
+    await cluster.sleep(2_000);
+    cluster.network.filter(() => "drop");
+    const left = cluster.node("n3").autopilot.leave(Infinity);
+    await cluster.sleep(15_000);
+    cluster.network.filter(undefined);
+    expect(await left).toBe(true);
+  });
+
   it("gives up promptly without a standby, and stays a voter after a restart", async () => {
     const { cluster, register, members } = await setUp([]);
     const startedAtMs = cluster.now();

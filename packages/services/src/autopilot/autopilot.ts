@@ -49,7 +49,7 @@ export interface AutopilotContext extends BaseContext {
 
 /** The interval between surveys while a member waits to leave, and between its checks. */
 const leavingMs = 100;
-/** A leaving voter gives up after this long without a quorum or a usable standby. */
+/** A leaving voter gives up after this long without a usable standby. */
 const hopelessMs = 10_000;
 /** These errors say nothing about the action, which therefore gets no backoff. */
 const races: ReadonlySet<string> = new Set(["EPOCH_MISMATCH", "RECONFIG_IN_PROGRESS", "NOT_READY", "DRAINING"]);
@@ -65,6 +65,7 @@ export class Autopilot {
   #latest: AutopilotStatus | undefined;
   /** The local store's copy of the register, which tells this node to start reading it. */
   #stored: Uint8Array | undefined;
+  #loggedReason: string | undefined;
   #state: AutopilotState | undefined;
   #observations: readonly Observation[] = [];
   /** The end of the latest survey. Observations from earlier ones are not evidence. */
@@ -122,14 +123,17 @@ export class Autopilot {
    * not a member. Resolves with false if autopilot is off or paused, if no standby can take over, or at the deadline.
    */
   async leave(deadline: number): Promise<boolean> {
-    const { clock, replica } = this.#node;
+    const { clock, replica, directory } = this.#node;
     const leaving = (this.#leaving ??= { giveUpAtMs: clock.now() + hopelessMs });
     this.#wake();
     for (;;) {
       const { stage, store, configuration } = replica().status();
       if (stage.kind === "blank" || stage.kind === "retired") return true;
-      if (stage.kind === "joining") leaving.giveUpAtMs = clock.now() + hopelessMs;
-      else if (configuration === undefined || roleIn(configuration, store) !== "voter") return false;
+      if (configuration === undefined || roleIn(configuration, store) !== "voter") return false;
+      // Reads can time out while a change copies data. Stopping then could cost the cluster its quorum.
+      const isChanging = configuration.kind === "joint" || this.#isChanging;
+      const hasHope = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
+      if (isChanging || (hasHope && directory.standbys().length > 0)) leaving.giveUpAtMs = clock.now() + hopelessMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
       await new Promise<void>((resolve) => void clock.after(leavingMs / 4, resolve));
     }
@@ -270,7 +274,8 @@ export class Autopilot {
     const { clock, log } = this.#node;
     const { state, reason, explanation } = status;
     const isTransient = reason === "observing" || reason === "degraded" || state === "changing";
-    if (reason !== this.#latest?.reason && !isTransient) {
+    if (reason !== this.#loggedReason && !isTransient) {
+      this.#loggedReason = reason;
       log[state === "blocked" ? "warn" : "info"]({ state, reason }, `autopilot: ${explanation}`);
     }
     this.#latest = status;
