@@ -29,9 +29,12 @@ export class ClientProcess extends Owner {
   frozenMs = 0;
   /** The number of `Lease.Grant` attempts that the process has sent. */
   grants = 0;
+  readonly #discovery: boolean;
 
-  constructor(name: string, network: ClientNetwork, endpoints: readonly string[]) {
+  /** Without `discovery`, the client stays with its endpoints, whatever their roles. */
+  constructor(name: string, network: ClientNetwork, endpoints: readonly string[], discovery = true) {
     super(name);
+    this.#discovery = discovery;
     this.endpoints = endpoints;
     this.transport = network.transportOf(this, (path) => path.endsWith("Lease/Grant") && this.grants++);
     this.client = this.#connect();
@@ -50,7 +53,11 @@ export class ClientProcess extends Owner {
   }
 
   #connect(): Client {
-    return connectWith(this.transport, { endpoints: this.endpoints, timeoutMs: longTimeoutMs }).client;
+    return connectWith(this.transport, {
+      endpoints: this.endpoints,
+      discovery: this.#discovery,
+      timeoutMs: longTimeoutMs,
+    }).client;
   }
 }
 

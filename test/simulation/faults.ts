@@ -33,6 +33,8 @@ export class ClientFaults {
   resetDeadConnections(): void {
     for (const connection of this.#network.connections) {
       if (!connection.server.process.alive) connection.reset(this.#stream.pick([0, 0, 0, 1_500]), 0);
+      // A node that relays calls is a client too.
+      else if (!connection.client.alive) connection.reset(0, this.#stream.pick([0, 0, 0, 1_500]));
     }
     this.#context.simulation.time.after(10, () => this.resetDeadConnections());
   }

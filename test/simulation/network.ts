@@ -6,7 +6,7 @@ import type { Plan } from "./plan.ts";
 /** One process of a node, as clients reach it. */
 export interface Server {
   readonly process: Owner;
-  call(path: string, timeoutMs: number | undefined, events: CallEvents): Call;
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: object): Call;
 }
 
 /** The gRPC status codes UNAVAILABLE and CANCELLED, as the HTTP/2 transport reports them. */
@@ -143,7 +143,7 @@ export class SimulatedConnection implements Connection {
     return this.#clientCalls.size > 0;
   }
 
-  call(path: string, timeoutMs: number | undefined, events: CallEvents): Call {
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: object): Call {
     const { trace } = this.#network.simulation;
     const { responses } = this;
     const end = (how: Ended): void => {
@@ -157,17 +157,22 @@ export class SimulatedConnection implements Connection {
     let remote: Call | undefined;
     this.#send(() => {
       trace.note("rpc", this.server.process.name, path.length, () => `${path} from ${this.client.name}`);
-      const call = this.server.call(path, timeoutMs, {
-        message: (bytes) => {
-          const copy = Buffer.from(bytes);
-          responses.stall(this.#network.spikeMs());
-          responses.send(() => this.#clientCalls.has(end) && events.message(copy));
+      const call = this.server.call(
+        path,
+        timeoutMs,
+        {
+          message: (bytes) => {
+            const copy = Buffer.from(bytes);
+            responses.stall(this.#network.spikeMs());
+            responses.send(() => this.#clientCalls.has(end) && events.message(copy));
+          },
+          ended: (how) => {
+            this.#serverCalls.delete(call);
+            responses.send(() => end(how));
+          },
         },
-        ended: (how) => {
-          this.#serverCalls.delete(call);
-          responses.send(() => end(how));
-        },
-      });
+        metadata,
+      );
       this.#serverCalls.add(call);
       remote = call;
     });

@@ -1,11 +1,12 @@
 import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
-import { type RelayHandler, withPrefix } from "@quorate/replica";
+import { type RelayHandler, type Replica, withPrefix } from "@quorate/replica";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import {
   RpcServer,
   decodeRequest,
   inProcessConnection,
+  isSurvey,
   leasePrefix,
   lockOperations,
   registerOfKey,
@@ -13,9 +14,10 @@ import {
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
-import type { Server } from "./network.ts";
-import type { Plan } from "./plan.ts";
+import type { ClientNetwork, Server } from "./network.ts";
+import { type Plan, zoneOf } from "./plan.ts";
 import { sandboxed } from "./sandbox.ts";
+import { liveAsStandby } from "./standbys.ts";
 
 /** Stands for `POST /v1/locks/NAME`. HTTP is not simulated, but the route's operation is. */
 export const restLockPath = "/rest/lock";
@@ -49,12 +51,12 @@ export class Nodes {
   }
 
   /** Creates the services of a new process. They accept connections at once, and serve when the replica is open. */
-  start(name: string, steady: Clock): Guest {
+  start(name: string, steady: Clock, network: ClientNetwork, observed: (replica: Replica) => Replica): Guest {
     const { cluster, time, watch } = this.#simulation;
     const process = cluster.node(name).owner;
     const stream = this.#simulation.stream.fork(`services ${process.name}`);
     const clock: Clock = { ...steady, wall: () => epochMs + time.nowMs };
-    const { sandboxMs, requestTimeoutMs } = this.#plan;
+    const { sandboxMs, requestTimeoutMs, layout } = this.#plan;
     const delay = () => new Promise<void>((resolve) => clock.after(stream.between(0, sandboxMs), resolve));
     const ignore = (): void => {};
     const error = (...args: readonly unknown[]): void => {
@@ -67,7 +69,10 @@ export class Nodes {
       log: { debug: ignore, info: ignore, warn: ignore, error },
       machines: sandboxMs === 0 ? inlineMachines([account]) : sandboxed(account, delay),
       requestTimeoutMs,
+      zone: layout && zoneOf(layout, name),
+      connect: network.transportOf(process, () => this.#count("standby call")).connect,
     });
+    if (layout !== undefined) services.access.pass = `the token of the node ${name}`;
     const ageLogs = this.#ageLogs;
     services.leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
       append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
@@ -75,16 +80,26 @@ export class Nodes {
     });
     const server = new RpcServer(services);
     const connection = inProcessConnection(server);
-    const call: Server["call"] = (path, timeoutMs, events) =>
-      path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events);
+    const call: Server["call"] = (path, timeoutMs, events, metadata) =>
+      path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events, metadata);
     this.#processes.set(urlOf(name), { process, services, call });
     const onRelay = this.#checked(services.replicaOptions.onRelay);
-    return { clock, ...services.replicaOptions, onRelay, opened: (replica) => services.start(replica) };
+    const opened = (replica: Replica): void => {
+      services.start(observed(replica));
+      if (layout !== undefined) void liveAsStandby(this.#simulation, services, this.#count);
+    };
+    return { clock, ...services.replicaOptions, onRelay, opened };
+  }
+
+  /** The services of a node's latest process. */
+  servicesOf(name: string): Services {
+    return this.#processes.get(urlOf(name))!.services;
   }
 
   /** Counts the relayed transactions, and checks that no node serves a write twice. */
   #checked(onRelay: RelayHandler): RelayHandler {
     return (request, origin, deadline) => {
+      if (isSurvey(request)) return onRelay(request, origin, deadline);
       this.#count("relayed transaction");
       const { slot } = decodeRequest(request);
       const name = slot && `${slot.register} ${slot.number}`;
@@ -104,7 +119,8 @@ export class Nodes {
   async leak(member: string): Promise<string | undefined> {
     for (const { process, services } of this.#processes.values()) {
       if (!process.alive) continue;
-      const { inFlight, watchers, reservations } = services;
+      const { inFlight, watchers, reservations, relay } = services;
+      if (relay.pending > 0) return `${process.name} is relaying ${relay.pending} calls`;
       if (reservations.size > 0) return `${process.name} has ${reservations.size} reservations`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
       if (watchers.streams > 0 || watchers.watches !== 0)

@@ -39,8 +39,24 @@ const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
+/** The roles in a cluster that has more than voters. */
+export interface Layout {
+  /** Whether the members are two voters and a witness, instead of three voters. */
+  readonly witness: boolean;
+  readonly standbys: number;
+  /** The zones of n1, n2 and so on, repeating. Empty if the nodes have none. */
+  readonly zones: readonly string[];
+  /** What happens while autopilot is on; undefined if it is off. */
+  readonly event: "nothing" | "outage" | "disk loss" | "leave" | "grow" | "shrink" | undefined;
+}
+
+export function zoneOf({ zones }: Layout, node: string): string | undefined {
+  return zones[(Number(node.slice(1)) - 1) % zones.length];
+}
+
 /** The workload and faults of one seed. */
 export interface Plan {
+  readonly layout?: Layout;
   readonly clients: number;
   /** Concurrent callers of key and machine operations per client. */
   readonly workers: number;
@@ -83,7 +99,7 @@ export interface Plan {
 /** Generates the plan of a seed. One seed in seven runs on two voters and a witness. */
 export function planOf(seed: number): Plan {
   const plan = workloadPlanOf(seed);
-  if (seed % 7 !== 3) return plan;
+  if (plan.layout !== undefined || seed % 7 !== 3) return plan;
   return { ...plan, cluster: { ...plan.cluster, nodes: 3, birth: "form", witness: true, witnessChanges: 0.7 } };
 }
 
@@ -91,7 +107,25 @@ function workloadPlanOf(seed: number): Plan {
   const stream = streamOf(seed).fork("client plan");
   const plan = mixedPlan(stream);
   if (seed % 5 === 0) return { ...plan, ...contendedTransactions(stream, plan) };
-  return { ...plan, ...stream.pick([() => ({}), contention, outages, coordination])(stream, plan) };
+  const narrowed = { ...plan, ...stream.pick([() => ({}), contention, outages, coordination])(stream, plan) };
+  return seed % 10 === 3 ? { ...narrowed, ...withRoles(stream, narrowed) } : narrowed;
+}
+
+/** Adds a witness, standbys or autopilot to any workload. */
+function withRoles(stream: Stream, { cluster, thinkMs }: Plan): Partial<Plan> {
+  const witness = stream.chance(0.4);
+  const events = witness ? [] : (["disk loss", "disk loss", "grow", "shrink"] as const);
+  const event = stream.pick([undefined, "nothing", "outage", "outage", "leave", ...events] as const);
+  const standbys = event === undefined ? stream.between(witness ? 0 : 1, 2) : stream.between(2, 3);
+  const zones = stream.pick([[], ["a", "b", "c"], ["a", "a", "a", "b", "c"]]);
+  // These events need the cluster that they were planned for.
+  const changes = events.some((each) => each === event) ? 0 : cluster["changes"];
+  return {
+    layout: { witness, standbys, zones, event },
+    // A replacement takes seconds, and the calls must last that long.
+    thinkMs: event === undefined ? thinkMs : Math.max(thinkMs, 150),
+    cluster: { ...cluster, nodes: 3, birth: "form", witness, changes },
+  };
 }
 
 /** Draws every parameter independently. */

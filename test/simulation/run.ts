@@ -1,4 +1,5 @@
 import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/services";
+import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
 import { ClientFaults } from "./faults.ts";
 import { VirtualGlobals, drainMicrotasks } from "./globals.ts";
@@ -29,6 +30,8 @@ export interface RunResult {
 
 /** The workloads and the faults stop after this long, even if operations are left. */
 const workloadMsMax = 2_500;
+/** With autopilot, the workloads and the faults last long enough for a few replacements. */
+const autopilotMs = 4_000;
 /** Lock users and log producers keep going for at least this long. */
 const workloadMsMin = 1_500;
 /** How long the cluster may take to reach each expected state once the faults have stopped. */
@@ -68,6 +71,7 @@ class Run {
   readonly #nodes: Nodes;
   readonly #network: ClientNetwork;
   readonly #context: Context;
+  readonly #autopilot: AutopilotScenario | undefined;
   readonly #counts: Record<string, number> = {};
   #isOver = false;
 
@@ -75,7 +79,8 @@ class Run {
     const plan = planOf(seed);
     const simulation = new Simulation(seed, {
       plan: plan.cluster,
-      guestOf: (name, clock) => this.#nodes.start(name, clock),
+      guestOf: (name, clock) =>
+        this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.observed(replica) ?? replica),
       addressOf: urlOf,
       settle: drainMicrotasks,
       traceEvents,
@@ -87,6 +92,7 @@ class Run {
     this.#nodes = new Nodes(simulation, plan, count);
     this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url));
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
+    this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
   }
 
   async play(): Promise<void> {
@@ -119,6 +125,7 @@ class Run {
   async #script(globals: VirtualGlobals): Promise<void> {
     const [plan, simulation, context] = [this.#plan, this.#simulation, this.#context];
     const { time, stream } = simulation;
+    for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
     const processes = Array.from({ length: plan.clients }, (_, index) => this.#process(`c${index + 1}`));
     const spawn = (count: number, first: number, work: (process: ClientProcess) => Promise<void>): Promise<void>[] =>
       Array.from({ length: count }, (_, index) => {
@@ -131,6 +138,7 @@ class Run {
     const bank = new FollowedBankWorkload(context);
     const faults = new ClientFaults(context, this.#network, processes);
 
+    const startedAtMs = time.nowMs;
     simulation.startFaults();
     faults.resetDeadConnections();
     const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
@@ -145,9 +153,11 @@ class Run {
       ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.audit(process)),
       simulation.changeMembers(),
       faults.inject(),
+      this.#runAutopilot(),
     ]);
     const minimum = time.sleep(plan.lockers + plan.producers + bank.tellers > 0 ? workloadMsMin : 0);
     await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax)]);
+    if (this.#autopilot !== undefined) await time.sleep(startedAtMs + autopilotMs - time.nowMs);
     this.#isOver = true;
     simulation.stopFaults();
     simulation.trace.note("calm", "faults", 0, () => "the faults stop");
@@ -155,9 +165,7 @@ class Run {
     // Delayed requests arrive before the final reads, so that a wrong `not-applied` shows.
     await time.sleep(faults.endsAtMs - time.nowMs);
     store.allowExpiry();
-    context.count(
-      `members ${(await simulation.stableMembers()).length === simulation.cluster.nodes.length ? "kept" : "changed"}`,
-    );
+    await this.#settleMembers();
 
     const auditor = this.#process("auditor");
     await auditor.spawn(async () => {
@@ -181,6 +189,31 @@ class Run {
     await this.#checkResources([...processes, auditor], globals);
   }
 
+  async #runAutopilot(): Promise<void> {
+    const autopilot = this.#autopilot;
+    if (autopilot === undefined) return;
+    await this.#asOperator((operator) => autopilot.run(operator, (name) => this.#nodes.servicesOf(name)));
+  }
+
+  /** Waits until the membership is final. */
+  async #settleMembers(): Promise<void> {
+    const [simulation, autopilot] = [this.#simulation, this.#autopilot];
+    if (autopilot !== undefined) {
+      await this.#asOperator((operator) =>
+        this.#eventually("autopilot comes to rest", () => autopilot.problem(operator)),
+      );
+    }
+    const { length } = await simulation.stableMembers();
+    if (this.#plan.layout === undefined)
+      this.#context.count(`members ${length === simulation.cluster.nodes.length ? "kept" : "changed"}`);
+    else this.#context.count(this.#plan.layout.witness ? "layout witness" : "layout standbys");
+  }
+
+  async #asOperator(task: (operator: ClientProcess) => Promise<void>): Promise<void> {
+    const operator = this.#process("operator");
+    await operator.spawn(() => task(operator).finally(() => operator.client.close()));
+  }
+
   /** Waits until all locks are deleted, and then uses one again. */
   async #checkReclaimed(acquire: () => Promise<void>): Promise<void> {
     await this.#eventually("free locks are deleted", async () =>
@@ -196,7 +229,7 @@ class Run {
       const [timer] = processes.flatMap((each) =>
         globals.timersOf(each).map((text) => `${each.name} has a timer: ${text}`),
       );
-      const [connection] = this.#network.connections;
+      const connection = [...this.#network.connections].find(({ client }) => client instanceof ClientProcess);
       const member = (await this.#simulation.stableMembers()).at(0)!;
       return timer ?? (connection && `${connection.client.name} has a connection`) ?? this.#nodes.leak(member.name);
     });
@@ -218,6 +251,7 @@ class Run {
     const present = stream.shuffled(cluster.nodes.map((node) => node.name));
     // A client must still find the cluster when every node that it knew has been replaced.
     const future = Array.from({ length: plan.changes > 0 ? nodesMax : 0 }, (_, index) => `n${index + 1}`);
-    return new ClientProcess(name, this.#network, [...new Set([...present, ...future])].map(urlOf));
+    const discovery = this.#plan.layout === undefined || stream.chance(0.3);
+    return new ClientProcess(name, this.#network, [...new Set([...present, ...future])].map(urlOf), discovery);
   }
 }

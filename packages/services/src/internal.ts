@@ -2,6 +2,7 @@
 
 export * from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
+export { isSurvey } from "./autopilot/survey.ts";
 export type { AutopilotStatus } from "./autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export * as kvOperations from "./api/operations/kv.ts";

@@ -143,5 +143,7 @@ function isMisdirected(body: QuestionBody, { role }: Member): boolean {
 }
 
 function isAboutData(body: QuestionBody): boolean {
+  // Autopilot relays its surveys, which start with this byte, to all members.
+  if (body.kind === "relay" && body.request[0] === 0x80) return false;
   return "key" in body ? body.key !== configurationKey : bulkKinds.has(body.kind);
 }

@@ -1,0 +1,152 @@
+import type { Configuration, Member, ReconfigureRequest, Replica } from "@quorate/replica";
+import type { Services } from "@quorate/services";
+import type { ClientProcess, Context } from "./context.ts";
+import { type Layout, zoneOf } from "./plan.ts";
+
+const replaceAfterMs = 1_000;
+/** How long faults may delay a change after the silence that justified it. */
+const delayMsMax = 10_000;
+
+function decidersOf(configuration: Configuration): readonly Member[] {
+  return configuration.kind === "stable" ? configuration.members : configuration.old;
+}
+
+function voterCountOf(configuration: Configuration): number {
+  return decidersOf(configuration).filter(({ role }) => role !== "witness").length;
+}
+
+/** Turns autopilot on, gives it something to do, and checks each of its changes against what really happened. */
+export class AutopilotScenario {
+  readonly #context: Context;
+  readonly #layout: Layout;
+  /** By observer and address: when a probe last succeeded, and when a silence of `replaceAfterMs` last ended. */
+  readonly #contacts = new Map<string, { answeredAtMs: number; silentUntilMs: number }>();
+  readonly #leaving = new Set<string>();
+  #target: number;
+  #startedAtMs = 0;
+
+  constructor(context: Context, layout: Layout) {
+    this.#context = context;
+    this.#layout = layout;
+    this.#target = layout.witness ? 2 : 3;
+  }
+
+  /** Returns the replica as the services see it. Only autopilot calls its `probe` and `reconfigure`. */
+  observed(replica: Replica): Replica {
+    const { time } = this.#context.simulation;
+    const overrides: Pick<Replica, "probe" | "reconfigure"> = {
+      probe: async (address, deadline) => {
+        const answer = await replica.probe?.(address, deadline);
+        const key = `${replica.status().store} ${answer?.store}`;
+        if (answer !== undefined) {
+          this.#contacts.set(key, { answeredAtMs: time.nowMs, silentUntilMs: this.#silentUntilMs(key) });
+        }
+        return answer;
+      },
+      reconfigure: async (request, onProgress, deadline) => {
+        const before = replica.status().configuration;
+        if (before?.kind === "stable" && before.epoch === request.expectedEpoch) this.#check(before, request);
+        if (request.expectedEpoch === undefined || request.allowDegraded === true) {
+          this.#accuse("autopilot names an epoch and allows no degraded change", "G4", JSON.stringify(request));
+        }
+        return await replica.reconfigure(request, onProgress, deadline);
+      },
+    };
+    return new Proxy(replica, {
+      get(target, key) {
+        const value: unknown = Reflect.get(overrides, key) ?? Reflect.get(target, key);
+        return typeof value === "function" ? value.bind(target) : value;
+      },
+    });
+  }
+
+  /** Turns autopilot on, and causes the layout's event. */
+  async run(operator: ClientProcess, servicesOf: (name: string) => Services): Promise<void> {
+    const { simulation, count } = this.#context;
+    const { cluster, time } = simulation;
+    const stream = simulation.stream.fork("autopilot");
+    const { event } = this.#layout;
+    if (event === "grow") this.#target = 5;
+    if (event === "shrink") this.#target = stream.pick([1, 2]);
+    this.#startedAtMs = time.nowMs;
+    await this.#set(operator);
+    await time.sleep(stream.between(0, 1_000));
+    const voters = stream.shuffled(cluster.nodes.filter((node) => node.isUp && node.isVoter));
+    const [victim] = voters;
+    if (victim === undefined) return;
+    count(`autopilot ${event}`);
+    if (event === "outage") cluster.pause(victim, stream.between(replaceAfterMs / 2, 4 * replaceAfterMs));
+    if (event === "disk loss") {
+      cluster.lose(victim, "wiped");
+      time.after(stream.between(0, 3 * replaceAfterMs), () => cluster.start(victim));
+    }
+    if (event !== "leave") return;
+    const leave = async (node: typeof victim): Promise<void> => {
+      const { autopilot, clock, replica } = servicesOf(node.name);
+      const { owner } = node;
+      this.#leaving.add(replica().status().store);
+      const hasLeft = await cluster.call(node, () => autopilot.leave(clock.now() + 5_000)).catch(() => false);
+      count(hasLeft ? "autopilot handover" : "autopilot no handover");
+      if (node.owner === owner) cluster.crash(node, "it has left");
+    };
+    await Promise.all(voters.slice(0, stream.between(1, voters.length)).map(leave));
+  }
+
+  /** Describes what autopilot has yet to repair; undefined if it has nothing left to do. */
+  async problem(operator: ClientProcess): Promise<string | undefined> {
+    const { cluster, watch, plan } = this.#context.simulation;
+    const status = await operator.client.autopilot.status().catch(() => undefined);
+    // Manual changes can use up the standbys.
+    const isAtRest = status?.state === "idle" || (status?.state === "blocked" && plan.changes > 0);
+    if (!isAtRest) return status?.explanation ?? "the status is unavailable";
+    const latest = watch.witness.latest as Configuration;
+    const lost = decidersOf(latest).find(({ store }) => cluster.isLost(store));
+    if (lost !== undefined) return `${lost.node} has lost its store, but is still a member`;
+    const count = voterCountOf(latest);
+    return plan.changes > 0 || count === this.#target ? undefined : `there are ${count} voters, not ${this.#target}`;
+  }
+
+  /** Retries through faults. After a manual change, an explicit target could be a request to shrink. */
+  async #set(operator: ClientProcess): Promise<void> {
+    const voters = this.#context.simulation.plan.changes > 0 ? undefined : this.#target;
+    for (;;) {
+      if (await operator.client.autopilot.set({ voters, replaceAfterMs }).catch(() => undefined)) return;
+      await this.#context.simulation.time.sleep(50);
+    }
+  }
+
+  #check(before: Configuration, { target, replace }: ReconfigureRequest): void {
+    const members = decidersOf(before);
+    const isKept = ({ node }: Pick<Member, "node">): boolean =>
+      !replace.includes(node) && [members, target].every((list) => list.some((each) => each.node === node));
+    const [added, removed] = [target.filter((each) => !isKept(each)), members.filter((each) => !isKept(each))];
+    const detail = `from ${members.map(({ node }) => node).join()} to ${target.map(({ node }) => node).join()}`;
+    const mayShrink = this.#layout.event === "shrink" && voterCountOf(before) > this.#target;
+    if (added.length > 1 || removed.length > 1 || (added.length === 0 && !mayShrink)) {
+      this.#accuse("autopilot swaps one voter at a time, and shrinks only to a lowered target", "G5", detail);
+    }
+    const [[voter], [standby]] = [removed, added];
+    if (voter === undefined || standby === undefined || this.#leaving.has(voter.store)) return;
+    const { time } = this.#context.simulation;
+    const others = members.filter((member) => member !== voter);
+    const missing = others.filter(
+      ({ store }) => this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax,
+    );
+    if (2 * missing.length > members.length) return this.#context.count("autopilot replacement");
+    const sizeOf = (name: string): number =>
+      others.filter(({ node }) => zoneOf(this.#layout, node) === zoneOf(this.#layout, name)).length;
+    if (sizeOf(standby.node) < sizeOf(voter.node)) return this.#context.count("autopilot spread");
+    this.#accuse("a replaced voter was missed by a majority, is leaving, or improves the spread", "G6, G7", detail);
+  }
+
+  /** The last time at which an observer had not reached a store for `replaceAfterMs`. */
+  #silentUntilMs(key: string): number {
+    const { nowMs } = this.#context.simulation.time;
+    const { answeredAtMs = this.#startedAtMs, silentUntilMs = -Infinity } = this.#contacts.get(key) ?? {};
+    return nowMs - answeredAtMs >= replaceAfterMs ? nowMs : silentUntilMs;
+  }
+
+  #accuse(invariant: string, rule: string, detail: string): void {
+    this.#context.simulation.watch.accuse(invariant, rule, detail);
+  }
+}
