@@ -19,7 +19,7 @@ groups:
           summary: Prometheus cannot scrape {{ $labels.instance }}.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratetargetdown
       - alert: QuorateNoQuorum
-        expr: (sum without (peer) (quorate_network_peer_up) + 1) <= quorate_cluster_members / 2 or sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0 and quorate_cluster_epoch > 0
+        expr: (sum without (peer) (quorate_network_peer_up) + 1) <= quorate_cluster_members / 2 or (sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0 and quorate_cluster_epoch > 0 unless on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}) or (quorate_node_ready == 0 and on (job, instance) quorate_node_info{role=~"witness|suspended|standby"})
         for: 1m
         labels:
           severity: critical
@@ -42,6 +42,54 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
+      - alert: QuorateVoterSuspended
+        expr: max without (instance, pod) (quorate_cluster_suspended_voters) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A voter is suspended: the data has one current copy, and the cluster tolerates no further failure."
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratevotersuspended
+      - alert: QuorateFrequentFailovers
+        expr: max without (instance, pod) (increase(quorate_cluster_failovers_total[1h])) > 5
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster failed over more than five times in an hour.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratefrequentfailovers
+      - alert: QuorateAutopilotBlocked
+        expr: max without (instance, pod) (quorate_autopilot_state{state="blocked"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Autopilot cannot repair the membership: {{ $labels.reason }}."
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotblocked
+      - alert: QuorateAutopilotPaused
+        expr: max without (instance, pod) (quorate_autopilot_state{state="paused"})
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Autopilot has been paused for an hour, and replaces no failed voter.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotpaused
+      - alert: QuorateAutopilotNoStandby
+        expr: max without (instance, pod) (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Autopilot has no standby with which to replace a failed voter.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotnostandby
+      - alert: QuorateAutopilotChangesFailing
+        expr: sum without (instance, pod, cause, outcome) (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: At least three membership changes by autopilot failed in the last hour.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotchangesfailing
       - alert: QuorateMemberBehind
         expr: max without (instance, pod) (quorate_repair_behind) == 1
         for: 10m

@@ -46,6 +46,10 @@ function node(name: string, peers: Readonly<Record<string, Samples>>, changes: C
     quorate_cluster_members: constant(Object.keys(peers).length + 1),
     up: constant(1),
     quorate_build_info: constant(1),
+    quorate_node_ready: constant(1),
+    quorate_cluster_suspended_voters: constant(0),
+    quorate_cluster_failovers_total: constant(0),
+    quorate_cluster_standbys: constant(0),
     quorate_disk_size_bytes: constant(100 * gibibyte),
     quorate_disk_available_bytes: constant(20 * gibibyte),
     ...validity(-300 * day, 65 * day),
@@ -75,7 +79,36 @@ const healthy = { n2: up, n3: up };
 const others = [...node("n2", { n1: up, n3: up }), ...node("n3", { n1: up, n2: up })];
 const troubled = (changes: Changes): object[] => [...node("n1", healthy, changes), ...others];
 
-const cases: readonly (readonly [what: string, series: object[], firing: readonly string[]])[] = [
+/** A node that relays runs no reads of its own. */
+const relaying = (role: string, changes: Changes = {}): Changes => ({
+  [`quorate_node_info{role="${role}"}`]: up,
+  'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(0),
+  ...changes,
+});
+/** The voters n1 and n2 and the witness n3, which all report these changes. */
+const withWitness = (changes: Changes): object[] => [
+  ...node("n1", healthy, { 'quorate_node_info{role="voter"}': up, ...changes }),
+  ...node("n2", { n1: up, n3: up }, { 'quorate_node_info{role="voter"}': up, ...changes }),
+  ...node("n3", { n1: up, n2: up }, relaying("witness", changes)),
+];
+/** A standby has no configuration and no peers. */
+const standby = (changes: Changes = {}): object[] => {
+  const blank = { quorate_cluster_epoch: down, quorate_cluster_level: down, quorate_cluster_members: down };
+  return node("s1", {}, relaying("standby", { ...blank, ...changes }));
+};
+const autopilot = (state: string, reason: string, changes: Changes = {}): object[] =>
+  troubled({
+    [`quorate_autopilot_state{state="${state}",reason="${reason}"}`]: up,
+    quorate_cluster_standbys: up,
+    ...changes,
+  });
+const failedChanges = 'quorate_autopilot_changes_total{cause="dead",outcome="failed"}';
+const suspended = { quorate_cluster_suspended_voters: up };
+
+/** `stepMinutes` is the time between two samples, for an alert that waits longer than half an hour. */
+type Case = readonly [what: string, series: object[], firing: readonly string[], stepMinutes?: number];
+
+const cases: readonly Case[] = [
   ["three healthy nodes", troubled({}), []],
   ["a cluster of one", node("n1", {}), []],
   [
@@ -179,20 +212,56 @@ const cases: readonly (readonly [what: string, series: object[], firing: readonl
   ["a change of members that ends", troubled({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
   ["a change of members that does not", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
   ["an upgrade that was cut off", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
+  ["two voters and a witness", withWitness({}), []],
+  [
+    "a rolling restart with a witness",
+    withWitness({
+      quorate_cluster_suspended_voters: briefly(1, 3, 0),
+      quorate_cluster_failovers_total: "0x4 1x4 2x20",
+    }),
+    [],
+  ],
+  ["a voter that stays suspended", withWitness(suspended), ["QuorateVoterSuspended"]],
+  [
+    "a suspended voter and a witness without the only voter",
+    [
+      ...node("n2", { n1: down, n3: up }, relaying("suspended", { ...suspended, quorate_node_ready: down })),
+      ...node("n3", { n1: down, n2: up }, relaying("witness", { ...suspended, quorate_node_ready: down })),
+    ],
+    ["QuorateNoQuorum", "QuorateMembersDown", "QuorateNoFaultToleranceLeft", "QuorateVoterSuspended"],
+  ],
+  ["a flapping voter", withWitness({ quorate_cluster_failovers_total: growing(1) }), ["QuorateFrequentFailovers"]],
+  ["a standby", [...troubled({}), ...standby()], []],
+  ["a standby that reaches no voter", [...troubled({}), ...standby({ quorate_node_ready: down })], ["QuorateNoQuorum"]],
+  ["an idle autopilot", autopilot("idle", "healthy"), []],
+  ["a blocked autopilot", autopilot("blocked", "no-standby"), ["QuorateAutopilotBlocked"]],
+  ["autopilot paused for half an hour", autopilot("paused", "paused"), []],
+  ["autopilot paused for 90 minutes", autopilot("paused", "paused"), ["QuorateAutopilotPaused"], 3],
+  [
+    "autopilot without a standby",
+    autopilot("idle", "healthy", { quorate_cluster_standbys: down }),
+    ["QuorateAutopilotNoStandby"],
+  ],
+  ["one failed change by autopilot", autopilot("idle", "healthy", { [failedChanges]: "0x4 1x25" }), []],
+  [
+    "three failed changes by autopilot",
+    autopilot("waiting", "backoff", { [failedChanges]: "0x4 1 2 3x23" }),
+    ["QuorateAutopilotChangesFailing"],
+  ],
 ];
 
 it("knows a case in which each alert fires", () => {
   expect(new Set(cases.flatMap(([, , firing]) => firing))).toEqual(new Set(alerts.map(({ name }) => name)));
 });
 
-it.each(cases)("%s", async (_what, series, firing) => {
+it.for(cases)("%s", async ([, series, firing, stepMinutes = 1]) => {
   const file = join(folder, "test.json");
-  const expr = `group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[${minutes}m]))`;
+  const expr = `group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[${minutes * stepMinutes}m]))`;
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));
   const test = {
-    interval: "1m",
+    interval: `${stepMinutes}m`,
     input_series: series,
-    promql_expr_test: [{ expr, eval_time: `${minutes - 1}m`, exp_samples }],
+    promql_expr_test: [{ expr, eval_time: `${(minutes - 1) * stepMinutes}m`, exp_samples }],
   };
   const rule_files = [join(root, "deploy/monitoring/alerts.yaml")];
   writeFileSync(file, JSON.stringify({ rule_files, evaluation_interval: "1m", tests: [test] }));

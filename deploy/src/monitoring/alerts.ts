@@ -16,6 +16,11 @@ const heard = "(sum without (peer) (quorate_network_peer_up) + 1)";
 const readsNothing =
   'sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0';
 
+/** Nodes that relay requests. They run no reads of their own, and need a voter rather than a majority of the members. */
+const relays = 'on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}';
+/** One alert per cluster for a condition that every node reports. */
+const perCluster = "max without (instance, pod)";
+
 /** Targets that are nodes: by the name of their job, or because they exported a node's metrics in the last day. */
 const nodes = '(up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))';
 /** Each cluster in Kubernetes has its own namespace, but they may share a job. */
@@ -46,7 +51,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateNoQuorum",
     severity: "critical",
-    expr: `${heard} <= quorate_cluster_members / 2 or ${readsNothing} and quorate_cluster_epoch > 0`,
+    expr: `${heard} <= quorate_cluster_members / 2 or (${readsNothing} and quorate_cluster_epoch > 0 unless ${relays}) or (quorate_node_ready == 0 and ${relays})`,
     for: "1m",
     summary: "{{ $labels.instance }} cannot reach a quorum and cannot serve requests.",
   },
@@ -63,6 +68,49 @@ export const alerts: readonly Alert[] = [
     expr: `${heard} == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
     for: "5m",
     summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable.",
+  },
+  {
+    name: "QuorateVoterSuspended",
+    severity: "critical",
+    expr: `${perCluster} (quorate_cluster_suspended_voters) > 0`,
+    for: "5m",
+    summary: "A voter is suspended: the data has one current copy, and the cluster tolerates no further failure.",
+  },
+  {
+    name: "QuorateFrequentFailovers",
+    severity: "warning",
+    // A rolling restart causes two failovers.
+    expr: `${perCluster} (increase(quorate_cluster_failovers_total[1h])) > 5`,
+    for: "0m",
+    summary: "The cluster failed over more than five times in an hour.",
+  },
+  {
+    name: "QuorateAutopilotBlocked",
+    severity: "warning",
+    expr: `${perCluster} (quorate_autopilot_state{state="blocked"})`,
+    for: "5m",
+    summary: "Autopilot cannot repair the membership: {{ $labels.reason }}.",
+  },
+  {
+    name: "QuorateAutopilotPaused",
+    severity: "warning",
+    expr: `${perCluster} (quorate_autopilot_state{state="paused"})`,
+    for: "1h",
+    summary: "Autopilot has been paused for an hour, and replaces no failed voter.",
+  },
+  {
+    name: "QuorateAutopilotNoStandby",
+    severity: "warning",
+    expr: `${perCluster} (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0`,
+    for: "15m",
+    summary: "Autopilot has no standby with which to replace a failed voter.",
+  },
+  {
+    name: "QuorateAutopilotChangesFailing",
+    severity: "warning",
+    expr: 'sum without (instance, pod, cause, outcome) (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5',
+    for: "0m",
+    summary: "At least three membership changes by autopilot failed in the last hour.",
   },
   {
     name: "QuorateMemberBehind",

@@ -71,6 +71,25 @@ const chosen: readonly Row[] = [
     ],
   ],
   [
+    "Roles and autopilot",
+    [
+      plain("quorate_cluster_failures_tolerated", "Failures tolerated"),
+      plain("quorate_node_info", "Roles and zones", "{{role}} {{zone}}"),
+      plain("quorate_node_ready", "Ready"),
+      plain("quorate_cluster_voters", "Voters"),
+      plain("quorate_cluster_suspended_voters", "Suspended voters"),
+      plain("quorate_cluster_failovers_total", "Failovers since start"),
+      plain("quorate_cluster_standbys", "Standbys"),
+      perSecond("quorate_relay_requests_total", "Relayed calls"),
+      plain("quorate_autopilot_state", "Autopilot state", "{{state}}: {{reason}}"),
+      {
+        title: "Autopilot changes since start",
+        metric: "quorate_autopilot_changes_total",
+        queries: [["{{instance}} {{cause}} {{outcome}}", `quorate_autopilot_changes_total${shown} > 0`]],
+      },
+    ],
+  ],
+  [
     "Disk and network",
     [
       quantiles("quorate_disk_batch_fsync_duration_seconds", "Fsync latency"),

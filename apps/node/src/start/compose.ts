@@ -16,6 +16,7 @@ import { parseListenUrl } from "@quorate/services/values";
 import { examineHost, onceAtATime } from "../diagnostics/host.ts";
 import { trustFacts } from "../diagnostics/security.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
+import { FailoverWatch } from "../telemetry/failover-watch.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerWatch } from "../telemetry/peers.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
@@ -146,7 +147,13 @@ interface Observed extends Pick<Given, "certificates"> {
 }
 
 function metricsOf(node: Services, options: StartOptions, { peers, status, certificates }: Observed): Metrics {
+  const watch = new FailoverWatch(node.log);
+  const onAdopted = (): void => watch.observe(status()?.configuration);
+  // The first role change is the opening of the store, which gives the watch its baseline.
+  node.role.onChange(onAdopted);
   return createMetrics({
+    roles: { ...node, failovers: () => watch.failovers, unreached: () => node.host.unreached() },
+    onAdopted,
     version: node.version,
     status,
     peers: () => peers.among(status()),

@@ -1,10 +1,11 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { NodeId } from "@quorate/membership";
+import { type NodeId, membersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
 import { createMetrics } from "./metrics.ts";
+import type { RoleSources } from "./role-metrics.ts";
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
@@ -52,6 +53,48 @@ describe("the metrics of a node", () => {
         return node.deref() === undefined;
       })
       .toBe(true);
+  });
+
+  it("report the role, the fault tolerance and autopilot", async () => {
+    const replica = new MemoryReplica();
+    const configuration = stableOf(["n1", "n2", "n3"], 5);
+    replica.overrides.configuration = configuration;
+    const unreached: string[] = [];
+    const latest = {
+      state: "blocked",
+      reason: "no-standby",
+      explanation: "",
+      voters: 3,
+      replaceAfterMs: 1_000,
+      nodes: [],
+      history: [],
+    } as const;
+    const roles: RoleSources = {
+      role: { current: "voter", zone: "east", view: undefined },
+      directory: { standbys: () => [] },
+      autopilot: { latest, changes: new Map([["dead done", 2]]) },
+      relay: { calls: 7 },
+      failovers: () => 1,
+      health: { isServing: true },
+      unreached: () => unreached,
+    };
+    const metrics = createMetrics({ version: "1", status: () => replica.status(), peers: () => [], roles });
+    expect((await metrics.text()).split("\n")).toEqual(
+      expect.arrayContaining([
+        'quorate_node_info{role="voter",zone="east"} 1',
+        "quorate_node_ready 1",
+        "quorate_cluster_voters 3",
+        "quorate_cluster_suspended_voters 0",
+        "quorate_cluster_failures_tolerated 1",
+        "quorate_cluster_failovers_total 1",
+        "quorate_relay_requests_total 7",
+        'quorate_autopilot_state{state="blocked",reason="no-standby"} 1',
+        'quorate_autopilot_changes_total{cause="dead",outcome="done"} 2',
+        'quorate_autopilot_changes_total{cause="dead",outcome="failed"} 0',
+      ]),
+    );
+    unreached.push(membersOf(configuration).at(-1)?.address ?? "");
+    expect(await metrics.text()).toContain("quorate_cluster_failures_tolerated 0\n");
   });
 
   it("read the state of the replica at every scrape", async () => {

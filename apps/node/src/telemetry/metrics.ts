@@ -8,6 +8,7 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { authoritiesInUse } from "../net/tls/chain.ts";
 import { MetricRegistry, type Sample } from "./registry.ts";
 import { RequestMetrics } from "./request-metrics.ts";
+import { type RoleSources, addRoleMetrics } from "./role-metrics.ts";
 
 /** A node's metrics in Prometheus format. */
 export interface Metrics {
@@ -38,6 +39,9 @@ export interface MetricsSources {
   readonly probes?: () => number;
   /** The number of transactions that another node ran for this one. */
   readonly forwardedTransactions?: () => number;
+  readonly roles?: RoleSources;
+  /** Called after the replica has adopted a configuration. */
+  readonly onAdopted?: () => void;
   /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
   readonly isAsked?: boolean;
 }
@@ -66,19 +70,24 @@ export function createMetrics(sources: MetricsSources): Metrics {
   const measured = sources.isAsked === false ? undefined : processMetrics();
   addNodeMetrics(registry, sources);
   addMemberMetrics(registry, sources);
+  addRoleMetrics(registry, sources.status, sources.roles);
   addWatchMetrics(registry, sources);
   addDiskMetrics(registry, sources);
   addCertificateMetrics(registry, sources);
   const requests = new RequestMetrics(registry, durations);
   return {
-    observe: observer(registry, requests),
+    observe: observer(registry, requests, sources),
     text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.text()}`,
     contentType: registry.contentType,
     registry,
   };
 }
 
-function observer(registry: MetricRegistry, requests: RequestMetrics): (event: ReplicaEvent) => void {
+function observer(
+  registry: MetricRegistry,
+  requests: RequestMetrics,
+  { onAdopted }: MetricsSources,
+): (event: ReplicaEvent) => void {
   const conflicts = registry.counter(
     "quorate_proposer_conflicts_total",
     "Paxos rounds that were rejected because of a higher ballot",
@@ -122,6 +131,8 @@ function observer(registry: MetricRegistry, requests: RequestMetrics): (event: R
       case "forwarded":
         return forwarded.inc({ end: event.end }, event.operations);
       case "adopted":
+        // The replica's status shows the configuration only after this event.
+        if (onAdopted !== undefined) queueMicrotask(onAdopted);
         return adoptions.inc();
       case "absurd-counter":
         return absurd.inc();
@@ -151,7 +162,7 @@ const statusGauges: readonly StatusGauge[] = [
   ],
   [
     "quorate_cluster_members",
-    "Number of members; during a membership change, the old members",
+    "Number of members, including a witness but not standbys; during a membership change, the old members",
     ({ configuration }) => membershipOf(configuration).members.length,
   ],
   [
@@ -242,9 +253,12 @@ function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSo
   const up = (): Sample[] => [...peers()].map(([peer, isUp]) => [{ peer }, Number(isUp)]);
   registry.gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", up, ["peer"]);
   const blocked = (): Sample[] => (status()?.collection.blockedBy ?? []).map((peer) => [{ peer }, 1]);
-  registry.gauge("quorate_gc_blocked", "1 for each unresponsive member that blocks garbage collection", blocked, [
-    "peer",
-  ]);
+  registry.gauge(
+    "quorate_gc_blocked",
+    "1 for each unresponsive or suspended member that blocks garbage collection",
+    blocked,
+    ["peer"],
+  );
   const lag = (name: string, help: string, field: "isBehind" | "missing"): void => {
     const read = (): Sample[] => (status()?.standings ?? []).map((one) => [{ member: one.node }, Number(one[field])]);
     registry.gauge(name, help, read, ["member"]);

@@ -100,7 +100,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly arriving: ByteBudget;
   readonly tracing: Tracing | undefined;
   readonly host: HostDiagnostics;
-  readonly health: Pick<HealthMonitor, "stop" | "stopped">;
+  readonly health: Pick<HealthMonitor, "stop" | "stopped" | "isServing">;
   /** Must be passed to `openReplica`: they execute forwarded commands and transactions, and follow the local store. */
   readonly replicaOptions: {
     readonly commands: Commands;

@@ -11,6 +11,7 @@ export class HealthMonitor {
   #cancel: () => void = () => {};
   #stopped = false;
   #hasQuorum = true;
+  #isServing = false;
 
   constructor(node: HealthContext, setServing: (serving: boolean) => void) {
     this.#node = node;
@@ -20,6 +21,11 @@ export class HealthMonitor {
   /** Whether the node has begun to stop. */
   get stopped(): boolean {
     return this.#stopped;
+  }
+
+  /** Whether the latest check succeeded and the node has not begun to stop. */
+  get isServing(): boolean {
+    return this.#isServing && !this.#stopped;
   }
 
   start(): void {
@@ -38,6 +44,7 @@ export class HealthMonitor {
     const isMember = this.#node.replica().status().stage.kind === "member";
     const serving = await this.#isReady();
     if (this.#stopped) return;
+    this.#isServing = serving;
     this.#setServing(serving);
     if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#tell(serving);
     this.#cancel = this.#node.clock.after(serving ? intervalMs : soonMs, () => void this.#look());

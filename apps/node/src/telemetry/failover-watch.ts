@@ -1,0 +1,36 @@
+import { type Configuration, type Member, memberWith, suspendedIn, votersOf } from "@quorate/membership";
+import type { Logger } from "../base/log.ts";
+
+/** Counts and logs failovers, and logs the end of each suspension. */
+export class FailoverWatch {
+  /** The number of failovers that this process has seen. */
+  failovers = 0;
+  readonly #log: Pick<Logger, "info" | "warn">;
+  #hasBaseline = false;
+  #suspended: Member | undefined;
+
+  constructor(log: Pick<Logger, "info" | "warn">) {
+    this.#log = log;
+  }
+
+  /** Takes the node's latest configuration. A suspension in the first one predates this process, and is not counted. */
+  observe(configuration: Configuration | undefined): void {
+    if (configuration === undefined) return;
+    const [before, suspended] = [this.#suspended, suspendedIn(configuration)];
+    const { epoch } = configuration;
+    if (before !== undefined && before.store !== suspended?.store) {
+      const end = memberWith(configuration, before.store) === undefined ? "was removed" : "is a voter again";
+      this.#log.info({ epoch }, `the suspended voter ${before.node} ${end}`);
+    }
+    if (suspended !== undefined && before?.store !== suspended.store) {
+      if (this.#hasBaseline) this.failovers++;
+      const survivor = votersOf(configuration)[0]?.node;
+      this.#log.warn(
+        { epoch },
+        `voter ${suspended.node} is suspended; ${survivor} has the only current copy of the data`,
+      );
+    }
+    this.#suspended = suspended;
+    this.#hasBaseline = true;
+  }
+}

@@ -1,0 +1,96 @@
+import type { ReplicaStatus } from "@quorate/replica";
+import { type Services, failuresToleratedBy, membershipOf } from "@quorate/services/internal";
+import type { MetricRegistry, Sample } from "./registry.ts";
+
+/** The sources of the metrics about roles. */
+export interface RoleSources {
+  readonly role: Pick<Services["role"], "current" | "zone" | "view">;
+  readonly directory: Pick<Services["directory"], "standbys">;
+  readonly autopilot: Pick<Services["autopilot"], "latest" | "changes">;
+  readonly relay: Pick<Services["relay"], "calls">;
+  readonly health: Pick<Services["health"], "isServing">;
+  readonly failovers: () => number;
+  /** The addresses of the members that this node cannot reach. */
+  readonly unreached: () => readonly string[];
+}
+
+/** Adds the metrics about roles, fault tolerance and autopilot. Without sources, they have no samples. */
+export function addRoleMetrics(
+  registry: MetricRegistry,
+  status: () => ReplicaStatus | undefined,
+  sources: RoleSources | undefined,
+): void {
+  const from = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
+    sources === undefined ? [] : read(sources);
+  const withRole = (wanted: "suspended" | undefined) =>
+    from(({ role: { view } }) => {
+      // A standby has no configuration of its own.
+      const { configuration } = status() ?? {};
+      const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
+      return members.filter(({ role }) => role === wanted).length;
+    });
+  registry.gauge(
+    "quorate_node_info",
+    "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
+    from(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
+    ["role", "zone"],
+  );
+  registry.gauge(
+    "quorate_node_ready",
+    "1 if this node can serve requests, itself or through a voter, otherwise 0",
+    from(({ health }) => Number(health.isServing)),
+  );
+  registry.gauge("quorate_cluster_voters", "Members that store current data and vote on it", withRole(undefined));
+  registry.gauge(
+    "quorate_cluster_suspended_voters",
+    "1 from a failover until the suspended voter has returned or is removed, otherwise 0",
+    withRole("suspended"),
+  );
+  registry.gauge(
+    "quorate_cluster_standbys",
+    "Registered standbys, as last known to this node",
+    from(({ directory }) => directory.standbys().length),
+  );
+  registry.gauge(
+    "quorate_cluster_failures_tolerated",
+    "How many more members can fail before the cluster stops serving, given those that this member can reach",
+    from(({ unreached }) => {
+      const current = status();
+      return (current && failuresToleratedBy(current, unreached())) ?? [];
+    }),
+  );
+  registry.total(
+    "quorate_cluster_failovers_total",
+    "Failovers to a single voter that this member has adopted",
+    from(({ failovers }) => failovers()),
+  );
+  registry.total(
+    "quorate_relay_requests_total",
+    "Client calls that this node relayed to a voter",
+    from(({ relay }) => relay.calls),
+  );
+  registry.gauge(
+    "quorate_autopilot_state",
+    "1 on each voter while autopilot is on; the labels give its state and reason",
+    from(({ autopilot: { latest } }) =>
+      latest === undefined ? [] : [[{ state: latest.state, reason: latest.reason }, 1]],
+    ),
+    ["state", "reason"],
+  );
+  registry.total(
+    "quorate_autopilot_changes_total",
+    "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
+    from(({ autopilot }) => changeSamples(autopilot)),
+    ["cause", "outcome"],
+  );
+}
+
+/** While autopilot is on, every series starts at zero: `increase()` would otherwise miss the first change. */
+function changeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
+  if (latest === undefined && changes.size === 0) return [];
+  return (["dead", "leaving", "grow", "shrink", "spread"] as const).flatMap((cause) =>
+    (["done", "failed"] as const).map(
+      (outcome): Sample => [{ cause, outcome }, changes.get(`${cause} ${outcome}`) ?? 0],
+    ),
+  );
+}
