@@ -1,6 +1,14 @@
 import { describe, expect, it } from "vitest";
 import type { Phase } from "./statistics.ts";
-import { type Check, checkAgreement, checkIncrements, checkLaunches, checkLoad, checkMembers } from "./checks.ts";
+import {
+  type Check,
+  checkAgreement,
+  checkIncrements,
+  checkLaunches,
+  checkLoad,
+  checkMembers,
+  checkReplacement,
+} from "./checks.ts";
 import type { SentIncrements } from "./load.ts";
 import type { CounterState } from "./machines/counter.ts";
 
@@ -128,4 +136,14 @@ describe("the load", () => {
     });
     expect(checkLoad([phase({ longestPauseMs: 1_001 })], ["Lee"], 1_000)[1]).toMatchObject({ passed: false });
   });
+});
+
+it("requires autopilot to have completed exactly the expected replacement", () => {
+  const action = { cause: "dead", remove: "n3", add: "n7" } as const;
+  const done = { action, outcome: "done", coordinator: "n4", startedMs: 0 } as const;
+  const failed = { ...done, outcome: "failed" } as const;
+  const other = { ...done, action: { ...action, remove: "n4" } };
+  const histories = [[done], [failed, done], [], [failed], [other], [done, other]];
+  const verdicts = histories.map((history) => checkReplacement(history, "n3", "n7").passed);
+  expect(verdicts).toEqual([true, true, false, false, false, false]);
 });

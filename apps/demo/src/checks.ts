@@ -1,3 +1,4 @@
+import type { AutopilotAttempt } from "@quorate/client";
 import type { Phase } from "./statistics.ts";
 import { contains, type Intervals, size } from "./intervals.ts";
 import type { SentIncrements } from "./load.ts";
@@ -133,6 +134,19 @@ export function checkMembers(expected: readonly string[], actual: readonly strin
     wrong ? 1 : 0,
     [`expected ${expected.join(", ")}, got ${shown}`],
     shown,
+  );
+}
+
+/** Checks that autopilot completed exactly one change: the replacement of the dead voter with the standby. */
+export function checkReplacement(history: readonly AutopilotAttempt[], dead: string, standby: string): Check {
+  const done = history.filter(({ outcome }) => outcome === "done").map(({ action }) => action);
+  const [only] = done;
+  const isRight = done.length === 1 && only?.cause === "dead" && only.remove === dead && only.add === standby;
+  return check(
+    "autopilot replaced the dead voter with the standby, and changed nothing else",
+    isRight ? 0 : 1,
+    [`expected ${standby} for ${dead}, got ${JSON.stringify(done)}`],
+    `${standby} for ${dead}`,
   );
 }
 

@@ -117,6 +117,7 @@ The cluster runs until you press Ctrl-C. Try these commands in another terminal,
   ${curl} ${info.httpUrl}/v1/machines/icbm/my-launch/execute -H 'content-type: application/json' \\
     -d '{"transition":"sign","input":{"general":"Lee"}}'
   ${cli} member list
+  ${cli} autopilot status
   ${cli} get greeting
   ${cli} execute icbm my-launch sign '{"general":"Ross"}'
   ${everyEndpoint} endpoint status -w table

@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ChangeOptions, type Client, connect } from "@quorate/client";
+import { type AutopilotAttempt, type ChangeOptions, type Client, connect } from "@quorate/client";
+import { awaitReplacement } from "./automatic-replacement.ts";
 import { type Statistics, createStatistics, type Phase } from "./statistics.ts";
 import {
   type Check,
@@ -11,6 +12,7 @@ import {
   checkLoad,
   checkMembers,
   checkOrders,
+  checkReplacement,
 } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
 import { type LoadClients, createLoadClients, type LoadResult } from "./load-clients.ts";
@@ -41,6 +43,13 @@ export interface Stage {
   readonly stop: AbortSignal;
 }
 
+/** What the checks need to know about the membership changes. */
+interface Changes {
+  /** How the removed node n1 exited. */
+  readonly removed: Exit;
+  readonly autopilotHistory: readonly AutopilotAttempt[];
+}
+
 export const COUNTERS: readonly string[] = ["north", "east", "south", "west"];
 
 const STEADY_MS = 9_000;
@@ -56,7 +65,7 @@ const REMOVED_EXIT_MS = 20_000;
 /** A client of a dead node pauses for its operation timeout and a little more. */
 const PAUSE_MAX_MS = 10_000;
 
-/** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, and the checks. */
+/** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, an automatic replacement, and the checks. */
 export async function runScenario(stage: Stage): Promise<RunResult> {
   const { cluster, now } = stage;
   const statistics = createStatistics();
@@ -65,13 +74,13 @@ export async function runScenario(stage: Stage): Promise<RunResult> {
   for (const node of cluster.running()) exitMonitor.add(node);
   let load: LoadResult | undefined;
   try {
-    const removed = await Promise.race([
+    const changes = await Promise.race([
       playPhases(stage, statistics, loadClients, exitMonitor),
       loadClients.broken,
       exitMonitor.lost,
     ]);
     load = await loadClients.finish();
-    return { phases: statistics.phases(), load, checks: await runChecks(stage, statistics, load, removed) };
+    return { phases: statistics.phases(), load, checks: await runChecks(stage, statistics, load, changes) };
   } finally {
     if (load === undefined) loadClients.abandon();
     exitMonitor.end();
@@ -83,25 +92,14 @@ async function playPhases(
   statistics: Statistics,
   loadClients: LoadClients,
   exitMonitor: ExitMonitor,
-): Promise<Exit> {
-  const { cluster, now, stop } = stage;
-  const phase = async (name: string, lengthMs: number, act: () => Promise<void>): Promise<void> => {
-    stop.throwIfAborted();
-    const endsAtMs = now() + lengthMs;
-    statistics.beginPhase(name, now());
-    stage.say(`${name} …`);
-    await act();
-    await sleep(Math.max(0, endsAtMs - now()), undefined, { signal: stop });
-    statistics.end(now());
-    const done = statistics.phases().at(-1);
-    if (done !== undefined) stage.onPhase(done);
-  };
+): Promise<Changes> {
+  const { cluster } = stage;
+  const phase = phaseRunner(stage, statistics);
   const startStandby = async (name: string): Promise<string> => {
     const node = await cluster.start(name, ["--standby"]);
     exitMonitor.add(node);
     return node.info.grpcUrl;
   };
-  let removed: Exit | undefined;
   await phase("three members, steady load", STEADY_MS, async () => {
     loadClients.addGeneral("Lee", "n1");
     loadClients.addGeneral("Ross", "n2");
@@ -124,7 +122,7 @@ async function playPhases(
     await change(stage, "remove n2", cluster.endpoints(), (client, options) => client.removeMember("n2", options));
     await rm(cluster.node("n2").directory, { recursive: true });
   });
-  await phase("replace n1, the node that Lee uses, with n6", PHASE_MS, async () => {
+  const removed = await phase("replace n1, the node that Lee uses, with n6", PHASE_MS, async () => {
     const members = cluster.endpoints();
     const url = await startStandby("n6");
     exitMonitor.release("n1");
@@ -132,12 +130,35 @@ async function playPhases(
       client.replaceMember("n1", "n6", url, options),
     );
     loadClients.addIncrements("n6");
-    removed = await within("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
+    const exit = await within("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
     await rm(cluster.node("n1").directory, { recursive: true });
+    return exit;
   });
-  await phase("four members (n3 to n6), steady load", STEADY_MS, async () => undefined);
-  if (removed === undefined) throw new Error("n1 was not removed");
-  return removed;
+  const autopilotHistory = await phase("kill -9 n3; autopilot replaces it with the standby n7", PHASE_MS, async () => {
+    exitMonitor.add(await cluster.start("n7", ["--join", cluster.endpoints().join(","), "--role", "standby"]));
+    loadClients.addIncrements("n7");
+    exitMonitor.release("n3");
+    const kill = async (): Promise<void> => void (await cluster.node("n3").kill());
+    return await awaitReplacement(cluster, { ...stage, voter: "n3", kill });
+  });
+  await phase("four members (n4 to n7), steady load", STEADY_MS, async () => undefined);
+  return { removed, autopilotHistory };
+}
+
+/** Returns a function that runs one phase for at least `lengthMs`, and reports its statistics. */
+function phaseRunner({ now, stop, say, onPhase }: Stage, statistics: Statistics) {
+  return async <Result>(name: string, lengthMs: number, act: () => Promise<Result>): Promise<Result> => {
+    stop.throwIfAborted();
+    const endsAtMs = now() + lengthMs;
+    statistics.beginPhase(name, now());
+    say(`${name} …`);
+    const result = await act();
+    await sleep(Math.max(0, endsAtMs - now()), undefined, { signal: stop });
+    statistics.end(now());
+    const done = statistics.phases().at(-1);
+    if (done !== undefined) onPhase(done);
+    return result;
+  };
 }
 
 /** General Lee gives two orders that expire; General Ross signs one of them. */
@@ -182,7 +203,7 @@ async function runChecks(
   stage: Stage,
   statistics: Statistics,
   load: LoadResult,
-  removed: Exit,
+  { removed, autopilotHistory }: Changes,
 ): Promise<readonly Check[]> {
   const { cluster } = stage;
   const nodes = cluster.running();
@@ -214,7 +235,8 @@ async function runChecks(
       ...checkLaunches(launches, load.launchedByGeneral),
       checkOrders(signed.state, unsigned.state),
       checkAgreement(countersByNode),
-      checkMembers(["n3", "n4", "n5", "n6"], names, joint),
+      checkReplacement(autopilotHistory, "n3", "n7"),
+      checkMembers(["n4", "n5", "n6", "n7"], names, joint),
       check(
         "the removed node shut down with exit code 0",
         removed.code === 0 ? 0 : 1,

@@ -1,0 +1,46 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AutopilotAttempt, connect } from "@quorate/client";
+import type { Cluster } from "./cluster.ts";
+
+/** Far below a production setting, which must outlast a reboot. */
+const REPLACE_AFTER_MS = 2_000;
+const REPLACED_WITHIN_MS = 60_000;
+const POLL_MS = 100;
+
+/** The steps of an automatic replacement that the caller provides. */
+export interface Failure {
+  /** The name of the voter that fails. */
+  readonly voter: string;
+  readonly kill: () => Promise<void>;
+  readonly say: (line: string) => void;
+  readonly stop: AbortSignal;
+}
+
+/**
+ * Turns autopilot on, kills a voter, and then only reads autopilot's status until the voter has been replaced. Resolves
+ * with autopilot's history.
+ */
+export async function awaitReplacement(
+  cluster: Cluster,
+  { voter, kill, say, stop }: Failure,
+): Promise<readonly AutopilotAttempt[]> {
+  const survivors = cluster.running().filter(({ name }) => name !== voter);
+  const client = connect({ endpoints: survivors.map(({ info }) => info.grpcUrl), tls: cluster.tls });
+  try {
+    await client.autopilot.set({ replaceAfterMs: REPLACE_AFTER_MS });
+    await kill();
+    const endMs = performance.now() + REPLACED_WITHIN_MS;
+    for (let shown = ""; ; await sleep(POLL_MS, undefined, { signal: stop })) {
+      const { state, reason, explanation, history } = await client.autopilot.status();
+      if (history.some(({ action, outcome }) => action.remove === voter && outcome === "done")) return history;
+      if (performance.now() > endMs) {
+        throw new Error(`autopilot did not replace ${voter} within ${REPLACED_WITHIN_MS / 1_000} s: ${explanation}`);
+      }
+      if (reason === shown || (reason !== "voter-unreachable" && state !== "changing")) continue;
+      shown = reason;
+      say(`  autopilot is ${state}: ${explanation}`);
+    }
+  } finally {
+    client.close();
+  }
+}
