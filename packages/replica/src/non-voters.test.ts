@@ -138,7 +138,9 @@ describe("a rescue", () => {
     };
     const cluster = await startWitnessCluster(1, { store });
     const diskOf = async (node: TestNode): Promise<Remains> => {
-      const copy = createMemoryStore((disks[cluster.nodes.indexOf(node)] as MemoryDisk).clone());
+      const disk = disks.at(cluster.nodes.indexOf(node));
+      if (disk === undefined) throw new Error(`${node.node} has no disk`);
+      const copy = createMemoryStore(disk.clone());
       return { head: await copy.open(), list: (...range) => copy.list(...range) };
     };
     return { cluster, diskOf };

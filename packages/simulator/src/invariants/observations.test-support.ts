@@ -57,7 +57,7 @@ export function chainTo(...nodes: readonly string[]): readonly [Link, Link, Link
 }
 
 /** Returns the chain to two voters `a` and `b` and the witness `w` at epoch 3, and the failover to `a` at epoch 4. */
-export function witnessChain(): { readonly pair: readonly Link[]; readonly failover: Link } {
+export function witnessChain(): { readonly pair: readonly [Link, Link, Link]; readonly failover: Link } {
   const first = formed(member("a"), "c1" as ConfigurationId);
   const members = [member("a"), member("b"), { ...member("w"), role: "witness" } as const];
   const joint = enterJoint(first, members, "c2" as ConfigurationId);

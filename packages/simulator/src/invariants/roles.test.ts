@@ -1,4 +1,4 @@
-import type { Link, Stable } from "@quorate/membership";
+import { type Link, membersOf } from "@quorate/membership";
 import { encodeConfiguration } from "@quorate/replica/steps";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
@@ -51,7 +51,7 @@ describe("roles change only by a failover or a return", () => {
     const bench = benchWithWitness(rolesChangeLegally());
     bench.adopt("a", [failover]);
     expect(bench.problems).toEqual([]);
-    const { members } = pair.at(-1)?.configuration as Stable;
+    const members = membersOf(pair[2].configuration);
     const switched = members.map((member) => (member.node === "a" ? { ...member, role: "suspended" } : member));
     const configuration = { ...failover.configuration, epoch: 5, members: switched };
     bench.adopt("b", [{ configuration, ballot: ballot(4, 1) } as Link]);
