@@ -158,3 +158,34 @@ it("rejects the name of a member", async () => {
     reason: "MEMBER_EXISTS",
   });
 });
+
+it("returns as a standby after autopilot has replaced it, and hands over its vote when it leaves", async () => {
+  const { start } = testNodes();
+  const a = await start("a");
+  const token = await addAdministrator(a);
+  await a.auth.change({ enabled: true });
+  const b = await start("b", { join: [a.url], token });
+  const c = await start("c", { join: [a.url], token });
+  const spare = await start("s", { join: [b.url], role: "standby", token });
+  await b.put("k", "1");
+  await b.autopilot.set({ voters: 3, replaceAfterMs: 1_000 });
+  const { storeId } = await a.status();
+  await a.close();
+  await untilRole(spare, "voter");
+
+  // Its options would form a new cluster, and it has no administrator's token.
+  const returned = await start("a");
+  await untilRole(returned, "standby");
+  await returned.close();
+  await untilRole(await start("a"), "standby");
+  const [standby] = (await b.members()).standbys ?? [];
+  expect([standby?.name, standby?.storeId === storeId]).toEqual(["a", false]);
+
+  await c.close({ leave: true });
+  expect(await c.closed).toEqual({ reason: "removed" });
+  await vi.waitFor(
+    async () => expect((await b.members()).members.map(({ name }) => name).toSorted()).toEqual(["a", "b", "s"]),
+    patiently,
+  );
+  expect(await text(spare, "k")).toBe("1");
+});

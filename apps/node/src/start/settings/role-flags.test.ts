@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import type { FlagName } from "./flags.ts";
+import { readOptions } from "./options.ts";
+
+const read = (flags: Partial<Record<FlagName, unknown>>) =>
+  readOptions(
+    new Map(Object.entries(flags).map(([flag, value]) => [flag as FlagName, { value, origin: `--${flag}` }])),
+  );
+
+it.each([
+  [{ role: "standby", form: true }, "--role standby requires --join"],
+  [{ role: "standby", standby: true }, "serves nothing until it is added"],
+  [{ role: "witness", name: "a", "initial-cluster": "a=http://a:1" }, "--role witness requires --join or --standby"],
+  [{ role: "learner" }, "must be one of voter, standby, witness"],
+  [{ zone: "eu west" }, "--zone: must be 1 to 63 letters"],
+])("rejects %j", (flags, message) => {
+  expect(() => read(flags)).toThrow(message);
+});
+
+it("requires --join of a standby only for its first start", () => {
+  expect(read({ role: "standby" }).bootstrapMode).toMatchObject({
+    kind: "wrong",
+    problem: expect.stringContaining("--join"),
+  });
+});
