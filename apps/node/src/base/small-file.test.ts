@@ -109,6 +109,7 @@ async function introduced(): Promise<void> {
   const payload = encodeUsers({ isEnabled: true, users: [root], roles: [] });
   await replica.write(accessRegister, payload);
   await node.access.ask(node.clock.now() + 50_000);
+  node.role.current = "voter";
   registerMemberToken(node, directory);
   const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
   await expect.poll(known).toContain('"nodes":[');

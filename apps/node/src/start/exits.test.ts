@@ -42,7 +42,7 @@ function removedNode(close: () => Promise<void>): void {
     clock,
   } as unknown as ExitsOptions);
   stopOnSignals(exits, clock, log);
-  exits.observe({ kind: "retired", reason: "removed" });
+  exits.stopAfterRemoval(0);
 }
 
 describe("a removed node in its farewell", () => {

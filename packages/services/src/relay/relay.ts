@@ -12,7 +12,7 @@ import { type Callee, type UnaryCall, callUnary } from "./unary.ts";
 import { Voters } from "./voters.ts";
 
 /** The maximum number of relayed calls in progress, including streams. */
-export const relayedCallsMax = 16_384;
+const relayedCallsMax = 16_384;
 /** A voter accepts no larger message. */
 const requestBytesMax = 4 * 1024 * 1024;
 

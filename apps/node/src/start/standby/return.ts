@@ -8,6 +8,8 @@ import type { Contacts, StandbyNode } from "./serve.ts";
 
 /** The pause between two rounds of questions to the members. */
 const retryMs = 500;
+/** How long the change that removed this node may take to report its end. */
+const coordinatingMsMax = 1_500;
 
 type Removed = Pick<StandbyNode, "services" | "replica" | "options">;
 
@@ -34,6 +36,11 @@ export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
       );
     }
     await sleep(retryMs, undefined, { signal });
+  }
+  // This node may be coordinating its own removal, and erasing the store would end the client's call with an error.
+  const coordinatingUntil = performance.now() + coordinatingMsMax;
+  while (replica.status().progress !== undefined && performance.now() < coordinatingUntil) {
+    await sleep(retryMs / 10, undefined, { signal });
   }
   signal.throwIfAborted();
   const { cluster, members } = retirement.view;
