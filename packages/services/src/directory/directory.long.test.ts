@@ -56,7 +56,7 @@ describe("the directory", () => {
     const epochOf = () => bed.node("a").replica().status().configuration?.epoch;
     const epoch = epochOf();
     const names = Array.from({ length: 20 }, (_, index) => `s${index + 10}`);
-    await Promise.all(names.map((name, index) => bed.standby(name, "abc"[index % 3]!)));
+    await Promise.all(names.map((name, index) => bed.standby(name, "abc".charAt(index % 3))));
     await bed.cluster.sleep(2 * sweepMs);
     for (const at of ["a", "b", "c", "s10"]) expect(bed.listed(at)).toEqual(names);
     expect([bed.node("a").directory.version, epochOf()]).toEqual([names.length, epoch]);

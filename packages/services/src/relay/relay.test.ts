@@ -143,12 +143,12 @@ describe("a relayed call", () => {
 
   it("passes its deadline and its cancellation on to the voter", async () => {
     const bed = await withStandby(["a"]);
-    const [held, lease] = await Promise.all(
+    const [held = "", lease = ""] = await Promise.all(
       [1, 2].map(async () => (await bed.call("s", Lease.Grant, { ttlMs: 600_000 })).id),
     );
-    await bed.call("s", Lock.Acquire, { name: "l", lease: held! });
+    await bed.call("s", Lock.Acquire, { name: "l", lease: held });
     const wait = (timeoutMs: number) =>
-      callUnary(bed.callee("s"), Lock.Acquire, { name: "l", lease: lease!, waitMs: 30_000 }, timeoutMs, {});
+      callUnary(bed.callee("s"), Lock.Acquire, { name: "l", lease, waitMs: 30_000 }, timeoutMs, {});
     expect(await wait(2_000).response).toMatchObject({ acquired: false });
     const waiting = wait(60_000);
     await bed.cluster.sleep(1_000);

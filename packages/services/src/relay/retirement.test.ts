@@ -35,7 +35,7 @@ it.each<[string, boolean, Record<string, ClusterView>]>([
 it("lets only an invited member return, with its own token", async () => {
   const bed = await StandbyCluster.of(["a", "b", "c"]);
   const { directory, replica } = bed.node("a");
-  const [, invited] = viewOf("", replica().status().configuration!).members;
+  const invited = viewOf("", replica().status().configuration!).members.at(1);
   await bed.enableAuthentication("a");
   for (const name of ["b", "c"]) {
     const { store } = bed.node(name).replica().status();
