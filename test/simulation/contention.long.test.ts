@@ -17,13 +17,13 @@ async function latenciesOf(callers: readonly Work[], forMs: number): Promise<rea
   const plan = { ...planOf(5), delayMs: 1, sandboxMs: 0, requestTimeoutMs: 5_000 };
   const simulation: Simulation = new Simulation(5, {
     plan: { ...plan.cluster, changes: 0, forwarding: true, faults: noFaults },
-    guestOf: (name, clock) => nodes.start(name, clock),
+    guestOf: (name, clock) => nodes.start(name, clock, network, (replica) => replica),
     addressOf: urlOf,
     settle: drainMicrotasks,
   });
   const { time, stream, cluster } = simulation;
   const nodes = new Nodes(simulation, plan, () => {});
-  const network = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url));
+  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url));
   const latencies = callers.map((): number[] => []);
   await new Promise(setImmediate);
   const globals = new VirtualGlobals(time, stream.fork("globals"));

@@ -70,7 +70,7 @@ export class Nodes {
       machines: sandboxMs === 0 ? inlineMachines([account]) : sandboxed(account, delay),
       requestTimeoutMs,
       zone: layout && zoneOf(layout, name),
-      connect: network.transportOf(process, () => this.#count("standby call")).connect,
+      connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),
     });
     if (layout !== undefined) services.access.pass = `the token of the node ${name}`;
     const ageLogs = this.#ageLogs;

@@ -7,7 +7,7 @@ const replaceAfterMs = 4_000;
 
 /** The voters n1 to n3 and the given standbys, with autopilot on. A name may end in a zone, as in `s1@a`. */
 async function setUp(standbys: readonly string[], voters: readonly [string, ...string[]] = ["n1", "n2", "n3"]) {
-  const nameOf = (text: string): string => text.split("@")[0] as string;
+  const nameOf = (text: string): string => text.replace(/@.*/, "");
   const cluster = await VirtualCluster.of(voters.map(nameOf) as [string, ...string[]]);
   const statusOf = (name: string) => cluster.node(name).replica().status();
   const register = async (text: string): Promise<void> => {
