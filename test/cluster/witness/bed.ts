@@ -15,7 +15,7 @@ export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0
 export class WitnessBed {
   readonly random: Random = seeded(readSeed(process.env["SEED"]));
   readonly cluster: Cluster;
-  readonly #network: Network;
+  readonly network: Network;
   readonly #processes = new Map<string, NodeProcess>();
   readonly #addresses = new Map<string, { readonly url: string; readonly peerUrl: string }>();
   readonly #clients: Client[] = [];
@@ -27,7 +27,7 @@ export class WitnessBed {
     this.cluster = cluster;
     const parties = () =>
       new Map([...this.#processes].flatMap(([name, { pid }]) => (pid ? [[pid, name] as const] : [])));
-    this.#network = new Network(this.random.fork(), parties);
+    this.network = new Network(this.random.fork(), parties);
   }
 
   /** With `proxies`, peers reach each other through proxies, so that {@link isolate} works. Clients never use them. */
@@ -79,7 +79,7 @@ export class WitnessBed {
   async move(name: string): Promise<void> {
     const port = await freePort();
     const url = `https://127.0.0.1:${port}`;
-    const peerUrl = this.#hasProxies ? (await this.#network.front(name, port)).replace("http:", "https:") : url;
+    const peerUrl = this.#hasProxies ? (await this.network.front(name, port)).replace("http:", "https:") : url;
     this.#addresses.set(name, { url, peerUrl });
   }
 
@@ -114,13 +114,13 @@ export class WitnessBed {
     const fault = { kind: "impair", there: { kind: "hold" }, back: { kind: "hold" } } as const;
     for (const other of this.#addresses.keys()) {
       if (other === name) continue;
-      this.#network.link(name, other).set(fault);
-      this.#network.link(other, name).set(fault);
+      this.network.link(name, other).set(fault);
+      this.network.link(other, name).set(fault);
     }
   }
 
   heal(): void {
-    this.#network.heal();
+    this.network.heal();
   }
 
   /** Waits until each of the nodes `via` lists exactly these members and roles, with no change in progress. */
@@ -158,6 +158,6 @@ export class WitnessBed {
     for (const client of this.#clients) client.close();
     await Promise.all([...this.#processes.values()].filter((node) => node.running()).map((node) => node.kill()));
     await this.cluster.close();
-    await this.#network.close();
+    await this.network.close();
   }
 }
