@@ -16,7 +16,13 @@ async function main(): Promise<number> {
     case "chaos": {
       console.log(`seed ${seed}, ${what.minutes} minutes`);
       const report = await runChaos(
-        { seed, durationMs: what.minutes * 60_000, witness: what.witness === true, echo },
+        {
+          seed,
+          durationMs: what.minutes * 60_000,
+          witness: what.witness === true,
+          autopilot: what.autopilot === true,
+          echo,
+        },
         keepEvidence,
       );
       console.log(reportInWords(report));

@@ -3,7 +3,7 @@ import { readSeed } from "./random.ts";
 
 /** The kind of run and its parameters. */
 export type What =
-  | { readonly kind: "chaos"; readonly minutes: number; readonly witness?: true }
+  | { readonly kind: "chaos"; readonly minutes: number; readonly witness?: true; readonly autopilot?: true }
   | { readonly kind: "disk-images" }
   | { readonly kind: "deleted-keys"; readonly keys: number }
   | { readonly kind: "help" };
@@ -21,7 +21,7 @@ export class UsageError extends Error {
 }
 
 /** The usage text. */
-export const usage: string = `usage: npm run chaos -- [--minutes N] [--witness] [--seed N] [--quiet]
+export const usage: string = `usage: npm run chaos -- [--minutes N] [--witness | --autopilot] [--seed N] [--quiet]
        npm run chaos -- --disk-images [--seed N]
        npm run chaos -- --deleted-keys N`;
 
@@ -38,6 +38,9 @@ export function readOptions(argv: readonly string[]): Options {
   if (values.witness && (values["disk-images"] || values["deleted-keys"] !== undefined)) {
     throw new UsageError("--witness cannot be combined with --disk-images or --deleted-keys");
   }
+  if (values.autopilot && (values.witness || values["disk-images"] || values["deleted-keys"] !== undefined)) {
+    throw new UsageError("--autopilot cannot be combined with --witness, --disk-images or --deleted-keys");
+  }
   if (values.help) return { ...common, what: { kind: "help" } };
   if (values["disk-images"]) return { ...common, what: { kind: "disk-images" } };
   if (values["deleted-keys"] !== undefined) {
@@ -46,7 +49,15 @@ export function readOptions(argv: readonly string[]): Options {
     return { ...common, what: { kind: "deleted-keys", keys } };
   }
   const minutes = positive("--minutes", values.minutes ?? String(MINUTES_DEFAULT));
-  return { ...common, what: { kind: "chaos", minutes, ...(values.witness && { witness: true }) } };
+  return {
+    ...common,
+    what: {
+      kind: "chaos",
+      minutes,
+      ...(values.witness && { witness: true }),
+      ...(values.autopilot && { autopilot: true }),
+    },
+  };
 }
 
 function parsed(argv: readonly string[]) {
@@ -56,6 +67,7 @@ function parsed(argv: readonly string[]) {
       options: {
         minutes: { type: "string" },
         witness: { type: "boolean", default: false },
+        autopilot: { type: "boolean", default: false },
         seed: { type: "string" },
         "disk-images": { type: "boolean", default: false },
         "deleted-keys": { type: "string" },

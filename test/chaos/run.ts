@@ -1,5 +1,6 @@
 import { within } from "@quorate/demo";
 import { Administrator } from "./faults/administrator.ts";
+import { AutopilotOperator } from "./faults/autopilot.ts";
 import { disturbNetwork } from "./faults/network.ts";
 import { disturbProcesses } from "./faults/processes.ts";
 import { Tally } from "./faults/tally.ts";
@@ -18,6 +19,8 @@ export interface ChaosOptions {
   readonly durationMs: number;
   /** Runs two voters and a witness, with locks, TTLs, alarms, watches, snapshots and backups in addition. */
   readonly witness?: boolean;
+  /** Runs three voters and two standbys with the same services, and leaves all membership changes to autopilot. */
+  readonly autopilot?: boolean;
   /** Called with each event as it happens. */
   readonly echo: (line: string) => void;
 }
@@ -67,22 +70,33 @@ export async function runChaos(
   const startedAt = performance.now();
   const random = seeded(options.seed);
   const tally = new Tally(options.echo);
-  const { witness = false } = options;
+  const { witness = false, autopilot = false } = options;
   const note = (what: string): void => tally.note(what);
   const fleet = await Fleet.create({
     slots: SLOTS,
     random: random.fork(),
     note,
-    machines: witness ? [reminderFile] : [],
+    machines: witness || autopilot ? [reminderFile] : [],
   });
   try {
     const stop = new AbortController();
-    const administrator = new Administrator({ fleet, random: random.fork(), tally, stop: stop.signal, witness });
+    const administrator = new (autopilot ? AutopilotOperator : Administrator)({
+      fleet,
+      random: random.fork(),
+      tally,
+      stop: stop.signal,
+      witness,
+    });
     await administrator.found(witness ? 3 : 3 + 2 * random.below(2));
-    const endpoints = (): readonly string[] => administrator.members.map((name) => fleet.slot(name).url);
+    const endpoints = (): readonly string[] => {
+      const nodes = autopilot
+        ? fleet.slots.filter(({ enlisted }) => enlisted)
+        : administrator.members.map((name) => fleet.slot(name));
+      return nodes.map(({ url }) => url);
+    };
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
-    const services = witness ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
+    const services = witness || autopilot ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
     const failures = new Failures();
     const members = (): readonly string[] => administrator.members;
     const faults = { fleet, tally, members, stop: stop.signal };
@@ -183,7 +197,7 @@ async function settle({
   tally,
 }: Run & {
   readonly services: ServiceLoad | undefined;
-  readonly administrator: Administrator;
+  readonly administrator: Pick<Administrator, "healed">;
   readonly work: readonly Promise<unknown>[];
   readonly tally: Tally;
 }): Promise<void> {

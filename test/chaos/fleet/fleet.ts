@@ -127,7 +127,7 @@ export class Fleet {
         slot.diskIsFull = false;
       }
       this.#note(`${slot.name} starts again`);
-      slot.start(["--standby"]);
+      slot.start(slot.restartFlags);
     }
   }
 

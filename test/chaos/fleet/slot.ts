@@ -41,6 +41,8 @@ export class Slot {
   enlisted = false;
   /** The earliest restart time, on the `performance.now()` clock. */
   restartAt = 0;
+  /** The bootstrap flags of a restart. */
+  restartFlags: readonly string[] = ["--standby"];
   diskIsFull = false;
   /** Whether the code that stopped the process is responsible for restarting it. */
   held = false;
