@@ -1,6 +1,7 @@
 import { connectWith } from "@quorate/client/local";
 import { services } from "@quorate/protos/contract";
-import { type CallEvents, inProcessConnection } from "@quorate/services/api/rpc/in-process";
+import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
+import type { CallEvents } from "@quorate/services/relay/port";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { holderOf } from "@quorate/services/leases/lock";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
