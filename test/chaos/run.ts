@@ -59,6 +59,7 @@ const WORKERS = 12;
 const BANK_WORKERS = 4;
 const KEEP_MS = 250;
 const CHECK_MS = 1_000;
+const OVERTIME_MS = 60_000;
 const HEALED_MS = 60_000;
 const STOPPED_MS = 15_000;
 
@@ -173,7 +174,9 @@ async function during(
   let checkAt = performance.now() + CHECK_MS;
   const broken = Promise.all(work);
   broken.catch(() => undefined);
-  while (performance.now() < until) {
+  // A run without an applied write and read checks nothing, and on a busy machine a short one may have none yet.
+  const isEmpty = (): boolean => !load.keys.outcomes.has("put applied") || !load.keys.outcomes.has("get applied");
+  while (performance.now() < until + (isEmpty() ? OVERTIME_MS : 0)) {
     await Promise.race([new Promise((resolve) => setTimeout(resolve, KEEP_MS)), broken]);
     await fleet.keep();
     if (performance.now() >= checkAt) {
