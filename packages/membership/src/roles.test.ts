@@ -14,6 +14,7 @@ import {
   isReplaceable,
   leaveJoint,
   registerQuorum,
+  votersOf,
 } from "./configuration.ts";
 import { countsAsCut, withCut } from "./cut.ts";
 import { planChange } from "./plan.ts";
@@ -32,6 +33,11 @@ describe("quorums with roles", () => {
   ])("count voters for data and all members for the configuration: %s", (_, configuration, groups) => {
     expect(dataQuorum(configuration).groups).toEqual(groups);
     expect(registerQuorum(configuration).groups).toEqual([["a", "b", "w"]]);
+  });
+
+  it("need no copy of the members if none has a role", () => {
+    const plain = stableWith("a b c");
+    expect(votersOf(plain)).toBe(plain.members);
   });
 
   it("count only voters for a cut", () => {

@@ -41,10 +41,14 @@ export function roleIn(configuration: Configuration, store: StoreId): Role | und
   return member && roleOf(member);
 }
 
-/** Returns the voters of one member list. */
+/** Returns the voters of one member list. Forwarding calls it per operation, so a list without roles is not copied. */
 export function votersIn(members: readonly Member[]): Voters {
-  const voters: readonly Member[] = members.filter(({ role }) => role === undefined);
+  const voters: readonly Member[] = members.every(isVoter) ? members : members.filter(isVoter);
   return voters as Voters;
+}
+
+function isVoter({ role }: Member): boolean {
+  return role === undefined;
 }
 
 /** Returns the deciders of one member list: all of its members. */
