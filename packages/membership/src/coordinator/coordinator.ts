@@ -13,13 +13,14 @@ import {
   nothing,
   progressOf,
 } from "./change-state.ts";
-import { type Link, checked, levelOf } from "../configuration.ts";
+import { type Configuration, type Link, checked, levelOf, membersOf } from "../configuration.ts";
 import { advanceEntering, enteringEffects, stepEntering } from "./entering.ts";
 import { advanceJoint, beginJoint, jointEffects, stepJoint } from "./in-joint.ts";
 import { advanceLeaving, leavingEffects, stepLeaving } from "./leaving.ts";
 import { newestLevel } from "../level.ts";
 import { excused } from "./failure-detector.ts";
-import { planChange } from "../plan.ts";
+import { type PlanEntry, planChange } from "../plan.ts";
+import { suspendedIn } from "../roles.ts";
 import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
 import { advanceUpgrading, beginUpgrading, stepUpgrading, upgradingEffects } from "./upgrading.ts";
 
@@ -88,6 +89,9 @@ export function beginChange(options: BeginChange): ChangeStep {
   if (plan.kind === "refused") {
     return started(options, finished({ kind: "refused", refusal: plan.refusal }, progress));
   }
+  if (request.upgrade === true && isUpgradedAndDegraded(configuration, plan.entries)) {
+    return started(options, finished({ kind: "done", link }, { ...progress, phase: "DONE" }));
+  }
   const isInForce = plan.kind === "unchanged";
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
     if (isInForce) {
@@ -113,6 +117,12 @@ export function beginChange(options: BeginChange): ChangeStep {
     reached: new Set(),
     silences: new Map(),
   });
+}
+
+/** Whether an upgrade has nothing to do, although its plan would restore the suspended voter as any change does (R12). */
+function isUpgradedAndDegraded(configuration: Configuration, entries: readonly PlanEntry[]): boolean {
+  if (levelOf(configuration) < newestLevel || suspendedIn(configuration) === undefined) return false;
+  return entries.length === membersOf(configuration).length && entries.every(({ kind }) => kind === "keep");
 }
 
 /** Takes over a change that another coordinator left in a joint configuration, to finish or abort it (R9). */
