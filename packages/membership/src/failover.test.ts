@@ -36,7 +36,7 @@ class Policy {
   run(configuration: Configuration, conditions: Conditions, forMs = 100_000, stepMs = 100): string | undefined {
     const answering = membersOf(configuration).filter(({ store }) => conditions[store] !== "silent");
     const answered = new Set(answering.map(({ store }) => store));
-    const input = { self: storeOf(this.#self), configuration, answered, isCoordinating: false };
+    const input = { self: storeOf(this.#self), configuration, answered, isSending: () => false, isCoordinating: false };
     for (let ms = stepMs; ms <= forMs; ms += stepMs) {
       const nowMs = this.#state.atMs + stepMs;
       const { state, action } = stepFailover(

@@ -1,4 +1,5 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
+import { newcomersIn } from "./commit-rule.ts";
 import {
   type Configuration,
   type Member,
@@ -23,6 +24,12 @@ export interface FailoverLimits {
   readonly returnAfterMaxMs: number;
 }
 
+/**
+ * The number of timeouts after which a voter that is being copied to counts as unreachable, although its own messages
+ * still arrive. Heartbeats wait behind the copies on a slow link or disk, so one timeout would abort every attempt (W9).
+ */
+const copyTimeouts = 5;
+
 /** Returns the default limits for a failover timeout. */
 export function failoverLimits(timeoutMs: number): FailoverLimits {
   return { timeoutMs, returnAfterMs: 2 * timeoutMs, returnAfterMaxMs: 60 * timeoutMs };
@@ -45,6 +52,8 @@ export interface FailoverState {
   readonly atMs: number;
   /** For each other member, how long it has not answered. */
   readonly silentMs: ReadonlyMap<StoreId, number>;
+  /** The voter that was suspended and not returning at the last step. */
+  readonly suspended: StoreId | undefined;
   /** How long the suspended voter has been healthy while its return could have started. */
   readonly contactMs: number;
   /** How long both voters have been healthy. */
@@ -63,6 +72,8 @@ export interface FailoverInput {
   readonly configuration: Configuration;
   /** The members that answered a heartbeat, as members of the heartbeat's epoch. */
   readonly answered: ReadonlySet<StoreId>;
+  /** Returns whether any message of a member has arrived within the failover timeout. */
+  readonly isSending: (store: StoreId) => boolean;
   /** Returns the last reported condition of a member, including this one. */
   readonly conditionOf: (store: StoreId) => Condition;
   /** Whether this node is coordinating a membership change. */
@@ -88,7 +99,7 @@ export interface FailoverStep {
 
 /** Returns the state of a node that has not missed any heartbeat. */
 export function initialFailoverState(nowMs: number): FailoverState {
-  return { atMs: nowMs, silentMs: new Map(), contactMs: 0, healthyMs: 0, returns: 0 };
+  return { atMs: nowMs, silentMs: new Map(), suspended: undefined, contactMs: 0, healthyMs: 0, returns: 0 };
 }
 
 /** Returns the members that have not answered for the failover timeout. */
@@ -102,8 +113,12 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   // A node that was paused sent no heartbeats, so its pause is not the silence of its peers.
   const elapsedMs = Math.min(Math.max(0, nowMs - before.atMs), 2 * heartbeatMs(limits));
   const others = storesIn(membersOf(configuration)).filter((store) => store !== self);
+  const suspended = membersOf(configuration).find(({ role }) => role === "suspended")?.store;
+  // A voter answers the coordinator before its return starts, but may not have answered a heartbeat since its outage.
+  const hasAnswered = (store: StoreId): boolean =>
+    answered.has(store) || (store === before.suspended && store !== suspended);
   const silentMs = new Map(
-    others.map((store) => [store, answered.has(store) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs]),
+    others.map((store) => [store, hasAnswered(store) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs]),
   );
   // A stricter bound than the timeout, so that a link that barely works does not qualify for a return.
   const isHealthy = ({ store }: Member): boolean =>
@@ -113,12 +128,24 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const isPaired = configuration.kind === "stable" && canFailOver(configuration.members);
   const healthyMs = isPaired && votersOf(configuration).every(isHealthy) ? before.healthyMs + elapsedMs : 0;
   const returns = healthyMs >= limits.returnAfterMaxMs ? 0 : before.returns;
-  const state = { atMs: nowMs, silentMs, contactMs, healthyMs, returns };
+  const state = { atMs: nowMs, silentMs, suspended, contactMs, healthyMs, returns };
   const delayMs = Math.min(limits.returnAfterMs * 2 ** returns, limits.returnAfterMaxMs);
   if (returning !== undefined && contactMs > 0 && contactMs >= delayMs) {
     return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
   }
-  return { state, action: recovery(input, unreachableIn(state, limits)) };
+  const unreachable = unreachableIn(state, limits).filter((store) => !mayBeBehindCopies(store, state, input, limits));
+  return { state, action: recovery(input, unreachable) };
+}
+
+/** Returns whether the copies that are queued for an added or returning voter can explain its silence. */
+function mayBeBehindCopies(
+  store: StoreId,
+  { silentMs }: FailoverState,
+  { configuration, isSending }: FailoverInput,
+  { timeoutMs }: FailoverLimits,
+): boolean {
+  if (configuration.kind !== "joint" || !storesIn(votersIn(newcomersIn(configuration))).includes(store)) return false;
+  return isSending(store) && (silentMs.get(store) ?? 0) < copyTimeouts * timeoutMs;
 }
 
 /**

@@ -148,4 +148,21 @@ export const roles: readonly Mutant[] = [
     ],
     killer: scripted(failoverTest, "is aborted within the failover timeout"),
   },
+  {
+    name: "copies-count-as-silence",
+    rule: "W9",
+    breaks: "heartbeats that wait behind copies abort every return over a slow link",
+    rewrites: [{ file: policy, from: "const copyTimeouts = 5;", to: "const copyTimeouts = 1;" }],
+    killer: scripted(
+      "packages/replica/src/membership/slow-return.long.test.ts",
+      "although a single value takes longer",
+    ),
+  },
+  {
+    name: "outage-counts-after-return",
+    rule: "W9",
+    breaks: "a restored voter is suspended again because of the heartbeats that it missed before its return",
+    rewrites: [{ file: policy, from: " || (store === before.suspended && store !== suspended)", to: "" }],
+    killer: scripted(changesTest, "without suspending it again"),
+  },
 ];

@@ -33,7 +33,7 @@ export interface FailoverMonitorOptions {
   readonly register: Pick<ConfigurationRegister, "decide">;
   readonly reconfigurations: Reconfigurations;
   readonly exchange: Pick<Exchange, "open">;
-  readonly peers: Pick<Peers, "isFull" | "isLeaving">;
+  readonly peers: Pick<Peers, "isFull" | "isLeaving" | "heardAtMs">;
   /** Whether this node's own disk is full. */
   readonly isFull: () => boolean;
   readonly limits: FailoverLimits;
@@ -150,7 +150,7 @@ export class FailoverMonitor {
   }
 
   #tick(configuration: Configuration): void {
-    const { self, reconfigurations, limits, clock, random } = this.#options;
+    const { self, reconfigurations, peers, limits, clock, random } = this.#options;
     // Jitter keeps two voters that cannot reach each other from competing for the register in lockstep.
     const delayMs = heartbeatMs(limits) * (0.75 + random.uint32() / 2 ** 33);
     this.#cancelTick = clock.after(delayMs, () => this.#tick(configuration));
@@ -159,6 +159,8 @@ export class FailoverMonitor {
       self,
       configuration,
       answered: this.#answered,
+      isSending: (store: StoreId) =>
+        clock.now() - (peers.heardAtMs(store) ?? Number.NEGATIVE_INFINITY) < limits.timeoutMs,
       conditionOf: this.#conditionOf,
       isCoordinating: reconfigurations.progress !== undefined || this.#running.has("return"),
     };

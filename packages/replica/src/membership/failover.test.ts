@@ -172,6 +172,34 @@ describe("return of a suspended voter", () => {
     expect(layoutOf(a)).toBe(withoutB);
   });
 
+  it("is aborted after the longer timeout if the voter still sends but receives nothing", async () => {
+    const cluster = await startWitnessCluster(14);
+    const { a, b } = cluster;
+    cluster.isolate(b);
+    await cluster.put(a, "k", "1");
+    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    cluster.network.heal();
+    await cluster.untilLayout("joint", a, b);
+    const cutAtMs = cluster.now();
+    cluster.network.filter((_, __, to) => (to === b.address ? "drop" : "deliver"));
+    await cluster.put(a, "k", "2");
+    expect(cluster.now() - cutAtMs).toBeLessThan(6 * failoverMs);
+    expect(layoutOf(a)).toBe(withoutB);
+  });
+
+  it("succeeds at a new address, after the voter has missed more epochs than the history retains", async () => {
+    const cluster = await startWitnessCluster(15, { limits: { retainedLinks: 2 } });
+    const { a, b } = cluster;
+    await cluster.put(a, "deleted", "old");
+    b.crash();
+    await Promise.all([cluster.remove(a, "deleted"), cluster.put(a, "added", "new")]);
+    for (let backup = 0; backup < 4; backup++) await (await a.replica.cut(cluster.now() + 5_000)).close();
+    await b.restart("memory://moved");
+    await cluster.untilLayout(healthy, a, b);
+    a.crash();
+    expect([await cluster.get(b, "deleted"), await cluster.get(b, "added")]).toEqual([undefined, "new"]);
+  });
+
   it("backs off until a flapping voter no longer qualifies", async () => {
     const cluster = await startWitnessCluster(12);
     const { a, b } = cluster;

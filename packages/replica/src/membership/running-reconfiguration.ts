@@ -11,6 +11,7 @@ import {
   type Member,
   type Progress,
   batchesIn,
+  hasWitness,
   progressOf,
   stepChange,
   stepName,
@@ -18,6 +19,7 @@ import {
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { Attempts } from "./attempts.ts";
+import { BatchSizer } from "./batch-sizer.ts";
 import { endInWords } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
@@ -60,6 +62,7 @@ export class RunningReconfiguration {
   #stepping = false;
   #finished = false;
   readonly #throttle: CopyThrottle;
+  readonly #sizer: BatchSizer;
   #cancelTick: () => void = () => {};
   #cancelWake: () => void = () => {};
 
@@ -69,6 +72,7 @@ export class RunningReconfiguration {
     this.#state = state;
     // Even after the longest pause, a store has time to respond before it counts as slow.
     this.#throttle = new CopyThrottle(options.limits.retryMs / 4);
+    this.#sizer = new BatchSizer(options.limits.retryMs / 4);
     let settle: (result: ChangeResult) => void = () => {};
     this.result = new Promise((resolve) => {
       settle = resolve;
@@ -169,15 +173,7 @@ export class RunningReconfiguration {
       case "scan":
         return this.#politely(effect.epoch, () => this.#scan(effect));
       case "fill":
-        return this.#ask(
-          effect.member,
-          { kind: "fill", copies: effect.copies },
-          (body) =>
-            body.kind === "filled"
-              ? { kind: "filled", store: effect.member.store, batch: effect.batch, refused: body.refused }
-              : undefined,
-          effect.batch,
-        );
+        return this.#fill(effect);
       case "note":
         return this.#ask(effect.member, { kind: "note", level: effect.level }, (body) =>
           body.kind === "noted" ? { kind: "noted", store: effect.member.store, level: body.level } : undefined,
@@ -244,14 +240,28 @@ export class RunningReconfiguration {
 
   #scan({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): void {
     const { store } = member;
-    const { clock } = this.#options;
+    const { clock, inForce } = this.#options;
     const askedAtMs = clock.now();
-    const { entriesMax } = this.#throttle;
+    const sizer = inForce.configuration && hasWitness(inForce.configuration) ? this.#sizer : undefined;
+    const entriesMax = Math.min(this.#throttle.entriesMax, sizer?.entriesMax ?? Number.POSITIVE_INFINITY);
     this.#ask(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
       if (body.kind !== "scanned") return undefined;
       this.#throttle.answered(store, clock.now() - askedAtMs);
+      sizer?.scanned(body.page);
       return { kind: "scanned", store, after, page: body.page };
     });
+  }
+
+  #fill({ member, copies, batch }: Extract<Effect, { readonly kind: "fill" }>): void {
+    const { store } = member;
+    const { clock } = this.#options;
+    const askedAtMs = clock.now();
+    const event = (body: AnswerBody): ChangeEvent | undefined => {
+      if (body.kind !== "filled") return undefined;
+      this.#sizer.filled(store, clock.now() - askedAtMs);
+      return { kind: "filled", store, batch, refused: body.refused };
+    };
+    this.#ask(member, { kind: "fill", copies }, event, batch);
   }
 
   #register(name: string, round: () => Promise<RegisterResult>): void {

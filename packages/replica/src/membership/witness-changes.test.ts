@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { LostDataError } from "../api/error.ts";
 import type { Frame } from "../api/frame.ts";
 import { addMember } from "../member-changes.ts";
+import { createMemoryDisk } from "../memory/index.ts";
 import { type TestNode, testLimits } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import {
@@ -93,6 +94,31 @@ describe("a membership change with a witness", () => {
     a.crash();
     await cluster.put(b, "k", "1");
     expect(layoutOf(b)).toBe("a:suspended b x:witness");
+  });
+
+  it("replaces a wiped witness and restores a voter that has only just restarted, without suspending it again", async () => {
+    const cluster = await startWitnessCluster(11);
+    const { a, b, w } = cluster;
+    b.crash();
+    await cluster.put(a, "k", "1");
+    w.crash();
+    w.disk = createMemoryDisk();
+    await Promise.all([w.restart(), b.restart()]);
+    const epoch = epochOf(a);
+    await changeTo(a, [a, b, w], { replace: [w.node] });
+    expect([layoutOf(a), epochOf(a)]).toEqual([healthy, epoch + 2]);
+    a.crash();
+    expect(await cluster.get(b, "k")).toBe("1");
+  });
+
+  it("is not started by a format upgrade while a voter is suspended", async () => {
+    const cluster = await startWitnessCluster(12);
+    const { a, b, w } = cluster;
+    b.crash();
+    await cluster.untilLayout(withoutB, a);
+    const epoch = epochOf(a);
+    await changeTo(a, [a, b, w], { upgrade: true });
+    expect(epochOf(a)).toBe(epoch);
   });
 
   it("replaces a failed voter, also if the request precedes the failover", async () => {

@@ -1,0 +1,48 @@
+import type { ScanPage } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+
+/** The bounds of a batch's size. The lower one keeps the copy from crawling on a slow disk or a busy node. */
+const bytesMin = 64 * 1024;
+const bytesMax = 1024 * 1024;
+
+/** The size of the first page, which shows how large the values are. */
+const firstEntries = 4;
+
+/** The factors by which the size changes after a timely acknowledgement and after a late one. */
+const growth = 1.25;
+const shrinkage = 0.5;
+
+/**
+ * Sizes the batches of a catch-up to what the link and the disk of their recipient sustain. With a witness, the recipient
+ * is in every data quorum, so reads, writes and heartbeats all wait behind the batches that are queued for it (W9).
+ */
+export class BatchSizer {
+  readonly #delayMaxMs: number;
+  readonly #quickestMs = new Map<StoreId, number>();
+  #bytes = bytesMin;
+  #bytesPerEntry: number | undefined;
+
+  /** An acknowledgement is late if it takes `delayMaxMs` longer than the fastest one from the same store. */
+  constructor(delayMaxMs: number) {
+    this.#delayMaxMs = delayMaxMs;
+  }
+
+  /** The number of registers to request in the next page. */
+  get entriesMax(): number {
+    return this.#bytesPerEntry === undefined ? firstEntries : Math.ceil(this.#bytes / this.#bytesPerEntry);
+  }
+
+  /** Estimates the size of the next registers from those of a page. */
+  scanned({ keys, values }: ScanPage): void {
+    if (values === undefined || keys.length === 0) return;
+    this.#bytesPerEntry = [...keys, ...values].reduce((sum, { length }) => sum + length, 0) / keys.length;
+  }
+
+  /** Records the time from sending a batch to its acknowledgement. */
+  filled(store: StoreId, tookMs: number): void {
+    const quickestMs = Math.min(tookMs, this.#quickestMs.get(store) ?? tookMs);
+    this.#quickestMs.set(store, quickestMs);
+    const bytes = this.#bytes * (tookMs > quickestMs + this.#delayMaxMs ? shrinkage : growth);
+    this.#bytes = Math.min(bytesMax, Math.max(bytesMin, bytes));
+  }
+}

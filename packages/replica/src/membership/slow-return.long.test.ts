@@ -1,0 +1,42 @@
+import { expect, it } from "vitest";
+import { defaultReplicaLimits } from "../default-limits.ts";
+import { slowLinkTo } from "../test-support/slow-link.test-support.ts";
+import { epochOf, layoutOf, startWitnessCluster } from "../test-support/witness.test-support.ts";
+
+const healthy = "a b w:witness";
+const dataKibibytes = 8 * 1024;
+
+/** Restores a voter behind a slow link while a client writes. Returns the epochs used and the longest write latency. */
+async function returnBehind(megabytesPerSecond: number, valueKibibytes: number) {
+  const link = slowLinkTo("memory://b", megabytesPerSecond * 1_000_000);
+  const cluster = await startWitnessCluster(1, { limits: defaultReplicaLimits, transport: link.transport });
+  const { a, b } = cluster;
+  b.crash();
+  await cluster.untilLayout("a b:suspended w:witness", a);
+  const payload = new Uint8Array(valueKibibytes * 1024);
+  const keys = Array.from({ length: dataKibibytes / valueKibibytes }, (_, index) => `k${index}`);
+  await Promise.all(keys.map((key) => cluster.change(a, key, () => ({ kind: "write", payload, output: undefined }))));
+  const epoch = epochOf(a);
+  await b.restart();
+  let latencyMs = 0;
+  while (epochOf(a) < epoch + 2) {
+    const startedAtMs = cluster.now();
+    await cluster.change(a, "client", () => ({ kind: "write", payload: new Uint8Array(1), output: undefined }), 60_000);
+    latencyMs = Math.max(latencyMs, cluster.now() - startedAtMs);
+    await cluster.pause(100);
+  }
+  return { layout: layoutOf(a), latencyMs };
+}
+
+it.each([
+  [3, 256],
+  [1, 16],
+])("a return over %d MB/s with values of %d KiB commits, and does not stall writes", async (rate, size) => {
+  const { layout, latencyMs } = await returnBehind(rate, size);
+  expect(layout).toBe(healthy);
+  expect(latencyMs).toBeLessThan(defaultReplicaLimits.roundMs);
+});
+
+it("a return commits although a single value takes longer than the failover timeout to transfer", async () => {
+  expect(await returnBehind(1, 1024)).toMatchObject({ layout: healthy });
+});
