@@ -12,6 +12,8 @@ async function setUp(standbys: readonly string[], voters: readonly [string, ...s
   const statusOf = (name: string) => cluster.node(name).replica().status();
   const register = async (text: string): Promise<void> => {
     const [name = "", zone] = text.split("@");
+    // A member corrects its own entry in the directory.
+    Object.assign(cluster.node(name).role, { zone });
     await cluster.node("n1").directory.register({ name, url: name, store: statusOf(name).store, zone }, Infinity);
   };
   for (const name of standbys) await cluster.start(nameOf(name));
