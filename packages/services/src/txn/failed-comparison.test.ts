@@ -62,6 +62,21 @@ describe("a failed comparison", () => {
     expect(await send(txnOf(7))).toMatchObject({ results: [{ version: 3 }, { version: 2 }] });
   });
 
+  it("is reported as not applied if the round that confirms it times out", async () => {
+    const { cluster, coordinator, node, send } = await start();
+    const [own, other] = [node, coordinator].map((each) => each.replica().status().store);
+    cluster.route = (frame, deliver) => void (frame.to !== own && deliver());
+    await cluster.clock.run(putKey(coordinator, "a", value, cluster.clock.now() + 5_000));
+    // The two stores that respond disagree, so the read needs a round, whose accept requests are lost.
+    let accepts = 0;
+    cluster.route = ({ to, messages }, deliver) => {
+      if (messages.some(({ body }) => body.kind === "accept")) accepts++;
+      else if (to === own || to === other) deliver();
+    };
+    await expect(send(txnOf(7))).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
+    expect(accepts).toBeGreaterThan(0);
+  });
+
   it("applies the writes of its failure branch", async () => {
     const { send } = await start();
     expect(await send(txnOf(7, puts))).toMatchObject({ succeeded: false });
