@@ -1,4 +1,5 @@
 import { type ChangeOptions, type Client, connect, QuorateError } from "@quorate/client";
+import { eventually } from "../../cluster/support/bed.ts";
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
@@ -57,7 +58,10 @@ export class Administrator {
       const members = this.#listed([first, ...others]).map((member, index) =>
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
-      await this.#with([first], (client) => client.reconfigure(members));
+      // With a witness, a node that stalls for the failover timeout aborts the change. It then waits to be added again.
+      await eventually("the initial membership change", FOUND_MS, () =>
+        this.#with([first], (client) => client.reconfigure(members)),
+      );
     }
     await this.settled();
   }

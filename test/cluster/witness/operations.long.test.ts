@@ -18,11 +18,11 @@ async function textOf(via: string, key: string): Promise<string | undefined> {
   return entry && Buffer.from(entry.value).toString();
 }
 
-/** Runs a membership command. A backup or a failover that comes first is an expected reason to repeat it. */
+/** Runs a membership command. A backup, a failover or a node that stalls is an expected reason to repeat it. */
 async function change(via: string, ...words: readonly string[]): Promise<void> {
   const end = await eventually(`an attempt of ${words.join(" ")}`, withinMs, async () => {
     const attempt = await bed.cli(via, ...words);
-    return /EPOCH_MISMATCH|RECONFIG_IN_PROGRESS/.test(attempt.stderr) ? undefined : attempt;
+    return /EPOCH_MISMATCH|RECONFIG_IN_PROGRESS|RECONFIG_ABORTED/.test(attempt.stderr) ? undefined : attempt;
   });
   expect(end).toMatchObject({ code: 0 });
 }
