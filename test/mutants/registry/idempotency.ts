@@ -59,6 +59,26 @@ export const idempotency: readonly Mutant[] = [
     killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "a scope of their own in programs that embed"),
   },
   {
+    name: "embedded-attach-unchecked",
+    rule: "R27",
+    breaks: "a program that embeds a node attaches a key to the lease of a user who may not write the key",
+    rewrites: [
+      {
+        file: "packages/services/src/leases/permissions.ts",
+        from: "!node.access.userIndex.users.isEnabled ||",
+        to: "ownerFor(node) === undefined ||",
+      },
+    ],
+    killer: scripted("packages/services/src/leases/permissions.test.ts", "only the keys that the user may write"),
+  },
+  {
+    name: "records-unbounded",
+    rule: "R24",
+    breaks: "idempotency records ignore the memory limit of countdowns",
+    rewrites: [{ file: record, from: "      checkLimit();\n", to: "" }],
+    killer: scripted("packages/services/src/leases/countdown-limit.test.ts", "a new idempotency key is rejected"),
+  },
+  {
     name: "expiry-drops-condition",
     rule: "R24",
     breaks: "a put with a TTL or lease ignores its condition",

@@ -2,6 +2,7 @@ import { OperationError } from "@quorate/replica";
 import { RelayedCaller } from "../auth/relayed-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
+import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
 import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
 import { type Slot, inSlot } from "../txn/relay-session.ts";
@@ -45,8 +46,9 @@ async function resultOf(
   deadline: number,
 ): Promise<Buffer | number> {
   const run = (inner?: Recorder) => runLocally(node, plan, slot && recorderFor(slot, inner), deadline);
+  const options = { level: recordsLevel, checkLimit: () => checkCountdownLimit(node) };
   try {
-    return encodeResult(await (record === undefined ? run() : withRecorder(record, recordsLevel, run)));
+    return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));
   } catch (error) {
     if (isFinal(error) && error.outcome === "not-applied") {
       const { reason, message, outcome, metadata } = error;

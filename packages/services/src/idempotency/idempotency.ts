@@ -4,6 +4,7 @@ import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/p
 import { system } from "../auth/caller.ts";
 import { invalid } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
+import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
@@ -82,7 +83,8 @@ function conditional({ success }: Plan, condition: Condition): Plan {
 function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<Answer> {
   const once = (run: (recorder: Recorder) => Promise<Answer>): Promise<Answer> => {
     const { configuration } = node.replica().status();
-    return withRecorder(record, configuration === undefined ? 1 : levelOf(configuration), run);
+    const level = configuration === undefined ? 1 : levelOf(configuration);
+    return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
   };
   return planning.then(
     (plan) => once((recorder) => runPlan(node, plan, recorder, deadline)),

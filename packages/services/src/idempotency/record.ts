@@ -60,11 +60,19 @@ export function recordNameOf({ idempotencyKey, content, user }: KeyedRequest): R
   return { key: digestOf(idempotencyKey), request: digestOf(content), user };
 }
 
+/** How the node that runs a request may store its record. */
+export interface RecordOptions {
+  /** The cluster's format level. */
+  readonly level: number;
+  /** Throws if the node has no memory for another record. A retry of a recorded request needs none. */
+  readonly checkLimit: () => void;
+}
+
 /** Ends a transaction, which has changed nothing, because it needs the user's own register too. */
 class KeyCollision extends Error {}
 
 /**
- * Runs a request with its recorder, at the cluster's format level.
+ * Runs a request with its recorder.
  *
  * The first user of a key takes the key's shared register, the only one that release 0.2.0 and a node without
  * authentication read. Other users of the same key each have a register of their own. As long as such a record must be
@@ -72,18 +80,18 @@ class KeyCollision extends Error {}
  */
 export async function withRecorder<Output>(
   name: RecordName,
-  level: number,
+  options: RecordOptions,
   run: (recorder: Recorder) => Promise<Output>,
 ): Promise<Output> {
   try {
-    return await run(recorderAt(name, level, false));
+    return await run(recorderAt(name, options, false));
   } catch (error) {
     if (!(error instanceof KeyCollision)) throw error;
-    return await run(recorderAt(name, level, true));
+    return await run(recorderAt(name, options, true));
   }
 }
 
-function recorderAt(name: RecordName, level: number, hasCollided: boolean): Recorder {
+function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
   const { key, request, user } = name;
   // No lease id that a user can choose starts with "~".
   const shared = `${leasePrefix}~done.${key}`;
@@ -125,6 +133,7 @@ function recorderAt(name: RecordName, level: number, hasCollided: boolean): Reco
     const known = records.filter(isRecord).find(isVisible);
     if (known !== undefined) return { writes: new Map(), output: replay(known, request) };
     try {
+      checkLimit();
       const { writes, tags, output } = await transform(contents);
       if (typeof output === "function") throw output();
       return { writes: new Map([...writes, ...recording(contents, { answer: serialized(output) })]), tags, output };

@@ -5,6 +5,7 @@ import { ServiceError } from "../base/error.ts";
 import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
 import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
+import { checkCountdownLimit } from "./countdown-limit.ts";
 import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
 import { type LeaseContext, checkAttach } from "./permissions.ts";
 
@@ -42,15 +43,10 @@ export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): numb
   if ("lease" in expiry) return undefined;
   checkTtl(expiry.ttlMs);
   const { configuration } = node.replica().status();
-  if (configuration === undefined || levelOf(configuration) < ttlTagLevel) return undefined;
-  const { leaseExpiry, ttlBytesMax } = node;
-  if (leaseExpiry.ages.bytes < ttlBytesMax || leaseExpiry.tracks(registerOfKey(key))) return expiry.ttlMs;
-  const limit = `TTLs and leases may use at most ${ttlBytesMax} bytes of memory on ${node.name}`;
-  const next = "wait until some expire, or give the nodes more memory";
-  throw new ServiceError(
-    "OVERLOADED",
-    `${limit}, and the current ${leaseExpiry.leases} have reached that limit; ${next}`,
-  );
+  const isTagged = configuration !== undefined && levelOf(configuration) >= ttlTagLevel;
+  const register = isTagged ? registerOfKey(key) : leasePrefix + leaseFor(key, expiry).id;
+  if (!node.leaseExpiry.tracks(register)) checkCountdownLimit(node);
+  return isTagged ? expiry.ttlMs : undefined;
 }
 
 /** Validates the expiry of a key, and returns its lease. A TTL needs one only below {@link ttlTagLevel}. */

@@ -4,6 +4,7 @@ import { type Contents, type Current, type Resolution, keyAfter, withPrefix } fr
 import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { checkLeaseLimit } from "./countdown-limit.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
@@ -39,8 +40,10 @@ export async function grantLease(
   const granted = id === "" ? randomUuid(node.random) : id;
   const strict = doAllMembersRecord(node) || undefined;
   const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
+  const register = registerOfLease(granted);
+  if (!node.leaseExpiry.tracks(register)) checkLeaseLimit(node);
   const { output } = await node.replica().change<Lease>(
-    registerOfLease(granted),
+    register,
     (current) => {
       if (current !== undefined) return { kind: "keep", output: leaseIn(current) };
       return { kind: "write", payload: encoded(lease), output: lease };

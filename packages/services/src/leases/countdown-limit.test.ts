@@ -1,0 +1,64 @@
+import { describe, expect, it, vi } from "vitest";
+import { getKey } from "../kv/kv.ts";
+import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { type Put, put } from "../writes/write.ts";
+import { grantLease } from "./lease.ts";
+
+const ttlMs = 60_000;
+const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
+
+async function start(options: Parameters<typeof routedCluster>[0] = {}) {
+  const { clock, nodes } = await routedCluster(options);
+  const [, node] = nodes;
+  const deadline = () => clock.now() + 5_000;
+  return {
+    nodes,
+    write: (key: string, request: Partial<Put>) =>
+      clock.run(put(node, { key, value: Buffer.from("v"), ...request }, deadline())),
+    read: (key: string) => clock.run(getKey(node, key, deadline())),
+    grant: (id: string) => clock.run(grantLease(node, { id, ttlMs }, deadline())),
+    /** Waits until every store has the earlier writes, and then reports this share of the limit as used. */
+    fill: async (share: number) => {
+      await clock.run(clock.sleep(50));
+      for (const { leaseExpiry, ttlBytesMax } of nodes) {
+        vi.spyOn(leaseExpiry.ages, "bytes", "get").mockReturnValue(share * ttlBytesMax);
+      }
+    },
+  };
+}
+
+describe("at the memory limit of countdowns", () => {
+  it.each(["locally", "on the coordinator"])("a new idempotency key is rejected %s, but not a retry", async (where) => {
+    const { nodes, write, read, fill } = await start();
+    const [, node] = nodes;
+    if (where !== "locally") {
+      vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay?.coordinator());
+    }
+    await write("k", { idempotencyKey: "first" });
+    await fill(1);
+    await expect(write("k", { idempotencyKey: "second" })).rejects.toMatchObject(overloaded);
+    // A rejection would be recorded too.
+    await expect(write("", { idempotencyKey: "third" })).rejects.toMatchObject(overloaded);
+    expect(await write("k", { idempotencyKey: "first" })).toMatchObject({ version: 1 });
+    expect(await read("k")).toMatchObject({ version: 1 });
+    await fill(0);
+    expect(await write("k", { idempotencyKey: "second" })).toMatchObject({ version: 2 });
+  });
+
+  it("a new TTL is rejected below format level 4, but not the renewal of one", async () => {
+    const { write, fill } = await start({ firstLevel: 3 });
+    await write("k", { expiry: { ttlMs } });
+    await fill(1);
+    await expect(write("new", { expiry: { ttlMs } })).rejects.toMatchObject(overloaded);
+    expect(await write("k", { expiry: { ttlMs } })).toMatchObject({ version: 2 });
+  });
+
+  it("leases are granted until their reserve is used up", async () => {
+    const { grant, fill } = await start();
+    await fill(1);
+    await grant("first");
+    await fill(1.25);
+    await expect(grant("second")).rejects.toMatchObject(overloaded);
+    expect(await grant("first")).toEqual({ id: "first", ttlMs });
+  });
+});

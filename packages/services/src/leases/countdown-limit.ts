@@ -1,0 +1,29 @@
+import { ServiceError } from "../base/error.ts";
+import type { LeaseContext } from "./permissions.ts";
+
+// Every member keeps a countdown in memory for each key with a TTL, lease and idempotency record (R24).
+
+type Counting = Pick<LeaseContext, "name" | "leaseExpiry" | "ttlBytesMax">;
+
+/** Leases may exceed the limit by this factor, so that locks and elections keep working when writes have reached it. */
+const leaseFactor = 1.25;
+
+/** Throws OVERLOADED if the node has no memory for another TTL or idempotency record. */
+export function checkCountdownLimit(node: Counting): void {
+  check(node, node.ttlBytesMax);
+}
+
+/** Throws OVERLOADED if the node has no memory for another lease. */
+export function checkLeaseLimit(node: Counting): void {
+  check(node, Math.floor(leaseFactor * node.ttlBytesMax));
+}
+
+function check({ name, leaseExpiry }: Counting, bytesMax: number): void {
+  if (leaseExpiry.ages.bytes < bytesMax) return;
+  const limit = `TTLs, leases and idempotency records may use at most ${bytesMax} bytes of memory on ${name}`;
+  const next = "wait until some expire, or give the nodes more memory";
+  throw new ServiceError(
+    "OVERLOADED",
+    `${limit}, and the current ${leaseExpiry.leases} have reached that limit; ${next}`,
+  );
+}
