@@ -9,10 +9,10 @@ import { routedCluster } from "../testing/routed-cluster.test-support.ts";
 const { TxnOnce, Write } = services.KV;
 const value = Buffer.from("v");
 
-function decoded(operation: SessionOperation): SessionOperation {
+function decoded(operation: SessionOperation): unknown {
   const writer = new WireWriter();
   writeRequest(writer, 1, 5_000, operation);
-  return readRequests(writer.finish())[0]!.operation!;
+  return readRequests(writer.finish())[0]!.operation;
 }
 
 it("R16: a unary call returns the result that the same request recorded in a session", async () => {
