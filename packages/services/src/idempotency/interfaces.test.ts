@@ -12,7 +12,7 @@ const value = Buffer.from("v");
 function decoded(operation: SessionOperation): unknown {
   const writer = new WireWriter();
   writeRequest(writer, 1, 5_000, operation);
-  return readRequests(writer.finish())[0]!.operation;
+  return readRequests(writer.finish()).at(0)?.operation;
 }
 
 it("R16: a unary call returns the result that the same request recorded in a session", async () => {
