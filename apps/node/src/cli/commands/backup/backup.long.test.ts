@@ -146,6 +146,31 @@ describe("quorate backup", () => {
     expect([missing.code, missing.calls]).toEqual([3, []]);
   });
 
+  it("warns that a restored key has lost its TTL or lease, unless --ttl is given", async () => {
+    await save("expiring", [
+      ...monday.slice(0, 2),
+      entryOf("kv/l", "1", "a1"),
+      entryOf("kv/t", "1", "~ttl:5000"),
+      ...monday.slice(2),
+    ]);
+    const written = () => ({ revision: "9.9.p.0", version: 1 });
+    const answers = { put: written, compareAndSet: written, putState: written };
+    const put = (...words: readonly string[]) =>
+      quorate(["backup", "put", join(folder, "expiring"), ...words], { answers });
+    for (const key of ["l", "t"]) {
+      const { code, stdout, stderr } = await put(key);
+      expect([code, stdout, stderr]).toEqual([0, "OK 9.9.p.0\n", expect.stringMatching(/does not expire.*--ttl/)]);
+    }
+    expect((await put("a")).stderr).toBe("");
+    expect((await put("x/y", "--machine", "bell")).stderr).toBe("");
+    for (const condition of [[], ["--if-absent"]]) {
+      const { stderr, calls } = await put("t", "--ttl", "30s", ...condition);
+      expect([stderr, calls[0]?.args.at(-1)]).toEqual(["", { ttlMs: 30_000 }]);
+    }
+    const machine = await put("x/y", "--machine", "bell", "--ttl", "30s");
+    expect([machine.code, machine.calls]).toEqual([64, []]);
+  });
+
   it("says what a file is that is no backup, and how it is to be rescued from directories", async () => {
     await writeFile(join(folder, "x"), "hello");
     const wrong = await inspect("x");

@@ -1,6 +1,7 @@
 import type { ExpectedEntry, Written } from "@quorate/client";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { Entry } from "../../../backup/format/block.ts";
+import { durationArgument } from "../../arguments.ts";
 import { writeEntry } from "../../entry.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
@@ -17,6 +18,7 @@ interface WhichFlags extends Passphrase {
 interface PutFlags extends WhichFlags {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
+  readonly ttl?: number;
 }
 
 function withWhich(command: Command): Command {
@@ -66,9 +68,14 @@ export function putCommand(shell: Shell): Command {
       "--if-revision <revision>",
       "write only if the key or instance has this revision; otherwise exit with code 4",
     )
-    .option("--if-absent", "write only if the key or instance does not exist; otherwise exit with code 4");
+    .option("--if-absent", "write only if the key or instance does not exist; otherwise exit with code 4")
+    .addOption(
+      new Option("--ttl <duration>", "delete the key after this TTL; the TTL or lease in the backup is not restored")
+        .argParser(durationArgument)
+        .conflicts("machine"),
+    );
   return command.action(async (file: string, key: string, flags: PutFlags) => {
-    const { ifRevision, ifAbsent } = flags;
+    const { ifRevision, ifAbsent, ttl } = flags;
     if (ifRevision !== undefined && ifAbsent === true) {
       usageError(command, "--if-revision and --if-absent cannot be used together");
     }
@@ -84,9 +91,18 @@ export function putCommand(shell: Shell): Command {
       const { key: register, payload: value, tag } = found;
       const put = (): Promise<Written> => {
         if (flags.machine !== undefined) return client.putState({ key: register, value, tag }, { timeoutMs, expected });
-        return expected === undefined ? client.put(key, value) : client.compareAndSet(key, expected, value);
+        const options = ttl === undefined ? [] : [{ ttlMs: ttl }];
+        if (expected === undefined) return client.put(key, value, ...options);
+        return client.compareAndSet(key, expected, value, ...options);
       };
       const { revision, version } = await put();
+      // The tag of a key is its TTL or lease. The backup does not record how much of a TTL was left.
+      if (flags.machine === undefined && tag !== undefined && ttl === undefined) {
+        shell.stderr.write(
+          `warning: ${key} had a TTL or lease in the backup, but the restored key does not expire; ` +
+            `to set a TTL, repeat the command with --ttl and --if-revision ${revision} as its only condition\n`,
+        );
+      }
       writeReport(shell.stdout, writeOut, { revision, version }, `OK ${revision}\n`);
     });
   });
