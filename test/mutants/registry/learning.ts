@@ -96,7 +96,9 @@ export const learning: readonly Mutant[] = [
     name: "progress-before-the-reads",
     rule: "R22",
     breaks: "a watcher is reported as up to date while a reported change has not been read yet",
-    rewrites: [{ file, from: "        await finder.settled((key) => isInRange(key, this.range));\n", to: "" }],
+    rewrites: [
+      { file, from: "        await finder.settled((key) => isInRange(key, this.range), !isCovered);\n", to: "" },
+    ],
     killer: scripted(`${room}/follower.test.ts`, "once its members have answered"),
   },
   {

@@ -152,3 +152,16 @@ describe("what members tell of a key", () => {
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 1]);
   });
 });
+
+describe("a barrier that waits for a key with too few reports", () => {
+  it.each([
+    { mayLackReports: false, expected: [] },
+    { mayLackReports: true, expected: ["read", "settled"] },
+  ])("reads it immediately only if reports may be lost: $mayLackReports", async ({ mayLackReports, expected }) => {
+    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5 });
+    finder.told(a, "k", at(5));
+    void finder.settled(() => true, mayLackReports).then(() => asked.push("settled"));
+    await clock.settle();
+    expect(asked).toEqual(expected);
+  });
+});

@@ -119,14 +119,16 @@ export class Finder {
   /**
    * Resolves when all chosen values reported so far for the selected keys have been learned: each key has been
    * resolved, or read after this call. For a locked key, it waits for that lock to be released, but not for later ones.
+   * If reports may have been lost, it reads the keys immediately instead of waiting for a quorum of reports.
    */
-  async settled(isAskedFor: (key: string) => boolean): Promise<void> {
+  async settled(isAskedFor: (key: string) => boolean, mayLackReports = false): Promise<void> {
     const awaited: Promise<void>[] = [];
     for (const [key, open] of this.#open) {
       if (!isAskedFor(key)) continue;
       awaited.push(new Promise((resolve) => open.waiting.push({ resolve, holder: undefined })));
       if (open.isInDoubt) this.#due.add(key);
       else if (open.holder !== undefined) this.#conclude(key, open);
+      if (mayLackReports && open.waiting.length > 0 && this.#open.has(key)) this.#due.add(key);
     }
     this.#readDue();
     await Promise.all(awaited);

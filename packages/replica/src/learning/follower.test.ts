@@ -13,6 +13,7 @@ function followerWith(runs: Map<StoreId, number>) {
   const clock = createManualClock();
   const parts: Part[] = [];
   const settled: string[] = [];
+  const lacksReports: (boolean | undefined)[] = [];
   let [echo, answered] = [1, 1];
   let isCut = false;
   const follower = new Follower({
@@ -27,7 +28,8 @@ function followerWith(runs: Map<StoreId, number>) {
     },
     finder: {
       read: () => {},
-      settled: () => {
+      settled: (_, mayLackReports) => {
+        lacksReports.push(mayLackReports);
         settled.push("settled");
         return Promise.resolve();
       },
@@ -58,7 +60,7 @@ function followerWith(runs: Map<StoreId, number>) {
   const cut = (isNow: boolean): void => {
     isCut = isNow;
   };
-  return { follower, clock, parts, settled, answer, cut };
+  return { follower, clock, parts, settled, lacksReports, answer, cut };
 }
 
 describe("a range that is followed", () => {
@@ -66,6 +68,18 @@ describe("a range that is followed", () => {
     const { clock, parts } = followerWith(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     expect([a, b, c].map((store) => parts[0]?.among?.(store))).toEqual([true, true, false]);
+  });
+
+  it("does not wait for reports after a scan, but does after an echo", async () => {
+    const { follower, clock, lacksReports, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
+    await clock.settle();
+    follower.mark(
+      () => {},
+      () => true,
+    );
+    await clock.settle();
+    await answer();
+    expect(lacksReports).toEqual([true, false]);
   });
 
   it("is looked through again when one of these has missed something, and not for another one", async () => {

@@ -127,9 +127,11 @@ export class Follower {
       const marks = this.#marks;
       this.#marks = new Map();
       const barrier = this.staging.begin();
-      const isDone = this.#isCovered ? await this.#echo() : await this.#pass();
+      const isCovered = this.#isCovered;
+      const isDone = isCovered ? await this.#echo() : await this.#pass();
       if (isDone) {
-        await finder.settled((key) => isInRange(key, this.range));
+        // A slow barrier is likely to miss another write, which holds the staged transactions back again (R32).
+        await finder.settled((key) => isInRange(key, this.range), !isCovered);
         this.#publish(barrier, marks);
       } else {
         // Drop abandoned requests, which would otherwise accumulate while there is no quorum.
