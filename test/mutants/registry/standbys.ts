@@ -4,6 +4,7 @@ const folder = "packages/services/src";
 const [content, directory] = [`${folder}/directory/content.ts`, `${folder}/directory/directory.ts`];
 const [identity, retirement] = [`${folder}/relay/identity.ts`, `${folder}/relay/retirement.ts`];
 const directoryTest = `${folder}/directory/directory.long.test.ts`;
+const registrationTest = `${folder}/relay/registration.test.ts`;
 const relayTest = `${folder}/relay/relay.test.ts`;
 const retirementTest = `${folder}/relay/retirement.test.ts`;
 
@@ -94,5 +95,28 @@ export const standbys: readonly Mutant[] = [
     breaks: "members that have not adopted a removal count as confirming it",
     rewrites: [{ file: retirement, from: " && view.epoch >= removal.epoch", to: "" }],
     killer: scripted(retirementTest, "is erased only after a majority"),
+  },
+  {
+    name: "standby-confirms-a-removal",
+    rule: "G8",
+    breaks: "a promoted standby that has not adopted a removal counts as confirming it",
+    rewrites: [{ file: `${folder}/api/operations/standby.ts`, from: 'role.current === "standby" ? "" : ', to: "" }],
+    killer: scripted(retirementTest, "does not count a promoted standby"),
+  },
+  {
+    name: "removed-member-registers-as-a-standby",
+    rule: "G8",
+    breaks: "a removed member regains the rights of a node, and loses its invitation to return",
+    rewrites: [{ file: content, from: "if (isMember) throw", to: "if (false) throw" }],
+    killer: scripted(registrationTest, "keeps the invitation of a member"),
+  },
+  {
+    name: "voter-keeps-a-foreign-token",
+    rule: "R27",
+    breaks: "a token that a client registered for a voter's store has the rights of a node after `auth enable`",
+    rewrites: [
+      { file: `${folder}/relay/registration.ts`, from: " && entry?.tokenHash === this.#ownTokenHash", to: "" },
+    ],
+    killer: scripted(registrationTest, "is revoked by the voter"),
   },
 ];

@@ -247,6 +247,8 @@ export class Access {
 }
 
 function unknownCaller(caller: Caller): ServiceError {
+  // The client's own credentials may be valid, so it should retry at another node.
+  if (!caller.hasTrustedRelay) return new ServiceError("NOT_READY", "the node that relays this call is not registered");
   const detail = caller.isAnonymous
     ? "authentication is required: send a token or a client certificate"
     : "the token or client certificate does not belong to any user";

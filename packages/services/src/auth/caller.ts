@@ -76,6 +76,11 @@ export class Caller {
     return this.#userIndex().users.isEnabled && known?.isNode !== true ? known?.id : undefined;
   }
 
+  /** False if the call was relayed by a node that is no longer authenticated (G2). */
+  get hasTrustedRelay(): boolean {
+    return true;
+  }
+
   /** Whether the caller presented no credentials at all. */
   get isAnonymous(): boolean {
     return this.token === undefined && this.#certified === undefined;

@@ -41,7 +41,10 @@ export interface DirectoryEntry {
 export type Entries = readonly DirectoryEntry[];
 
 /** What a node declares about itself. */
-export type Registration = Omit<DirectoryEntry, "kind" | "isSuspect" | "sinceMs">;
+export interface Registration extends Omit<DirectoryEntry, "kind" | "isSuspect" | "sinceMs"> {
+  /** Whether the node is a member according to its own configuration. */
+  readonly isMember?: boolean;
+}
 
 export function encodeDirectory(cluster: string, entries: Entries): Uint8Array {
   return Buffer.from(JSON.stringify({ cluster, entries }));
@@ -62,11 +65,11 @@ export function isCommitted(configuration: Configuration, store: string): boolea
 
 /**
  * Adds or updates the entry of a node. A standby supersedes an entry with its name or URL if that entry is evidently
- * its own, or if `isAlive` rejects it. Throws if the name or URL is taken.
+ * its own, or if `isAlive` rejects it. Throws if the name or URL is taken, or if the node is a removed member.
  */
 export function withRegistration(
   entries: Entries,
-  node: Registration,
+  { isMember = false, ...node }: Registration,
   configuration: Configuration,
   isAlive: (entry: DirectoryEntry) => boolean,
 ): Entries {
@@ -80,6 +83,8 @@ export function withRegistration(
       ...(isNeeded ? [{ ...node, kind: "member", machines: undefined } as const] : []),
     ];
   }
+  // A member that has not learned of its removal would otherwise regain its rights, and overwrite its invitation (G8).
+  if (isMember) throw new ServiceError("STORE_MISMATCH", `store ${node.store} of ${node.name} is no longer a member`);
   const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
   // The same name at the same URL is a node that has lost its store.
   const member = membersOf(configuration).find(

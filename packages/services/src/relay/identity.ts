@@ -9,6 +9,9 @@ import type { Metadata } from "./port.ts";
 /** The metadata key of the client's credentials. */
 export const relayedForKey = "quorate-relayed-for";
 
+/** No valid header is longer. Metadata that exceeds the limit of HTTP/2 would close the connection that all clients share. */
+const authorizationLengthMax = 4_096;
+
 /** A client's credentials as the relaying node saw them. */
 interface Presented {
   readonly authorization?: string | undefined;
@@ -26,7 +29,8 @@ export function ownMetadata({ pass }: { readonly pass: string | undefined }): Me
 /** The metadata of a call that this node relays for `caller`. */
 export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
   const own = ownMetadata(access);
-  const { authorization, certified, from, isNode, unlessUser } = caller.credentials;
+  const { authorization: given, certified, from, isNode, unlessUser } = caller.credentials;
+  const authorization = given !== undefined && given.length > authorizationLengthMax ? "invalid" : given;
   const presented: Presented =
     caller === system
       ? { authorization: own["authorization"], from: "in-process" }
@@ -47,7 +51,7 @@ export class RelayedClient extends Caller {
     this.#relay = relay;
   }
 
-  get hasTrustedRelay(): boolean {
+  override get hasTrustedRelay(): boolean {
     return this.#relay.known?.isNode === true;
   }
 

@@ -1,6 +1,8 @@
 import { memberWith } from "@quorate/membership";
 import { type RegisterRequest, services } from "@quorate/protos/codecs";
+import { hashOf } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
+import type { DirectoryEntry } from "../directory/content.ts";
 import { ownMetadata } from "./identity.ts";
 import { type UnaryMethod, callUnary, connectWithin } from "./unary.ts";
 import { viewIn } from "./view.ts";
@@ -127,11 +129,26 @@ export class Registration {
 
   /** A voter has no heartbeats to tell it that its entry is wrong. */
   #check(): void {
-    const { role, directory, replica } = this.#node;
+    const { role } = this.#node;
     if (role.current === undefined) return;
+    if (!this.#isEntryCorrect || (role.relays && this.#entry === undefined)) this.#request();
+  }
+
+  get #entry(): DirectoryEntry | undefined {
+    const { directory, replica } = this.#node;
     const { store } = replica().status();
-    const isListed = directory.entries.some((entry) => entry.store === store && entry.kind !== "absent");
-    if (directory.zoneOf(store) !== role.zone || (role.relays && !isListed)) this.#request();
+    return directory.entries.find((entry) => entry.store === store && entry.kind !== "absent");
+  }
+
+  /** The token in this node's entry, unless it is another's. Any client can register one while authentication is disabled. */
+  get #ownTokenHash(): string | undefined {
+    const tokenHash = this.#entry?.tokenHash;
+    return tokenHash !== undefined && tokenHash === hashOf(this.#node.access().pass ?? "") ? tokenHash : undefined;
+  }
+
+  get #isEntryCorrect(): boolean {
+    const entry = this.#entry;
+    return entry?.zone === this.#node.role.zone && entry?.tokenHash === this.#ownTokenHash;
   }
 
   #request(): void {
@@ -154,8 +171,8 @@ export class Registration {
     const { role, log } = this.#node;
     if (role.current === undefined) return true;
     if (!role.relays) {
-      return await this.#registerZone().catch((error: unknown) => {
-        log.debug({ err: error }, "failed to record the zone of this node; retrying");
+      return await this.#registerAsVoter().catch((error: unknown) => {
+        log.debug({ err: error }, "failed to update the directory entry of this node; retrying");
         return false;
       });
     }
@@ -173,21 +190,21 @@ export class Registration {
     return false;
   }
 
-  async #registerZone(): Promise<boolean> {
+  async #registerAsVoter(): Promise<boolean> {
     const { name, role, directory, replica, clock, requestTimeoutMs } = this.#node;
     const { store } = replica().status();
     await directory.refresh();
-    if (directory.zoneOf(store) === role.zone) return true;
-    const tokenHash = directory.entries.find((entry) => entry.store === store && entry.kind !== "absent")?.tokenHash;
-    const entry = { name, url: this.#url ?? "", store, zone: role.zone, tokenHash };
+    if (this.#isEntryCorrect) return true;
+    const entry = { name, url: this.#url ?? "", store, zone: role.zone, tokenHash: this.#ownTokenHash, isMember: true };
     await directory.register(entry, clock.now() + requestTimeoutMs);
     return true;
   }
 
   #message(): RegisterRequest {
     const { name, role, replica, access, machines, peerKeys } = this.#node;
+    const { store: storeId } = replica().status();
     return {
-      node: { name, peerUrl: this.#url ?? "", storeId: replica().status().store, zone: role.zone ?? "" },
+      node: { name, peerUrl: this.#url ?? "", storeId, zone: role.zone ?? "", role: role.current ?? "" },
       token: access().pass ?? "",
       clusterId: role.view?.cluster ?? this.#standby?.cluster ?? "",
       machines: [...machines],

@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/codecs";
 import { describe, expect, it } from "vitest";
-import { system } from "../auth/caller.ts";
+import { noCredentials, system } from "../auth/caller.ts";
 import { StandbyCluster, connectionDropped } from "../testing/standby-cluster.test-support.ts";
 import { relayMetadata, relayedForKey } from "./identity.ts";
 import { callUnary } from "./unary.ts";
@@ -90,6 +90,21 @@ describe("a relayed session", () => {
     for (const name of ["a", "b"]) await bed.node(name).replica().drain(0);
     expect(await operate("put")).toMatchObject({ version: 52 });
   });
+
+  it("rejects an operation that exceeds a voter's message limit, and sends the others", async () => {
+    const bed = await withStandby(["a"]);
+    const { relay, clock } = bed.node("s");
+    const call = { deadline: clock.now() + 5_000, isClosed: () => false };
+    const write = (bytes: number) => relay.operate(system, { kind: "put", key: "k", value: Buffer.alloc(bytes) }, call);
+    const message = expect.stringContaining("a relayed request must be at most");
+    const rejected = { reason: { reason: "VALUE_TOO_LARGE", outcome: "not-applied", message } };
+    expect(await Promise.allSettled([5_000_000, 1, 5_000_000, 1].map(write))).toMatchObject([
+      rejected,
+      { value: { version: 1 } },
+      rejected,
+      { value: { version: 2 } },
+    ]);
+  });
 });
 
 describe("a relayed call", () => {
@@ -138,7 +153,18 @@ describe("a relayed call", () => {
     await bed.cluster.sleep(1_000);
     const told = responses.flatMap(({ watches }) => watches);
     expect(told.flatMap((watch) => watch.events).filter(({ kind }) => kind === "PUT")).toEqual([]);
-    expect(told.at(-1)?.error).toMatchObject({ reason: "UNAUTHENTICATED" });
+    expect(told.at(-1)?.error).toMatchObject({ reason: "NOT_READY" });
+  });
+
+  it("has bounded metadata, whatever token its client sends", async () => {
+    const bed = await withStandby(["a"]);
+    const token = "x".repeat(55_000);
+    const { access } = bed.node("s");
+    const caller = access.callerWith({ ...noCredentials, authorization: `Bearer ${token}` });
+    expect(JSON.stringify(relayMetadata(access, caller)).length).toBeLessThan(16_384);
+    await bed.call("s", KV.Put, put, token);
+    await bed.enableAuthentication("a");
+    await expect(bed.call("s", KV.Put, put, token)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   });
 
   it("passes its deadline and its cancellation on to the voter", async () => {

@@ -8,13 +8,11 @@ import type { Metadata } from "./port.ts";
 import { Registration, type RegistrationContext } from "./registration.ts";
 import { RelaySession } from "./session.ts";
 import { type Downstream, pipeStream } from "./stream.ts";
-import { type Callee, type UnaryCall, callUnary } from "./unary.ts";
+import { type Callee, type UnaryCall, callUnary, requestBytesMax, tooLarge } from "./unary.ts";
 import { Voters } from "./voters.ts";
 
 /** The maximum number of relayed calls in progress, including streams. */
 const relayedCallsMax = 16_384;
-/** A voter accepts no larger message. */
-const requestBytesMax = 4 * 1024 * 1024;
 
 const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
 
@@ -78,10 +76,7 @@ export class Relay {
   /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
   async call<Output>(caller: Caller, relayed: RelayedRequest<Output>, call: RelayedCall): Promise<Output> {
     const { form, request, isRead } = relayed;
-    if (request.length > requestBytesMax) {
-      const message = `a relayed request must be at most ${requestBytesMax} bytes, got ${request.length}; send it to a voter`;
-      throw new ServiceError("VALUE_TOO_LARGE", message, { limit: String(requestBytesMax) });
-    }
+    if (request.length > requestBytesMax) throw tooLarge(request.length);
     const { deadline, signal } = call;
     const metadata = { ...this.#metadataFor(caller), ...traceMetadata(call) };
     const attempt = async (callee: Callee): Promise<Buffer> => {

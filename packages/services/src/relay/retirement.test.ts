@@ -57,3 +57,16 @@ it("lets only an invited member return, with its own token", async () => {
   expect(await ask("b")).toMatchObject({ isInvited: true, mayErase: true });
   expect(await ask("c")).toMatchObject({ isInvited: false, isRejected: true, mayErase: false });
 });
+
+it("does not count a promoted standby that has only heard of the removal", async () => {
+  const bed = await StandbyCluster.of(["a", "b", "c"]);
+  const standby = await bed.standby("s", "a");
+  const { store, cluster = "", configuration } = bed.node("c").replica().status();
+  const before = viewOf(cluster, configuration!);
+  const promoted = { ...memberNamed("s", "s"), address: "s", store: standby.replica().status().store };
+  const after = { ...before, epoch: before.epoch + 2, members: [promoted] };
+  // As from a heartbeat, which can arrive before the standby's store adopts the configuration.
+  standby.role.learn(after);
+  const retirement = await askAboutRetirement(bed.node("c").relay.registration, { store, token: undefined }, after);
+  expect(retirement.mayErase).toBe(false);
+});

@@ -8,7 +8,7 @@ import {
 } from "@quorate/protos/codecs";
 import type { ServiceError } from "../base/error.ts";
 import type { ClientCall, Ending, Metadata } from "./port.ts";
-import { type Callee, errorOf, lost, marginMs } from "./unary.ts";
+import { type Callee, errorOf, lost, marginMs, requestBytesMax, tooLarge } from "./unary.ts";
 
 /**
  * A message is sent once it reaches this size, or else at the end of the event loop tick. Together with the largest
@@ -60,8 +60,15 @@ export class RelaySession {
     if (this.#congestion !== undefined) return this.#congestion.then(() => this.operate(operation, deadline, trace));
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
-      if (this.#writer.length === 0) clock.defer(() => this.#flush());
+      const start = this.#writer.length;
+      if (start === 0) clock.defer(() => this.#flush());
       writeRequest(this.#writer, id, timeoutMs, operation, trace?.["traceparent"], trace?.["tracestate"]);
+      const bytes = this.#writer.length - start;
+      if (bytes > requestBytesMax) {
+        // The voter would end the stream, which leaves the outcomes of all its operations unknown.
+        this.#flush(start);
+        return reject(tooLarge(bytes));
+      }
       const cancelTimer = clock.after(timeoutMs + marginMs, () => {
         this.#take(id)?.reject(lost(name, "the request timed out"));
         // Operations that wait for a stalled stream move to a new one.
@@ -72,9 +79,10 @@ export class RelaySession {
     });
   }
 
-  #flush(): void {
-    if (this.#writer.length === 0) return;
-    if (this.#call.write(this.#writer.finish())) return;
+  /** Sends the buffered requests up to the offset `end`, and discards the rest. */
+  #flush(end = this.#writer.length): void {
+    if (end === 0) return this.#writer.reset();
+    if (this.#call.write(this.#writer.finish().subarray(0, end))) return;
     this.#congestion ??= new Promise((resolve) => {
       this.#endCongestion = resolve;
     });

@@ -5,6 +5,9 @@ import type { ClientCall, Connect, Ending, Metadata, NodeConnection } from "./po
 /** How long past its timeout a call waits for the server's own error, which says more than a timeout does. */
 export const marginMs = 250;
 
+/** A voter accepts no larger message. */
+export const requestBytesMax: number = 4 * 1024 * 1024;
+
 /** The client side of an RPC's definition. */
 export interface UnaryMethod<Request, Response> {
   readonly path: string;
@@ -86,6 +89,12 @@ export function errorOf(how: Exclude<Ending, { readonly kind: "ok" }>, name: str
   // A newer release may have reasons that this one cannot encode.
   if (!Object.hasOwn(wireStatus, reason)) return new ServiceError("INTERNAL", `${reason}: ${message}`, metadata, known);
   return new ServiceError(reason as ErrorReason, message, metadata, known);
+}
+
+/** The error for a request that exceeds {@link requestBytesMax}. */
+export function tooLarge(bytes: number): ServiceError {
+  const message = `a relayed request must be at most ${requestBytesMax} bytes, got ${bytes}; send it to a voter`;
+  return new ServiceError("VALUE_TOO_LARGE", message, { limit: String(requestBytesMax) });
 }
 
 /** The error for a call that may have run. */

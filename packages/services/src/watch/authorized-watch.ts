@@ -63,7 +63,7 @@ class BoundWatch implements Subscription {
       await access.refreshIfStale();
       // Nothing would close a watch that starts after close().
       if (this.#isClosed) break;
-      if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
+      this.#authorize();
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();
       // The user index may have become stale during the wait.
@@ -71,6 +71,8 @@ class BoundWatch implements Subscription {
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
+      // The node that relays a watch can lose its rights without a change of the users. Filtering would then skip changes.
+      if (this.#caller.rights === undefined) this.#authorize();
       const seen = this.#readableOf(events);
       const mark = this.#mark;
       if (seen.length > 0)
@@ -88,6 +90,11 @@ class BoundWatch implements Subscription {
     this.#isClosed = true;
     this.#leave();
     this.#inner?.close();
+  }
+
+  #authorize(): void {
+    const { access } = this.#node;
+    if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
   }
 
   #begin(): Subscription {

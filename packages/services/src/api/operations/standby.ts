@@ -7,6 +7,7 @@ import { keysOf, presentsKey } from "../../auth/peer-keys.ts";
 import { administrator, anyUser, everything, nothing } from "../../auth/required-permissions.ts";
 import { ServiceError, invalid } from "../../base/error.ts";
 import { UrlError, parsePeerUrl } from "../../base/url.ts";
+import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../directory/content.ts";
 import type { ClusterView } from "../../directory/local-role.ts";
 import { zoneProblem } from "../../directory/zone.ts";
@@ -32,6 +33,7 @@ export const Standby: Service<"Standby"> = {
       await Promise.all([access.ask(deadline), directory.refresh()]);
       if (!isKnown(context, request)) allow(context, "/quorate.v1.Standby/Register", administrator);
       const node = registrationIn(request);
+      if (!request.stopping) rejectTokenForVoter(context, node);
       await (request.stopping ? directory.deregister(node.store, deadline) : directory.register(node, deadline));
       return { view: wireView(ownView(context)) };
     },
@@ -64,7 +66,8 @@ export const Standby: Service<"Standby"> = {
       const isNewer = version > Number(directoryVersion);
       return {
         view: wireView(ownView(context)),
-        storeId: context.replica().status().store,
+        // A standby has only heard of its view, so it must not confirm it as one of the members (G8).
+        storeId: role.current === "standby" ? "" : context.replica().status().store,
         serving: role.current === "voter" && role.isServing && isCurrent,
         registered: isRegistered() && !entries.some((entry) => entry.store === storeId && entry.isSuspect === true),
         invited: invitation !== undefined,
@@ -106,6 +109,15 @@ function isKnown(
   return key !== undefined && presentsKey(peerKeys, key);
 }
 
+/** The token would have the rights of a node, and no list would show it. A voter writes its own entry. */
+function rejectTokenForVoter({ directory, replica }: RequestContext, { store, tokenHash = "" }: Registration): void {
+  const voter = membershipOf(replica().status().configuration).members.find(
+    (member) => member.store === store && member.role === undefined,
+  );
+  if (voter === undefined || directory.storeOfToken(tokenHash) === store) return;
+  throw new ServiceError("MEMBER_EXISTS", `a standby needs its own store, but ${store} belongs to voter ${voter.node}`);
+}
+
 function registrationIn({ node, token, machines }: RegisterRequestReceived): Registration {
   if (node === null) throw invalid("node", "node is required");
   const { name, storeId: store, zone } = node;
@@ -123,7 +135,8 @@ function registrationIn({ node, token, machines }: RegisterRequestReceived): Reg
       `the names of a standby's machines must total at most ${machinesLengthMax} characters, got ${length}`,
     );
   }
-  return { name, url: urlOf(node), store, zone: zone || undefined, machines, tokenHash: hashOf(token) };
+  const isMember = node.role !== "" && node.role !== "standby";
+  return { name, url: urlOf(node), store, zone: zone || undefined, machines, tokenHash: hashOf(token), isMember };
 }
 
 function urlOf({ peerUrl }: MemberReceived): string {
