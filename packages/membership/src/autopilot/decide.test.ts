@@ -83,6 +83,11 @@ describe("autopilot", () => {
       viewOf([dead("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
       "degraded",
     ],
+    [
+      "skips a standby that the remaining voter does not reach",
+      viewOf(["n1", "n2", witness], [{ ...dead("s1"), missedBy: ["n1"] }, "s2"], { leaving: stores("n2") }),
+      "leaving -n2 +s2",
+    ],
     ["reports a dead witness", viewOf(["n1", "n2", { ...witness, silentMs: 1e6 }], ["s1"]), "witness-unreachable"],
   ])("%s", (_, view, expected) => {
     expect(summaryOf(view)).toBe(expected);

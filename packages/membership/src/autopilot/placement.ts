@@ -1,7 +1,7 @@
 import { type Member, membersOf } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
 import { candidateBackoffMs } from "./attempts.ts";
-import { nodeHealthOf } from "./observations.ts";
+import { hasReached, nodeHealthOf } from "./observations.ts";
 import type { AutopilotView, Candidate } from "./types.ts";
 
 /** Why a standby cannot be promoted now. */
@@ -26,6 +26,10 @@ export function obstacleTo(
   if (member !== undefined) return { kind: "conflict", member };
   const { state } = nodeHealthOf(view, candidate.store);
   if (state !== "reachable") return { kind: state === "unknown" ? "unobserved" : state };
+  // A remaining voter coordinates the change. With a witness, a majority need not include one.
+  const coordinators = remaining.filter(({ role }) => role === undefined);
+  const isMissed = ({ store }: Member): boolean => !hasReached(view.observations, store, candidate.store);
+  if (coordinators.length > 0 && coordinators.every(isMissed)) return { kind: "unreachable" };
   const waitMs = candidateBackoffMs(view, candidate.node);
   return waitMs > 0 ? { kind: "backoff", waitMs } : undefined;
 }
