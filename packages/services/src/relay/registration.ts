@@ -10,8 +10,12 @@ import type { RelayContext, Voters } from "./voters.ts";
 
 /** The pause between two attempts to register. */
 const retryMs = 500;
-/** How long a node that may be gone gets to accept a connection. */
-const connectMs = 2_000;
+/**
+ * How long a node that may be gone gets to accept a connection. The timeout doubles after each failed attempt to
+ * register, because a busy node would otherwise start TLS handshakes without ever finishing one.
+ */
+const connectMsMin = 2_000;
+const connectMsMax = 16_000;
 /** How many other standbys are asked for the way to the voters, besides the members. */
 const standbySeedsMax = 8;
 
@@ -48,6 +52,7 @@ export class Registration {
   /** Whether another attempt must follow. */
   #isDue = false;
   readonly #cancels = new Set<() => void>();
+  #connectMs: number = connectMsMin;
   #isStopped = false;
 
   constructor(node: RegistrationContext, voters: Voters) {
@@ -107,7 +112,7 @@ export class Registration {
     const { clock, connect, access, token, requestTimeoutMs } = this.#node;
     const attempt = connect(url);
     this.#cancels.add(attempt.cancel);
-    const connection = await connectWithin(clock, attempt, connectMs);
+    const connection = await connectWithin(clock, attempt, this.#connectMs);
     this.#cancels.delete(attempt.cancel);
     if (connection === undefined) throw new ServiceError("MEMBER_UNREACHABLE", `${url} cannot be reached`);
     const close = (): void => connection.destroy();
@@ -158,6 +163,7 @@ export class Registration {
     void this.#register().then((isDone) => {
       // A request that arrived meanwhile may predate this attempt. If not, the next heartbeat repeats it.
       this.#isDue = !isDone;
+      this.#connectMs = isDone ? connectMsMin : Math.min(2 * this.#connectMs, connectMsMax);
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
         this.#isBusy = false;
