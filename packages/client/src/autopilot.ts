@@ -6,7 +6,7 @@ import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The settings of autopilot. */
 export interface AutopilotSettings {
-  /** The target number of voters, from 1 to 9. */
+  /** The target number of voters, from 1 to 9. A new target must be odd, 2, or the current number of voters. */
   readonly voters: number;
   /** How long a majority must have missed a voter before it is replaced, from 1 second to 24 hours. */
   readonly replaceAfterMs: number;

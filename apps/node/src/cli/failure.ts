@@ -179,6 +179,9 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
   if (reason === "EPOCH_MISMATCH" && attempt.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }
+  if (reason === "INVALID_ARGUMENT" && /^autopilot (pause|resume)/.test(attempt.command)) {
+    return "nothing was changed; `quorate autopilot status` shows whether autopilot is on";
+  }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
   }

@@ -51,6 +51,7 @@ it("rejects invalid settings, and stays off", async () => {
   const { autopilot } = await setUp();
   const rejected = [
     [{ voters: 10 }, "voters must be between 1 and 9, got 10"],
+    [{ voters: 4 }, "voters must be odd, got 4; 4 voters tolerate no more failures than 3, so use 3 or 5"],
     [{ voters: 2 ** 32 + 3 }, "voters must be a positive 32-bit integer"],
     [{ voters: 2.5 }, "got 2.5"],
     [{ replaceAfterMs: 500 }, "replace-after must be between 1s and 24h, got 500ms"],
@@ -74,8 +75,10 @@ it("is configured through the CLI, by administrators only", async () => {
     .poll(async () => (await cli("status")).stdout, { timeout: 20_000 })
     .toMatch(/blocked \(no-standby\): cannot promote a standby .*\| voter +\| +\| reachable/s);
   expect((await cli("pause")).stdout).toContain("autopilot is paused");
+  expect((await cli("status")).stdout).toMatch(/^paused; after/m);
   expect(JSON.parse((await cli("status -w json")).stdout)).toMatchObject({ state: "paused", next: { cause: "grow" } });
   expect((await cli("resume")).stdout).toContain("autopilot is on");
   expect((await cli("disable")).stdout).toBe("autopilot is off\n");
+  expect((await cli("pause")).stderr).toContain("next: nothing was changed");
   expect((await cli("set --replace-after 5")).code).toBe(64);
 });

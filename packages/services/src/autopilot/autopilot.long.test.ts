@@ -97,7 +97,7 @@ it("replaces no voter that one other voter still reaches", async () => {
 });
 
 it("does not undo an operator's change that overtakes its own", async () => {
-  const { cluster, configure, members } = await setUp(["s1"]);
+  const { cluster, configure, members } = await setUp(["s1", "s2"]);
   await cluster.start("manual");
   for (const name of ["n1", "n2", "n3"]) {
     const replica = cluster.node(name).replica();
@@ -108,7 +108,7 @@ it("does not undo an operator's change that overtakes its own", async () => {
       return await replica.reconfigure(...request);
     });
   }
-  await configure({ kind: "set", voters: 4 });
+  await configure({ kind: "set", voters: 5 });
   await cluster.sleep(2 * replaceAfterMs);
   expect(members()).toBe("manual n1 n2 n3");
 });
@@ -121,6 +121,9 @@ it("grows to the target, keeps voters that an operator adds, and shrinks when th
   await cluster.reconfigure("n1", ["n1", "s1", "s2", "x"]);
   await cluster.sleep(2 * replaceAfterMs);
   expect([members(), (await status()).reason]).toEqual(["n1 s1 s2 x", "above-target"]);
+  // The current number of voters is a valid target, although it is even.
+  await expect(configure({ kind: "set", voters: 6 })).rejects.toThrow("voters must be odd, got 6");
+  await configure({ kind: "set", voters: 4 });
   await configure({ kind: "set", voters: 1 });
   await cluster.until(() => members() === "n1");
 });

@@ -29,10 +29,13 @@ export async function changeSettings(
   deadline: number,
 ): Promise<AutopilotState | undefined> {
   // The read also brings this node's configuration up to date.
-  await node.replica().read(autopilotRegister, deadline);
+  const stored = await node.replica().read(autopilotRegister, deadline);
   const { cluster = "", configuration } = node.replica().status();
   if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
-  if (change.kind === "set") checkSettings(change, configuration);
+  if (change.kind === "set") {
+    checkSettings(change, configuration);
+    checkOdd(change.voters, configuration, decodeState(stored?.payload, cluster)?.settings.voters);
+  }
   const state = await updateState(node, deadline, (before) => {
     if (change.kind === "disable") return undefined;
     if (change.kind !== "set") {
@@ -107,4 +110,12 @@ function checkSettings(
     const requirement = `voters must be 2 in a cluster with a witness, got ${voters}`;
     throw invalid("voters", `${requirement}; replace the witness with a voter first`);
   }
+}
+
+/** Rejects an even target, except the current number or target, and 2, which a witness requires. */
+function checkOdd(voters: number | undefined, configuration: Configuration, target: number | undefined): void {
+  if (voters === undefined || voters % 2 === 1 || voters === 2) return;
+  if (voters === voterCountOf(configuration) || voters === target) return;
+  const cause = `${voters} voters tolerate no more failures than ${voters - 1}`;
+  throw invalid("voters", `voters must be odd, got ${voters}; ${cause}, so use ${voters - 1} or ${voters + 1}`);
 }

@@ -32,7 +32,7 @@ function setCommand(shell: Shell): Command {
   return command
     .option(
       "--voters <count>",
-      "the target number of voters, from 1 to 9; a lower number than the cluster has removes voters (initial default: the current number)",
+      "the target number of voters: an odd number from 1 to 9, or 2 for use with a witness; a lower number than the cluster has removes voters (initial default: the current number)",
       countArgument,
     )
     .option(
@@ -82,12 +82,13 @@ function describeSettings({ state, settings }: AutopilotStatus): string {
 function describeStatus(status: AutopilotStatus): string {
   const { state, reason, explanation, nodes, history } = status;
   if (state === "off") return `${explanation}\n`;
+  const heading = state === reason ? `${state}: ` : `${state} (${reason}): `;
   const rows = nodes.map(({ name, role, zone = "", health, silentMs, note = "" }) => {
     return [name, role, zone, silentMs > 0 ? `${health} for ${formatDurationMs(silentMs)}` : health, note];
   });
   return [
     `${describeSettings(status)}\n`,
-    `${state === reason ? state : `${state} (${reason})`}: ${cellOf(explanation)}\n`,
+    `${explanation.startsWith(`${state};`) ? "" : heading}${cellOf(explanation)}\n`,
     drawTable({ columns: ["NAME", "ROLE", "ZONE", "HEALTH", "NOTE"], rows }),
     ...history.map(describeAttempt),
   ].join("");

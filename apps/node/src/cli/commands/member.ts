@@ -62,7 +62,10 @@ function addCommand(shell: Shell): Command {
       "member add w1 --peer-urls http://127.0.0.1:4273 --role witness   # in a cluster of two voters",
     ],
   );
-  const named = command.argument("<name>", "the --name of the new node, which must be running with --standby");
+  const named = command.argument(
+    "<name>",
+    "the --name of the new node, which must be running with --standby or --role standby",
+  );
   return withChangeFlags(withNewNode(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
@@ -100,7 +103,7 @@ function replaceCommand(shell: Shell): Command {
   );
   const named = command
     .argument("<old>", "the member to remove; it does not have to be running")
-    .argument("<new>", "the --name of the new node, which must be running with --standby");
+    .argument("<new>", "the --name of the new node, which must be running with --standby or --role standby");
   return withChangeFlags(withNewNode(named, "the role of the old member")).action(
     async (oldName: string, newName: string, flags: PeerUrlFlags) => {
       const change = {

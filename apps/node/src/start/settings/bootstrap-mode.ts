@@ -37,6 +37,7 @@ export interface BootstrapFlags {
 }
 
 const standbyHelp = "--role standby requires --join with the URL of a running node of the cluster";
+const witnessHelp = "--role witness requires --join or --standby";
 
 /** The four bootstrap modes, for error messages. */
 const modesHelp =
@@ -58,7 +59,7 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   const [bootstrapMode = { kind: "none" }] = words;
   for (const word of words) checkRole(flags.role, word);
   const problem =
-    (flags.role === "standby" && words.length === 0 ? standbyHelp : undefined) ??
+    (words.length === 0 ? missingModeProblem(flags.role) : undefined) ??
     conflictOf(words) ??
     restoreProblem(flags, bootstrapMode) ??
     clusterProblem(flags) ??
@@ -101,10 +102,14 @@ function checkRole(role: StartRole | undefined, { kind }: BootstrapMode): void {
     throw new UsageError(`${standbyHelp}, got --${kind}${difference}`);
   }
   if (role === "witness" && kind !== "join" && kind !== "standby") {
-    throw new UsageError(
-      `--role witness requires --join or --standby, got --${kind}; a witness joins a running cluster`,
-    );
+    throw new UsageError(`${witnessHelp}, got --${kind}; a witness joins a running cluster`);
   }
+}
+
+/** The general message would suggest modes that these roles reject. */
+function missingModeProblem(role: StartRole | undefined): string | undefined {
+  if (role === "standby") return standbyHelp;
+  return role === "witness" ? `${witnessHelp}; a witness joins a running cluster` : undefined;
 }
 
 function conflictOf(words: readonly BootstrapMode[]): string | undefined {

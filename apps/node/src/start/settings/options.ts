@@ -174,6 +174,12 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
       `${formatUrl(unfounded)} requires a certificate; pass --cert-file and --key-file, or --auto-tls`,
     );
   }
+  if (read["leave-on-stop"] === true && read.role === "witness") {
+    throw new UsageError(
+      "--leave-on-stop requires a voter or a standby, got --role witness; " +
+        "omit the flag, and use `quorate member replace` to move the witness",
+    );
+  }
   const node = read.name ?? sanitised(host);
   const bootstrapMode = bootstrapModeOf({
     form: read.form ?? false,

@@ -11,14 +11,15 @@ it.each([
   [{ role: "standby", form: true }, "--role standby requires --join"],
   [{ role: "standby", standby: true }, "serves nothing until it is added"],
   [{ role: "witness", name: "a", "initial-cluster": "a=http://a:1" }, "--role witness requires --join or --standby"],
+  [{ role: "witness", standby: true, "leave-on-stop": true }, "--leave-on-stop requires a voter or a standby"],
   [{ role: "learner" }, "must be one of voter, standby, witness"],
   [{ zone: "eu west" }, "--zone: must be 1 to 63 letters"],
 ])("rejects %j", (flags, message) => {
   expect(() => read(flags)).toThrow(message);
 });
 
-it("requires --join of a standby only for its first start", () => {
-  expect(read({ role: "standby" }).bootstrapMode).toMatchObject({
+it.each(["standby", "witness"])("requires --join of a %s only for its first start", (role) => {
+  expect(read({ role }).bootstrapMode).toMatchObject({
     kind: "wrong",
     problem: expect.stringContaining("--join"),
   });

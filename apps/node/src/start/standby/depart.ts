@@ -23,7 +23,11 @@ export async function depart(services: Services, surroundings: Surroundings, isL
   // The program's pending calls need this node to be a member.
   await Promise.race([surroundings.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
   if (await autopilot.leave(clock.now() + leaveMs)) return;
-  log.warn(`${name} could not hand over its vote, and remains a member; \`quorate autopilot status\` shows the reason`);
+  const next =
+    role.current === "witness"
+      ? "autopilot never replaces a witness, so use `quorate member replace`"
+      : "`quorate autopilot status` shows the reason";
+  log.warn(`${name} could not hand over its vote, and remains a member; ${next}`);
 }
 
 /** Takes a standby off the list, so that nothing promotes it. */
