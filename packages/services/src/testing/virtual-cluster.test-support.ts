@@ -53,7 +53,7 @@ export class VirtualCluster {
   #optionsOf: VirtualClusterOptions["optionsOf"];
   #isClosed = false;
 
-  /** Starts the members with these names. The address of a node is its name. */
+  /** Starts the members with these names. The address of a node is its name, by default. */
   static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
     const cluster = new VirtualCluster();
     cluster.#optionsOf = options.optionsOf;
@@ -96,9 +96,11 @@ export class VirtualCluster {
   }
 
   /** Starts a process of a node. Its monotonic clock begins at 0. */
-  async start(name: string): Promise<void> {
+  async start(name: string, address = name): Promise<void> {
     const [host, startedAt, random] = [this.host(name), this.now(), this.#random];
-    const { after, defer } = this.#clock;
+    const { defer } = this.#clock;
+    // A smaller delay can vanish in rounding, and a timer that waits for the remainder would then repeat forever.
+    const after: Clock["after"] = (ms, task) => this.#clock.after(ms > 0 ? Math.max(ms, 1e-6) : ms, task);
     const wall = (): number => 1_700_000_000_000 + this.now() + host.wallErrorMs;
     const clock: Clock = { now: () => this.now() - startedAt, after, defer, wall };
     const services = createServices({ name, clock, random, log, ...this.#optionsOf?.(name) });
@@ -109,11 +111,11 @@ export class VirtualCluster {
     const replica = await openReplica({
       ...services.replicaOptions,
       node: name as NodeId,
-      address: name,
+      address,
       clock,
       random,
       store: Object.assign(createMemoryStore(host.disk), { room: () => host.room }),
-      transport: this.network.transport(name),
+      transport: this.network.transport(address),
       limits: defaultReplicaLimits,
       observe: (event) => {
         if (event.kind === "fatal") throw event.error;
