@@ -127,6 +127,7 @@ export class AutopilotScenario {
     }
     const [[voter], [standby]] = [removed, added];
     if (voter === undefined || standby === undefined || this.#leaving.has(voter.store)) return;
+    if (voter.role === "suspended" && members.some(({ store }) => this.#leaving.has(store))) return;
     const { time } = this.#context.simulation;
     const others = members.filter((member) => member !== voter);
     const missing = others.filter(

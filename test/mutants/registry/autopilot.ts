@@ -74,6 +74,13 @@ export const autopilot: readonly Mutant[] = [
     killer: scripted(decisions, "comes to rest without oscillating"),
   },
   {
+    name: "autopilot-strands-the-sole-voter",
+    rule: "G6",
+    breaks: "a leaving sole voter waits for replace-after, and stops with the only copy",
+    rewrites: [{ file: decide, from: "isLeaving || blocksHandover", to: "isLeaving" }],
+    killer: scripted("packages/services/src/autopilot/autopilot.long.test.ts", "if the sole voter is leaving"),
+  },
+  {
     name: "autopilot-ignores-zones",
     rule: "G7",
     breaks: "a standby is chosen regardless of its zone",

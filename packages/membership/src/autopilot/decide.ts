@@ -84,7 +84,9 @@ function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): Autop
   const decision: AutopilotDecision = shrinks
     ? { state: "ready", next: { cause: "shrink", remove } }
     : promotion(view, remaining, { cause, remove });
-  if (isLeaving) return decision;
+  // A sole voter cannot hand over before its suspended peer is replaced, and would leave with the only copy.
+  const blocksHandover = remove.role === "suspended" && remaining.some(({ store }) => view.leaving.includes(store));
+  if (isLeaving || blocksHandover) return decision;
   const waitMs = settings.replaceAfterMs - health.forMs;
   if (waitMs > 0) return { state: "waiting", reason: "voter-unreachable", next: decision.next, waitMs };
   return after(settings.replaceAfterMs - view.settledMs, "rate-limited", decision);

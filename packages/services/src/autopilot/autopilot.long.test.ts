@@ -1,4 +1,4 @@
-import { type NodeId, decidersOf } from "@quorate/membership";
+import { type NodeId, decidersOf, suspendedIn } from "@quorate/membership";
 import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { SettingsChange } from "./settings.ts";
@@ -28,6 +28,14 @@ async function setUp(standbys: readonly string[], voters: readonly [string, ...s
   const status = (via = "n1") => cluster.node(via).autopilot.status(Infinity);
   const epoch = (): number | undefined => statusOf("n1").configuration?.epoch;
   return { cluster, register, configure, members, status, epoch };
+}
+
+async function addWitness(cluster: VirtualCluster): Promise<void> {
+  await cluster.start("w");
+  const target = ["n1", "n2", "w"].map((name) => {
+    return { node: name as NodeId, address: name, role: name === "w" ? ("witness" as const) : undefined };
+  });
+  await cluster.reconfigure("n1", ["n1", "n2", "w"], { target });
 }
 
 describe("a dead voter", () => {
@@ -175,11 +183,7 @@ describe("a leaving voter", () => {
 
 it("replaces a suspended voter, and keeps the witness", async () => {
   const { cluster, configure, members, status } = await setUp(["s1"], ["n1", "n2"]);
-  await cluster.start("w");
-  const target = ["n1", "n2", "w"].map((name) => {
-    return { node: name as NodeId, address: name, role: name === "w" ? ("witness" as const) : undefined };
-  });
-  await cluster.reconfigure("n1", ["n1", "n2", "w"], { target });
+  await addWitness(cluster);
   await expect(configure({ kind: "set", voters: 3 })).rejects.toThrow("voters must be 2 in a cluster with a witness");
   await cluster.stop("n2");
   await cluster.until(() => members() === "n1 s1 w");
@@ -188,6 +192,17 @@ it("replaces a suspended voter, and keeps the witness", async () => {
     "w witness",
     "s1 voter",
   ]);
+});
+
+it("replaces a dead suspended voter immediately if the sole voter is leaving", async () => {
+  const { cluster, configure, members } = await setUp(["s1", "s2"], ["n1", "n2"]);
+  await addWitness(cluster);
+  await configure({ kind: "set", replaceAfterMs: 3_600_000 });
+  await cluster.stop("n2");
+  await cluster.until(() => suspendedIn(cluster.node("n1").replica().status().configuration!) !== undefined);
+  const { autopilot, clock } = cluster.node("n1");
+  expect(await autopilot.leave(clock.now() + 20_000)).toBe(true);
+  await cluster.until(() => members("w") === "s1 s2 w");
 });
 
 it("does no work while it is off", async () => {
