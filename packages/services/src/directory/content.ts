@@ -63,15 +63,48 @@ export function isCommitted(configuration: Configuration, store: string): boolea
   return members.some((member) => member.store === store);
 }
 
+/** Whether a standby that is taken off the list keeps its token, and the current Unix time. */
+export interface Retention {
+  readonly keepsToken: boolean;
+  readonly nowMs: number;
+}
+
+/** A member or standby, and the URL at which it should answer. */
+export type Claim = Pick<DirectoryEntry, "store" | "url">;
+
+/** The members that have either the name or the URL of a node. One that has both is a node that has lost its store. */
+export function conflictingMembers(node: Registration, configuration: Configuration): readonly Member[] {
+  return membersOf(configuration).filter(
+    (member) => member.store !== node.store && (member.node === node.name) !== (member.address === node.url),
+  );
+}
+
+/** The nodes that prevent a registration if they still answer at their URLs. */
+export function claimsAgainst(entries: Entries, node: Registration, configuration: Configuration): readonly Claim[] {
+  if (isCommitted(configuration, node.store)) return [];
+  return [
+    ...conflictingMembers(node, configuration).map(({ store, address }) => ({ store, url: address })),
+    ...entries.filter(
+      ({ kind, name, url, store }) =>
+        kind === "standby" && store !== node.store && name === node.name && url === node.url,
+    ),
+  ];
+}
+
 /**
  * Adds or updates the entry of a node. A standby supersedes an entry with its name or URL if that entry is evidently
  * its own, or if `isAlive` rejects it. Throws if the name or URL is taken, or if the node is a removed member.
+ *
+ * `answered` has the results of probing {@link claimsAgainst}, by store. A standby may have the name or URL of a member
+ * that did not answer, so that it can replace that member.
  */
 export function withRegistration(
   entries: Entries,
   { isMember = false, ...node }: Registration,
   configuration: Configuration,
   isAlive: (entry: DirectoryEntry) => boolean,
+  answered: ReadonlyMap<string, boolean> = new Map(),
+  retention: Retention = { keepsToken: false, nowMs: 0 },
 ): Entries {
   const others = entries.filter(({ store }) => store !== node.store);
   if (isCommitted(configuration, node.store)) {
@@ -86,18 +119,24 @@ export function withRegistration(
   // A member that has not learned of its removal would otherwise regain its rights, and overwrite its invitation (G8).
   if (isMember) throw new ServiceError("STORE_MISMATCH", `store ${node.store} of ${node.name} is no longer a member`);
   const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
-  // The same name at the same URL is a node that has lost its store.
-  const member = membersOf(configuration).find(
-    (each) => each.store !== node.store && collides(each.node, each.address),
-  );
+  const member = conflictingMembers(node, configuration).find(({ store }) => answered.get(store) !== false);
   if (member !== undefined) throw taken("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
   const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
   const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));
-  const rival = standbys.find((entry) => collides(entry.name, entry.url) && isAlive(entry));
+  const rival = standbys.find(
+    (entry) => answered.get(entry.store) === true || (collides(entry.name, entry.url) && isAlive(entry)),
+  );
   if (rival !== undefined) throw taken("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
   const isSuperseded = (entry: DirectoryEntry): boolean =>
-    !isCommitted(configuration, entry.store) && (isOwn(entry) || entry.name === node.name || entry.url === node.url);
-  const kept = others.filter((entry) => !isSuperseded(entry));
+    !isCommitted(configuration, entry.store) && (isOwn(entry) || entry.name === node.name);
+  // Addresses are reused. The node that had this URL may return at another one, and needs its token then.
+  const isDisplaced = ({ url, store }: DirectoryEntry): boolean =>
+    url === node.url && !isCommitted(configuration, store);
+  const kept = withoutStandbys(
+    others.filter((entry) => !isSuperseded(entry)),
+    isDisplaced,
+    retention,
+  );
   if (kept.filter(({ kind }) => kind === "standby").length >= standbysMax) {
     const message = `a cluster can have at most ${standbysMax} standbys; stop one, or connect this process as a client`;
     throw new ServiceError("OVERLOADED", message, { limit: String(standbysMax) });
@@ -117,7 +156,7 @@ function taken(reason: "MEMBER_EXISTS" | "NAME_EXISTS", node: Registration, owne
 export function withoutStandbys(
   entries: Entries,
   isGone: (entry: DirectoryEntry) => boolean,
-  { keepsToken, nowMs }: { readonly keepsToken: boolean; readonly nowMs: number },
+  { keepsToken, nowMs }: Retention,
 ): Entries {
   return bounded(
     entries.flatMap((entry): Entries => {

@@ -3,9 +3,13 @@ import type { Access } from "../auth/access.ts";
 import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import {
+  type Claim,
   type DirectoryEntry,
   type Entries,
   type Registration,
+  type Retention,
+  claimsAgainst,
+  conflictingMembers,
   decodeDirectory,
   directoryRegister,
   encodeDirectory,
@@ -26,6 +30,8 @@ export const sweepMs = 5_000;
 export const missedSweepsMax = 6;
 /** After this many, another standby may take its name or URL. */
 const missedSweepsAlive = 2;
+/** How long a node gets to answer when a standby claims its name or URL. */
+const probeMs = 1_000;
 
 /** The dependencies of the directory. */
 export interface DirectoryOptions extends BaseContext {
@@ -138,7 +144,13 @@ export class Directory {
   /** Adds or updates the entry of a standby or member. Writes nothing if the entry is current. */
   async register(node: Registration, deadline: number): Promise<void> {
     const isAlive = ({ store }: DirectoryEntry): boolean => (this.#missed.get(store) ?? 0) < missedSweepsAlive;
-    await this.#update((entries, configuration) => withRegistration(entries, node, configuration, isAlive), deadline);
+    const { configuration: known } = this.#node.replica().status();
+    const answered = await this.#probe(known ? claimsAgainst(this.#entries, node, known) : [], deadline);
+    const retention = this.#retention();
+    await this.#update(
+      (entries, configuration) => withRegistration(entries, node, configuration, isAlive, answered, retention),
+      deadline,
+    );
     this.heard(node.store);
   }
 
@@ -221,8 +233,34 @@ export class Directory {
   }
 
   #without(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
-    const facts = { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
-    return (entries) => withoutStandbys(entries, isGone, facts);
+    const retention = this.#retention();
+    return (entries) => withoutStandbys(entries, isGone, retention);
+  }
+
+  #retention(): Retention {
+    return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
+  }
+
+  /** Resolves with whether each store answers at its URL. */
+  async #probe(claims: readonly Claim[], deadline: number): Promise<ReadonlyMap<string, boolean>> {
+    const replica = this.#node.replica();
+    const until = Math.min(deadline, this.#node.clock.now() + probeMs);
+    const probe = async ({ store, url }: Claim): Promise<[string, boolean]> => [
+      store,
+      store === replica.status().store || (await replica.probe?.(url, until))?.store === store,
+    ];
+    return new Map(await Promise.all(claims.map(probe)));
+  }
+
+  /** The stores of the standbys that took the name or URL of an unreachable member, which has since returned. */
+  async #conflictingStandbys(): Promise<ReadonlySet<string>> {
+    const { configuration } = this.#node.replica().status();
+    if (configuration?.kind !== "stable") return new Set();
+    const conflicts = this.standbys().flatMap((standby) =>
+      conflictingMembers(standby, configuration).map(({ store, address }) => ({ standby, store, url: address })),
+    );
+    const answered = await this.#probe(conflicts, Number.POSITIVE_INFINITY);
+    return new Set(conflicts.filter(({ store }) => answered.get(store)).map(({ standby }) => standby.store));
   }
 
   #nowMs(): number {
@@ -249,7 +287,10 @@ export class Directory {
     await this.refresh();
     for (const { store } of this.standbys()) this.#missed.set(store, (this.#missed.get(store) ?? 0) + 1);
     const missed = ({ store }: DirectoryEntry): number => this.#missed.get(store) ?? 0;
-    const withoutGone = this.#without((entry) => entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax);
+    const isExpired = (entry: DirectoryEntry): boolean =>
+      entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
+    const conflicting = await this.#conflictingStandbys();
+    const withoutGone = this.#without((entry) => isExpired(entry) || conflicting.has(entry.store));
     const nowMs = this.#nowMs();
     const change = (entries: Entries, configuration: Configuration): Entries => {
       // A standby that is being promoted must keep its entry.

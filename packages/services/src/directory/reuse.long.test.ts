@@ -1,0 +1,91 @@
+import { services } from "@quorate/protos/codecs";
+import { describe, expect, it } from "vitest";
+import { StandbyCluster } from "../testing/standby-cluster.test-support.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { sweepMs } from "./directory.ts";
+
+/** Starts a node with an empty disk, and registers it through n1. `host` differs from `name` if that name is running. */
+async function register(cluster: VirtualCluster, name: string, url: string, host = name): Promise<string> {
+  Object.assign(cluster.host(host), { disk: cluster.host(`empty ${host} ${url}`).disk });
+  await cluster.start(host, host === name ? url : host);
+  const { store } = cluster.node(host).replica().status();
+  await cluster.node("n1").directory.register({ name, url, store }, Infinity);
+  return store;
+}
+
+const listedIn = (cluster: VirtualCluster): string[] =>
+  cluster
+    .node("n1")
+    .directory.standbys()
+    .map(({ store }) => store);
+
+describe("a standby with the name or URL of a member", () => {
+  it.each([
+    ["name", "n3", "elsewhere"],
+    ["URL", "s", "n3"],
+  ])("replaces the dead voter whose %s it has", async (_, name, url) => {
+    const cluster = await VirtualCluster.of(["n1", "n2", "n3"]);
+    await cluster.node("n1").autopilot.configure({ kind: "set", replaceAfterMs: 4_000 }, Infinity);
+    await cluster.stop("n3");
+    await register(cluster, name, url);
+    await cluster.until(() => cluster.node(name).role.current === "voter");
+    const { configuration } = cluster.node(name).replica().status();
+    const members = configuration?.kind === "stable" ? configuration.members : [];
+    expect(members.map(({ node, address }) => `${node} ${address}`).toSorted()).toEqual([
+      "n1 n1",
+      "n2 n2",
+      `${name} ${url}`,
+    ]);
+  });
+
+  it.each(["n1", "n2"])("is rejected while %s answers", async (name) => {
+    const cluster = await VirtualCluster.of(["n1", "n2"]);
+    await expect(register(cluster, name, "s", "s")).rejects.toMatchObject({ reason: "MEMBER_EXISTS" });
+  });
+
+  it("is taken off the list when the member returns", async () => {
+    const cluster = await VirtualCluster.of(["n1", "n2", "n3"]);
+    await cluster.stop("n3");
+    const store = await register(cluster, "n3", "s", "s");
+    await cluster.sleep(2 * sweepMs);
+    expect(listedIn(cluster)).toEqual([store]);
+    await cluster.start("n3");
+    await cluster.sleep(2 * sweepMs);
+    expect(listedIn(cluster)).toEqual([]);
+  });
+});
+
+it("gives a name and URL that two standbys claim to the one that answers there", async () => {
+  const cluster = await VirtualCluster.of(["n1"]);
+  const first = await register(cluster, "s", "s");
+  await expect(register(cluster, "s", "s", "clone")).rejects.toMatchObject({ reason: "NAME_EXISTS" });
+  expect(listedIn(cluster)).toEqual([first]);
+  await cluster.stop("s");
+  Object.assign(cluster.host("s"), { disk: cluster.host("empty").disk });
+  await cluster.start("s");
+  const { store } = cluster.node("s").replica().status();
+  await cluster.node("n1").directory.register({ name: "s", url: "s", store }, Infinity);
+  expect(listedIn(cluster)).toEqual([store]);
+});
+
+it.each(["a graceful stop", "a crash"])("accepts the tokens of standbys that swap their URLs after %s", async (end) => {
+  const bed = await StandbyCluster.of(["a"]);
+  await bed.enableAuthentication("a");
+  const send = (name: string, host: string, token?: string, stopping = false) => {
+    const node = { name, peerUrl: `http://${host}:1`, storeId: name };
+    return bed.call("a", services.Standby.Register, { node, token: name.repeat(16), stopping }, token);
+  };
+  await send("s", "x", bed.token);
+  await send("t", "y", bed.token);
+  if (end === "a crash") await bed.cluster.sleep(3 * sweepMs);
+  else await Promise.all([send("s", "x", undefined, true), send("t", "y", undefined, true)]);
+  await send("s", "y");
+  expect(bed.listed("a")).toEqual(["s"]);
+  await send("t", "x");
+  expect(
+    bed
+      .node("a")
+      .directory.standbys()
+      .map(({ url }) => url),
+  ).toEqual(["http://y:1", "http://x:1"]);
+});
