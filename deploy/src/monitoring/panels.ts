@@ -52,6 +52,7 @@ const chosen: readonly Row[] = [
       quantiles("quorate_proposer_rounds_per_request", "Rounds per operation", "instance, op", "short"),
       perSecond("quorate_proposer_conflicts_total", "Conflicts", "{{phase}}"),
       perSecond("quorate_proposer_forwarded_total", "Forwarded operations", "{{end}}"),
+      perSecond("quorate_transactions_forwarded_total", "Forwarded transactions"),
       perSecond("quorate_proposer_probes_total", "Health-check reads"),
     ],
   ],

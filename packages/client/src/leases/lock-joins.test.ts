@@ -23,7 +23,7 @@ describe("JoinLimiter", () => {
   it("limits the concurrent joins of distinct locks", async () => {
     const { started, finishAll } = startJoins(Array.from({ length: 100 }, (_, index) => `lock/${index}`));
     await nextTurn();
-    expect(started).toHaveLength(32);
+    expect(started).toHaveLength(40);
     await finishAll();
     expect(started).toHaveLength(100);
   });

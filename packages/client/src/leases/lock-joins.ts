@@ -2,8 +2,9 @@ import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
 import { now, within } from "../wait.ts";
 
-/** The number of concurrent calls that join a wait queue. */
+/** The number of concurrent calls that join the queue of one lock, and of all locks. One busy lock leaves room for others. */
 const joinsMax = 32;
+const allJoinsMax = 40;
 
 /** The key of the limit that all locks share. */
 const allLocks = Symbol("all locks");
@@ -47,10 +48,10 @@ export class JoinLimiter {
   ): Promise<Result> {
     const joins = this.locks.get(name) ?? { active: 0, succeeded: 0, delayed: new Set() };
     this.locks.set(name, joins);
-    if (joins.active < joinsMax || limitMs <= 0) joins.active++;
+    let room = name === allLocks ? allJoinsMax : joinsMax;
+    if (joins.active < room || limitMs <= 0) joins.active++;
     else await admission(joins, limitMs, signal);
     const { succeeded } = joins;
-    let room = joinsMax;
     try {
       const result = await join(joins.delayed.size > 0);
       joins.succeeded++;

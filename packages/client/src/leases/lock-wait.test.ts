@@ -88,5 +88,8 @@ it("calls join a queue 32 at a time and in order, unless they time out, are canc
   // Call 0 succeeded while call 1 ran, so the cluster was only slow.
   expect(await startedAfter(0)).toHaveLength(5);
   started.get("try")?.reject(new QuorateError("no node", facts));
+  // The delayed calls now wait only for the limit that all locks share, which the next failure lifts.
+  expect(await startedAfter(0)).toHaveLength(11);
+  started.get("other")?.reject(new QuorateError("no node", facts));
   expect(await startedAfter(0)).toHaveLength(72);
 });

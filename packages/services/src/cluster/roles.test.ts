@@ -114,7 +114,9 @@ describe("a request with a role or zone", () => {
 
 describe("a standby", () => {
   it("is listed apart from the members, and MemberRemove unregisters it without a new epoch", async () => {
-    const cluster = await VirtualCluster.of(["a", "b", "c"]);
+    const cluster = await VirtualCluster.of(["a", "b", "c"], {
+      optionsOf: (name) => (name === "a" ? { zone: "z1" } : {}),
+    });
     const [a, b] = [cluster.node("a"), cluster.node("b")];
     await cluster.until(() => b.role.current === "voter");
     const { epoch, storeId } = statusOf(a);

@@ -5,6 +5,7 @@ import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
 import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
+import { Autopilot } from "../autopilot/autopilot.ts";
 import { Directory } from "../directory/directory.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
@@ -94,5 +95,6 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   if (changes.access === undefined) access.heardOf(undefined, realClock.now());
   const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
   services.role.isServing = true;
-  return { ...services, replica: () => replica, access, directory, caller: access.anonymous, ...changes };
+  const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
+  return { ...services, replica: () => replica, access, directory, autopilot, caller: access.anonymous, ...changes };
 }
