@@ -93,8 +93,8 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect(await bed.cli("w1", "backup", "save", join(bed.cluster.directory, "degraded.backup"))).toMatchObject({
       code: 0,
     });
-    // An upgrade requires every member to respond.
-    expect(await bed.cli("w1", "upgrade")).toMatchObject({ code: 4, stderr: expect.stringContaining("n2") });
+    // The cluster is already at the newest level, so the suspended voter need not respond.
+    expect(await bed.cli("w1", "upgrade")).toMatchObject({ code: 0 });
   });
 
   it("follows the only voter, a suspended voter and the witness to new addresses", async () => {
