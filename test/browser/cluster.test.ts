@@ -80,8 +80,16 @@ it("steps back to what was, keeps the branch, and opens the same run from its ad
   const shared = panels.slice(1);
   const end = await textsOf(page, shared);
   await soon(() => page.url()).toContain("#cluster=");
-  const other = await visits.open(page.url());
-  await soon(() => textsOf(other, shared)).toEqual(end);
+  // The address follows the run with a delay, so it may still describe an earlier step.
+  let address = page.url();
+  let other = await visits.open(address);
+  await soon(async () => {
+    if (address !== page.url()) {
+      address = page.url();
+      other = await visits.open(address);
+    }
+    return await textsOf(other, shared);
+  }).toEqual(end);
 });
 
 it("shares what is shown at that moment, right after an operation and while time runs", async () => {
