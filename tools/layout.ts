@@ -111,6 +111,7 @@ const libraries: readonly Folder[] = [
       "kv",
       "leases",
       "transitions",
+      "failures",
       "alarms",
       "machines",
       "txn",

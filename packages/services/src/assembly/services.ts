@@ -17,12 +17,15 @@ import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { ServiceError, type ErrorReason } from "../base/error.ts";
 import { InFlight } from "../base/in-flight.ts";
 import type { Tracing } from "../base/tracing.ts";
+import { WorkCounters } from "../base/work-counters.ts";
 import { HealthMonitor } from "../cluster/health.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
 import { directoryRegister } from "../directory/content.ts";
 import { Directory } from "../directory/directory.ts";
 import { LocalRole } from "../directory/local-role.ts";
+import { failurePrefix } from "../failures/failure-id.ts";
+import { FailureIndex } from "../failures/failure-index.ts";
 import { coordinate } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
@@ -95,6 +98,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly role: LocalRole;
   readonly directory: Directory;
   readonly autopilot: Autopilot;
+  readonly failureIndex: FailureIndex;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -127,6 +131,7 @@ export function createServices(options: ServicesOptions): Services {
   const { role, directory, relay, access } = membershipServices(base, options, () => attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
+  const failureIndex = new FailureIndex();
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -152,6 +157,8 @@ export function createServices(options: ServicesOptions): Services {
     valueBytesMax: options.valueBytesMax ?? 1024 * 1024,
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
+    failureIndex,
+    workCounters: new WorkCounters(),
     inFlight: new InFlight(),
     router: new Router(),
     reservations: new Reservations(clock),
@@ -161,7 +168,7 @@ export function createServices(options: ServicesOptions): Services {
     host: options.host ?? noDiagnostics,
     replicaOptions: {
       commands: commandsOf(machines),
-      attention: attentionOf({ access, autopilot, directory, leaseExpiry, alarms }, locks),
+      attention: attentionOf({ access, autopilot, directory, failureIndex, leaseExpiry, alarms }, locks),
       onRelay: (request, origin, deadline) =>
         isSurvey(request) ? serveSurvey(base, request) : coordinate(services, request, origin, deadline),
     },
@@ -270,9 +277,10 @@ function attentionOf(
     access,
     autopilot,
     directory,
+    failureIndex,
     leaseExpiry,
     alarms,
-  }: Pick<Services, "access" | "autopilot" | "directory" | "leaseExpiry" | "alarms">,
+  }: Pick<Services, "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms">,
   locks: LockFollowers,
 ): Attention {
   return {
@@ -280,12 +288,17 @@ function attentionOf(
     key: accessRegister,
     taggedPrefix: machinePrefix,
     selects: (key, isTagged) =>
-      isTagged || key === directoryRegister || key === autopilotRegister || leaseExpiry.tracks(key),
+      isTagged ||
+      key === directoryRegister ||
+      key === autopilotRegister ||
+      leaseExpiry.tracks(key) ||
+      key.startsWith(failurePrefix),
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
       else if (key === autopilotRegister) autopilot.stored(current);
       else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
+      else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);
     },

@@ -1,3 +1,4 @@
+import type { WorkCounters } from "../base/work-counters.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { AuthContext } from "../auth/context.ts";
 import type { Machines } from "./hosted-machine.ts";
@@ -7,4 +8,7 @@ import type { FailureLog } from "./failure-log.ts";
 export interface MachineContext extends KvContext, AuthContext {
   readonly machines: Machines;
   readonly failureLog: FailureLog;
+  readonly workCounters: WorkCounters;
+  /** The failures in the local store. */
+  readonly failureIndex: { has(register: string): boolean; alarmsOf(instance: string): number };
 }

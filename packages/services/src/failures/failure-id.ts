@@ -1,0 +1,43 @@
+import { type WorkKind, workKinds } from "../base/work-counters.ts";
+
+// A failure is stored in the register `failure/MACHINE/ID/KIND-SLOT`. Its id is `MACHINE/ID/KIND-SLOT.NONCE`, so that a
+// request can be authorized without a read, and a repeated request cannot affect a later failure in the same slot. Pure.
+
+/** The prefix of the registers that hold failures. */
+export const failurePrefix = "failure/";
+
+/** What the name of a failure's register tells. */
+export interface FailurePlace {
+  readonly machine: string;
+  readonly id: string;
+  readonly kind: WorkKind;
+  /** The register of the failure. */
+  readonly register: string;
+  /** The register of its instance. */
+  readonly instance: string;
+}
+
+/** The register of a failure of the instance with this register. */
+export function failureRegister(instance: string, kind: WorkKind, slot: string): string {
+  return `${failurePrefix}${instance.slice("machine/".length)}/${kind}-${slot}`;
+}
+
+/** Parses the name of a failure's register; undefined if it is malformed. */
+export function placeOf(register: string): FailurePlace | undefined {
+  const [, machine, id, name] = /^failure\/([^/]+)\/(.+)\/([a-z]+)-[0-9a-z]{1,32}$/s.exec(register) ?? [];
+  const kind = workKinds.find((each) => each === name);
+  if (machine === undefined || id === undefined || kind === undefined) return undefined;
+  return { machine, id, kind, register, instance: `machine/${machine}/${id}` };
+}
+
+/** The id by which clients name a failure. */
+export function failureIdOf(register: string, nonce: string): string {
+  return `${register.slice(failurePrefix.length)}.${nonce}`;
+}
+
+/** The inverse of {@link failureIdOf}; undefined if the id is malformed. */
+export function parseFailureId(failureId: string): (FailurePlace & { readonly nonce: string }) | undefined {
+  const dot = failureId.lastIndexOf(".");
+  const [place, nonce] = [placeOf(failurePrefix + failureId.slice(0, dot)), failureId.slice(dot + 1)];
+  return place === undefined || dot < 0 || !/^[0-9a-z]{1,16}$/.test(nonce) ? undefined : { ...place, nonce };
+}

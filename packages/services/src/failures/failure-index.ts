@@ -1,0 +1,35 @@
+import type { Current } from "@quorate/replica";
+import type { WorkKind } from "../base/work-counters.ts";
+import { placeOf } from "./failure-id.ts";
+
+/** Counts the failures in the local store, which may lag behind the cluster. */
+export class FailureIndex {
+  /** The current number of failures. */
+  readonly counts: Record<WorkKind, number> = { alarm: 0, message: 0, effect: 0 };
+  readonly #registers = new Set<string>();
+  readonly #alarms = new Map<string, number>();
+
+  /** Must be called when the local store writes the register of a failure. */
+  stored(register: string, current: Current | undefined): void {
+    const place = placeOf(register);
+    if (place === undefined || this.#registers.has(register) === (current !== undefined)) return;
+    const change = current === undefined ? -1 : 1;
+    if (current === undefined) this.#registers.delete(register);
+    else this.#registers.add(register);
+    this.counts[place.kind] += change;
+    if (place.kind !== "alarm") return;
+    const count = this.alarmsOf(place.instance) + change;
+    if (count === 0) this.#alarms.delete(place.instance);
+    else this.#alarms.set(place.instance, count);
+  }
+
+  /** Whether the local store has this failure. */
+  has(register: string): boolean {
+    return this.#registers.has(register);
+  }
+
+  /** The number of failed alarms of the instance with this register. */
+  alarmsOf(instance: string): number {
+    return this.#alarms.get(instance) ?? 0;
+  }
+}
