@@ -4,6 +4,7 @@ import {
   type Json,
   type Rejection,
   type TransitionRun,
+  actorWorkIn,
   migrated,
   replayTransition,
   runTransition,
@@ -58,16 +59,24 @@ interface Snapshot extends Omit<Moment, "state"> {
 export class Fold {
   private readonly client: Registers;
   private readonly definition: AnyMachine;
+  private readonly id: string;
   private readonly journal: Journal;
   private readonly snapshotKey: string;
   /** The machine version of a snapshot that records none; undefined if it is not known. */
   private readonly legacySnapshotVersion: number | undefined;
   private now: Moment | undefined;
 
-  constructor(client: Registers, definition: AnyMachine, journal: Journal, legacySnapshotVersion: number | undefined) {
+  constructor(
+    client: Registers,
+    definition: AnyMachine,
+    id: string,
+    journal: Journal,
+    legacySnapshotVersion: number | undefined,
+  ) {
     this.legacySnapshotVersion = legacySnapshotVersion ?? (versionOf(definition) === 1 ? 1 : undefined);
     this.client = client;
     this.definition = definition;
+    this.id = id;
     this.journal = journal;
     this.snapshotKey = `${folderOf(journal.name)}snapshot`;
   }
@@ -110,7 +119,7 @@ export class Fold {
     const events: string[] = [];
     const answers = commands.map(({ step }): Answer<Done> => {
       if (step === undefined) return answerOf({ state, version, output: "null" });
-      const made = withoutAlarms(this.make(state, step));
+      const made = withoutPendingWork(this.make(state, step));
       if (made.kind === "rejected") {
         return () => {
           throw refusalOf(`${this.definition.name}.${step.transition}`, made);
@@ -159,8 +168,14 @@ export class Fold {
     throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "the transition is no longer defined"}`);
   }
 
-  private make(state: string, { transition, input }: Transition, run = runTransition): TransitionRun {
-    return run(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input));
+  private make(
+    state: string,
+    { transition, input }: Transition,
+    run: typeof replayTransition = runTransition,
+  ): TransitionRun {
+    return run(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input), {
+      id: this.id,
+    });
   }
 
   /** The stored snapshot, migrated to this version of the machine; the initial state if there is no usable one. */
@@ -193,15 +208,19 @@ export class Fold {
 }
 
 /**
- * Rejects a transition that sets an alarm: no node knows the machine, so the alarm would never fire. Events that are
- * already in the log are replayed without this check.
+ * Rejects a transition that sets an alarm, sends a message, starts an effect or deletes its instance: no node knows the
+ * machine, so none of these would happen. Events that are already in the log are replayed without this check.
  */
-function withoutAlarms(made: TransitionRun): TransitionRun {
+function withoutPendingWork(made: TransitionRun): TransitionRun {
   if (made.kind === "rejected") return made;
-  const [name] = Object.entries(made.alarms ?? {}).find(([, alarm]) => alarm !== null) ?? [];
-  if (name === undefined) return made;
-  const message = `it sets the alarm ${JSON.stringify(name)}, but logMachine does not support alarms; use client.machine`;
-  return { kind: "rejected", message, isMistake: true };
+  const [alarm] = Object.entries(made.alarms ?? {}).find(([, set]) => set !== null) ?? [];
+  const work = actorWorkIn(made);
+  if (alarm === undefined && work === undefined) return made;
+  const problem =
+    alarm === undefined
+      ? `it ${work}, but logMachine does not support messages, effects or deletion`
+      : `it sets the alarm ${JSON.stringify(alarm)}, but logMachine does not support alarms`;
+  return { kind: "rejected", message: `${problem}; use client.machine`, isMistake: true };
 }
 
 function answerOf(done: Done): Answer<Done> {

@@ -54,7 +54,7 @@ export function logMachine<Machine extends AnyMachine>(
     throw new TypeError(`legacySnapshotVersion must be a positive integer, got ${String(legacySnapshotVersion)}`);
   }
   const name = `${definition.name}/${id}`;
-  const fold = new Fold(client, definition, new Journal(client, name), legacySnapshotVersion);
+  const fold = new Fold(client, definition, id, new Journal(client, name), legacySnapshotVersion);
   const batches = new Batches<Command, Done>(async (commands, patience) => {
     const { after, events, answers } = await fold.run(commands, patience);
     const before = after.version - events.length;
@@ -102,6 +102,9 @@ function commandOf(definition: AnyMachine, transition: string, input: unknown): 
     case "invalid-input":
       throw failure("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
     case "ok": {
+      if (definition.transitions[transition]?.internal === true) {
+        throw failure("PERMISSION_DENIED", `${name}.${transition} is internal and cannot be called by clients`);
+      }
       const step = checked.input === undefined ? { transition } : { transition, input: checked.input };
       return { step, events: 1, bytes: Buffer.byteLength(JSON.stringify(step)) };
     }

@@ -72,7 +72,7 @@ describe("the time and the random numbers of a transition", () => {
   });
 
   it("are spread over the whole range", () => {
-    const { random } = contextOf({ now: 0, seed: 3 });
+    const { random } = contextOf("m", { now: 0, seed: 3 });
     const numbers = Array.from({ length: 10_000 }, random);
     expect(Math.min(...numbers)).toBeGreaterThanOrEqual(0);
     expect(Math.max(...numbers)).toBeLessThan(1);

@@ -1,3 +1,5 @@
+import type { Json } from "./json.ts";
+
 /**
  * The time and random numbers available to a transition. Both are fixed once per operation, so the transition stays
  * deterministic and a retry sees the same values.
@@ -9,38 +11,84 @@ export interface TransitionContext {
   readonly random: () => number;
 }
 
-/** The timestamp and random seed from which a {@link TransitionContext} is built. */
+/** The third argument of `apply`: a {@link TransitionContext}, and the instance on which the transition runs. */
+export interface InstanceContext extends TransitionContext {
+  /** The instance's ID. */
+  readonly id: string;
+  /** The machine's name. */
+  readonly machine: string;
+  /** The effect whose result is the input, if the transition runs as its `onDone` or `onError`. */
+  readonly effect?: FinishedEffect;
+}
+
+/** Identifies the effect whose result a transition receives. */
+export interface FinishedEffect {
+  /** The effect's name in the result that started it. */
+  readonly name: string;
+  /** The `effectId` that its handler received. */
+  readonly id: string;
+  /** The effect's `meta`, if any. */
+  readonly meta?: Json;
+}
+
+/** The values from which a transition's context is built. */
 export interface Moment {
   /** Unix time in milliseconds. */
   readonly now: number;
   /** The random seed, from 0 to 2^32 - 1. */
   readonly seed: number;
+  /** The instance's ID. Without it, a transition that reads `id` fails. */
+  readonly id?: string | undefined;
+  /** The effect whose result is the transition's input. Its `meta` is encoded as JSON, as in a `StartedEffect`. */
+  readonly effect?: { readonly name: string; readonly id: string; readonly meta?: string | undefined } | undefined;
 }
 
-/** Builds a transition's context. Without a moment, as when a log is replayed, `now` and `random` throw. */
-export function contextOf(moment: Moment | undefined): TransitionContext {
-  if (moment === undefined) return timeless;
-  let state = moment.seed;
-  return {
-    now: moment.now,
-    random: () => {
-      // Mulberry32: deterministic on every node, and sufficient for non-cryptographic use.
-      state = (state + 0x6d2b79f5) | 0;
-      let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-      mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-      return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-    },
+/** A {@link Moment}, or only the instance's ID for a caller that has no time or random seed. */
+export type Circumstances = Moment | { readonly id: string };
+
+/** Builds a transition's context. Reading a value that `given` lacks throws, as `now` does when a log is replayed. */
+export function contextOf(machine: string, given: Circumstances | undefined): InstanceContext {
+  const id = given?.id;
+  const moment = given !== undefined && "now" in given ? given : undefined;
+  const context =
+    moment === undefined ? timeless(machine, id) : { now: moment.now, random: randomFrom(moment.seed), machine, id };
+  // Not enumerable, so that a transition can still copy its context.
+  if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: noId });
+  if (moment?.effect === undefined) return context as InstanceContext;
+  const { name, id: effectId, meta } = moment.effect;
+  const effect = { name, id: effectId, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };
+  return Object.assign(context as InstanceContext, { effect });
+}
+
+function randomFrom(seed: number): () => number {
+  let state = seed;
+  return () => {
+    // Mulberry32: deterministic on every node, and sufficient for non-cryptographic use.
+    state = (state + 0x6d2b79f5) | 0;
+    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
+    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
 }
 
-const timeless: TransitionContext = {
-  get now(): number {
-    throw noMoment();
-  },
-  random: () => {
-    throw noMoment();
-  },
-};
+function timeless(machine: string, id: string | undefined) {
+  return {
+    get now(): number {
+      throw noMoment();
+    },
+    random: (): number => {
+      throw noMoment();
+    },
+    machine,
+    id,
+  };
+}
+
+function noId(): never {
+  throw new TypeError(
+    "this transition cannot use `id`, because its caller provides none (`id` in the `moment` argument)",
+  );
+}
 
 function noMoment(): TypeError {
   return new TypeError(

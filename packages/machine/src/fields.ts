@@ -8,21 +8,78 @@ const warningsMax = 1_000;
 const warned = new Set<string>();
 
 /**
- * Reports the fields of `value` that are not in `known`; `where` names the object in messages.
+ * Fields that were added after release 0.2.0, by name. Older programs may use these or similar names for data of their
+ * own, so the value decides whether the field is meant.
+ */
+export type AddedFields = Readonly<
+  Record<
+    string,
+    {
+      /** Describes the expected value in warnings. */
+      readonly form: string;
+      /** Whether a value under the exact name is meant for this field. */
+      readonly accepts: (value: unknown) => boolean;
+      /** Whether a value under the similar name `field` is meant for this field. */
+      readonly isMisspelt: (value: unknown, field: string) => boolean;
+    }
+  >
+>;
+
+/**
+ * Reports the fields of `value` that are not in `known` or `added`; `where` names the object in messages.
  *
  * A field that resembles a missing known one, such as `alarm` without `alarms`, is a misspelling, and the error message
  * is returned. Any other field is logged once with `console.warn`, because working programs carry fields of their own.
  */
-export function checkFields(value: object, known: readonly string[], where: () => string): string | undefined {
+export function checkFields(
+  value: object,
+  known: readonly string[],
+  where: () => string,
+  added: AddedFields = {},
+): string | undefined {
   const fields = value as Readonly<Record<string, unknown>>;
   for (const field of Object.keys(fields)) {
     if (known.includes(field) || fields[field] === undefined) continue;
+    const exact = Object.hasOwn(added, field) ? added[field] : undefined;
+    if (exact !== undefined) {
+      if (!exact.accepts(fields[field])) warnOnce(`"${field}" in ${where()} is ignored; it must be ${exact.form}`);
+      continue;
+    }
     const problem = bounded(`unknown field ${JSON.stringify(field)} in ${where()}`);
-    const meant = known.find((name) => fields[name] === undefined && resembles(field, name));
+    const names = [...known, ...Object.keys(added)];
+    const meant = names.find(
+      (name) =>
+        fields[name] === undefined && resembles(field, name) && (added[name]?.isMisspelt(fields[field], field) ?? true),
+    );
     if (meant !== undefined) return `${problem}; did you mean "${meant}"?`;
-    warnOnce(`${problem} is ignored; the fields are ${known.join(", ")}`);
+    warnOnce(`${problem} is ignored; the fields are ${names.join(", ")}`);
   }
   return undefined;
+}
+
+/** Throws a TypeError for any field that is not in `known`. For objects that no earlier release accepted. */
+export function checkExactFields(
+  value: Readonly<Record<string, unknown>>,
+  known: readonly string[],
+  where: string,
+): void {
+  const field = Object.keys(value).find((key) => !known.includes(key) && value[key] !== undefined);
+  if (field === undefined) return;
+  const meant = known.find((name) => resembles(field, name));
+  const hint = meant === undefined ? `the fields are ${known.join(", ")}` : `did you mean "${meant}"?`;
+  throw new TypeError(`unknown field ${shown(field)} in ${where}; ${hint}`);
+}
+
+/** Whether a value is an object, including an array. */
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
+}
+
+/** Describes an invalid value briefly, for an error message. */
+export function shown(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
+  if (isRecord(value)) return Array.isArray(value) ? "an array" : "an object";
+  return ["function", "bigint", "symbol"].includes(typeof value) ? `a ${typeof value}` : String(value);
 }
 
 /**
@@ -43,7 +100,7 @@ export function warnOnce(message: string): void {
 }
 
 /** Whether two names are equal apart from case, separators, and one added, missing, changed or swapped letter. */
-function resembles(field: string, name: string): boolean {
+export function resembles(field: string, name: string): boolean {
   const [a, b] = [field.toLowerCase().replaceAll(/[-_]/g, ""), name.toLowerCase()];
   if (a === b) return true;
   // One letter away from a name as short as "at" is another word.

@@ -1,7 +1,11 @@
 export { inexactNumber } from "./exact-number.ts";
 export type { Alarm, AlarmChanges, Alarms, SetAlarm } from "./alarms.ts";
-export type { Moment, TransitionContext } from "./context.ts";
+export type { FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";
 export type { Change, Current, Decision } from "./change.ts";
+export type { Effect, EffectChanges, EffectError, EffectRetry, Effects, StartedEffect } from "./effects.ts";
+export type { AnyHandlers, EffectContext, EffectHandler, EffectHandlers } from "./handlers.ts";
+export { type Message, type SentMessage, message } from "./messages.ts";
+export { type TransitionRun, type TransitionWork, actorWorkIn } from "./result.ts";
 export { checkOptions } from "./fields.ts";
 export { encodeJson } from "./json.ts";
 export type { Encoded, Json } from "./json.ts";
@@ -12,6 +16,7 @@ export type {
   AnyMachine,
   AnyTransition,
   AnyTransitions,
+  DeletingStep,
   InputOf,
   MachineDefinition,
   MachineOptions,
@@ -35,4 +40,4 @@ export {
   transitionChange,
   versionOf,
 } from "./transition.ts";
-export type { CheckedTransition, Migrated, TransitionResult, TransitionRun } from "./transition.ts";
+export type { CheckedTransition, Migrated, TransitionResult } from "./transition.ts";

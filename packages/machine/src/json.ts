@@ -38,6 +38,13 @@ export function encodeJson(value: unknown, name: string): Encoded {
   }
 }
 
+/** Like {@link encodeJson}, but throws a TypeError for a value that is not JSON. */
+export function jsonText(value: unknown, name: string): string {
+  const encoded = encodeJson(value, name);
+  if (encoded.kind === "not-json") throw new TypeError(encoded.message);
+  return encoded.text;
+}
+
 /** The location of a value. `value` is its container, which is used to detect cycles. */
 interface Place {
   readonly name: string | number;

@@ -1,7 +1,11 @@
 import type { Alarms } from "./alarms.ts";
-import type { TransitionContext } from "./context.ts";
-import { checkOptions } from "./fields.ts";
+import type { InstanceContext } from "./context.ts";
+import type { Effects } from "./effects.ts";
+import { type AddedFields, checkFields, isRecord } from "./fields.ts";
+import type { AnyHandlers } from "./handlers.ts";
 import { encodeJson } from "./json.ts";
+import type { Message } from "./messages.ts";
+import { checkName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
 
 /** The result of a transition's `apply` function. */
@@ -12,17 +16,31 @@ export interface TransitionStep<State = unknown> {
   readonly output?: unknown;
   /** Alarms to set or cancel. Pending alarms that are not listed are unchanged. */
   readonly alarms?: Alarms;
+  /** Messages to other instances. Each is applied exactly once, in order per sender and receiver. */
+  readonly send?: readonly Message[] | undefined;
+  /** Effects to start or cancel. Pending effects that are not listed are unchanged. */
+  readonly effects?: Effects | undefined;
+  /** Deletes the instance and cancels its alarms and effects. Its messages are still delivered. */
+  readonly delete?: boolean | undefined;
+}
+
+/** The result of a transition that deletes its instance, and therefore needs no state. */
+export interface DeletingStep extends Omit<TransitionStep, "state" | "delete"> {
+  /** Deletes the instance and cancels its alarms and effects. Its messages are still delivered. */
+  readonly delete: true;
 }
 
 /** A transition with any state, input and output types. */
 export interface AnyTransition {
   /** The schema that validates the input. Absent if the transition takes no input. */
   readonly input?: StandardSchema<unknown, unknown>;
+  /** If true, only alarms, messages and the results of effects may call the transition. */
+  readonly internal?: boolean | undefined;
   /**
-   * Computes the next state. The third argument is a {@link TransitionContext}; code that calls `apply` directly may
+   * Computes the next state. The third argument is an {@link InstanceContext}; code that calls `apply` directly may
    * omit it.
    */
-  readonly apply: (state: never, input: never, ...context: readonly never[]) => TransitionStep;
+  readonly apply: (state: never, input: never, ...context: readonly never[]) => TransitionStep | DeletingStep;
 }
 
 /** Transitions by name. */
@@ -45,6 +63,8 @@ export interface MachineDefinition<State = unknown, Transitions extends AnyTrans
   readonly version?: number;
   /** Converts states written by earlier versions. */
   readonly migrate?: Migrate;
+  /** The default handlers of `client.work`, by effect type. Nodes never run them. */
+  readonly handlers?: AnyHandlers;
 }
 
 /**
@@ -105,11 +125,15 @@ export interface MachineOptions<State, Schemas, Transitions> {
   /** Converts a state written by an earlier `version` to the current one. Required if `version` is 2 or higher. */
   // oxlint-disable-next-line typescript/no-explicit-any -- what an earlier version wrote has a type that is gone
   readonly migrate?: (state: any, version: number) => KeepingLiterals<NoInfer<State>>;
+  /** The default handlers of `client.work`, by effect type. Nodes never run them. */
+  readonly handlers?: AnyHandlers | undefined;
   /** The machine's transitions, by name. At least one is required. */
   readonly transitions: {
     readonly [Name in keyof Schemas]: {
       /** A synchronous Standard Schema that validates the input. Omit it if the transition takes no input. */
       readonly input?: Schemas[Name] & StandardSchema<unknown, unknown>;
+      /** If true, only alarms, messages and the results of effects may call the transition. */
+      readonly internal?: boolean | undefined;
       /**
        * Computes the next state from copies of the state and input. It must be pure and synchronous. If it throws, the
        * transition is rejected and nothing changes.
@@ -117,14 +141,24 @@ export interface MachineOptions<State, Schemas, Transitions> {
       readonly apply: (
         state: NoInfer<State>,
         input: Validated<Schemas[Name]>,
-        context: TransitionContext,
-      ) => TransitionStep<KeepingLiterals<NoInfer<State>>>;
+        context: InstanceContext,
+      ) => TransitionStep<KeepingLiterals<NoInfer<State>>> | DeletingStep;
     };
   } & Transitions;
 }
 
-const nameLengthMax = 128;
 const optionNames = ["name", "initial", "transitions", "version", "migrate"];
+const isBoolean = (value: unknown): boolean => typeof value === "boolean";
+const addedOptions: AddedFields = {
+  handlers: {
+    form: "an object of functions",
+    accepts: areHandlers,
+    isMisspelt: (value) => areHandlers(value) && Object.keys(value).length > 0,
+  },
+};
+const addedTransitionOptions: AddedFields = {
+  internal: { form: "a boolean", accepts: isBoolean, isMisspelt: isBoolean },
+};
 
 /**
  * Defines a state machine. Throws a TypeError for an invalid name, an initial state that is not JSON, a malformed
@@ -138,13 +172,14 @@ export function defineMachine<State, Schemas, Transitions>(
   const name = checkName("a machine name", given["name"]);
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
-  checkOptions(fields, optionNames, `state machine ${JSON.stringify(name)}`);
+  checkDefinition(fields, optionNames, addedOptions, `state machine ${JSON.stringify(name)}`);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,
     initial: frozenCopy(given["initial"], `state machine ${JSON.stringify(name)}`),
     transitions: checkTransitions(given["transitions"], `state machine ${JSON.stringify(name)}`),
     ...checkVersion(given["version"], given["migrate"], `state machine ${JSON.stringify(name)}`),
+    ...(areHandlers(given["handlers"]) ? { handlers: Object.freeze({ ...given["handlers"] }) } : {}),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }
@@ -192,7 +227,12 @@ function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
       const shape = "{ apply: (state, input) => ({ state, output }), input?: a Standard Schema v1 }";
       throw new TypeError(`transition ${JSON.stringify(name)} of ${owner} must have the form ${shape}`);
     }
-    checkOptions(transition, ["input", "apply"], `transition ${JSON.stringify(name)} of ${owner}`);
+    checkDefinition(
+      transition,
+      ["input", "apply"],
+      addedTransitionOptions,
+      `transition ${JSON.stringify(name)} of ${owner}`,
+    );
     copy[name] = transition;
   }
   return Object.freeze(copy);
@@ -210,26 +250,19 @@ function isSchema(value: unknown): boolean {
   return isRecord(standard) && standard["version"] === 1 && typeof standard["validate"] === "function";
 }
 
-function checkName(what: string, name: unknown): string {
-  if (typeof name !== "string" || name === "") throw new TypeError(`${what} must be a non-empty string`);
-  const shown = JSON.stringify(name.slice(0, nameLengthMax));
-  if (name.length > nameLengthMax)
-    throw new TypeError(`${what} must be at most ${nameLengthMax} characters long, got ${shown}…`);
-  if (/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(name) || name.trim() !== name) {
-    throw new TypeError(`${what} must be printable and must not start or end with a space, got ${shown}`);
-  }
-  if (name.includes("/")) throw new TypeError(`${what} must not contain "/", got ${shown}`);
-  return name;
+function checkDefinition(fields: object, known: readonly string[], added: AddedFields, where: string): void {
+  const problem = checkFields(fields, known, () => where, added);
+  if (problem !== undefined) throw new TypeError(problem);
+}
+
+function areHandlers(value: unknown): value is AnyHandlers {
+  return isRecord(value) && !Array.isArray(value) && Object.values(value).every((item) => typeof item === "function");
 }
 
 function frozenCopy(initial: unknown, owner: string): unknown {
   const encoded = encodeJson(initial, "initial");
   if (encoded.kind === "not-json") throw new TypeError(`invalid initial state of ${owner}: ${encoded.message}`);
   return JSON.parse(encoded.text, (_key, value: unknown) => Object.freeze(value));
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null;
 }
 
 /** `{ __proto__: … }` in a literal sets the prototype, which would silently drop a transition of that name. */

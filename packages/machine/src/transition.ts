@@ -1,33 +1,17 @@
-import { type AlarmChanges, alarmChanges } from "./alarms.ts";
 import type { Change, Decision } from "./change.ts";
-import { type Moment, type TransitionContext, contextOf } from "./context.ts";
-import { checkFields, warnOnce } from "./fields.ts";
-import { encodeJson } from "./json.ts";
+import { type Circumstances, type InstanceContext, type Moment, contextOf } from "./context.ts";
+import { warnOnce } from "./fields.ts";
+import { encodeJson, jsonText } from "./json.ts";
 import type { Json } from "./json.ts";
 import { findTransition } from "./machine.ts";
 import type { AnyMachine, AnyTransition } from "./machine.ts";
 import { type Rejection, mistakeOf, mistaken, rejectionOf } from "./refusal.ts";
+import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";
 
 /** The result of a transition: its output, or a rejection. A rejected transition changes nothing. */
 export type TransitionResult = { readonly kind: "applied"; readonly output: Json } | Rejection;
-
-/**
- * The result of {@link runTransition}, with `state` and `output` encoded as JSON. `state` is undefined if it did not
- * change.
- */
-export type TransitionRun =
-  | {
-      readonly kind: "applied";
-      readonly state: string | undefined;
-      readonly output: string;
-      /** The alarms that were set or cancelled, if any. If present, `state` is always defined. */
-      readonly alarms?: AlarmChanges;
-    }
-  | Rejection;
-
-const resultFields = ["state", "output", "alarms"];
 
 /** The parts of a machine that are needed to decode its states. */
 type Stateful = Pick<AnyMachine, "name" | "initial">;
@@ -53,7 +37,7 @@ export function checkTransition(machine: AnyMachine, transition: string, input: 
  * The change reports a rejection if `apply` throws or returns a value that is not JSON.
  *
  * `now`, `random` and `afterMs` require `moment`. Alarms are ignored, with one warning; use {@link runTransition} to
- * get them. Throws a TypeError for an unknown transition or an input that is not JSON.
+ * get them. A transition that sends messages, starts effects or deletes its instance is rejected. Throws a TypeError for an unknown transition or an input that is not JSON.
  */
 export function transitionChange(
   machine: AnyMachine,
@@ -62,11 +46,18 @@ export function transitionChange(
   moment?: Moment,
 ): Change<TransitionResult> {
   const found = transitionOf(machine, transition);
-  const inputText = input === undefined ? undefined : textOf(input, "input");
+  const inputText = input === undefined ? undefined : jsonText(input, "input");
   return (current) =>
     decide(() => {
       const made = step(found, stateText(machine, current?.payload), inputText, moment);
-      if (made.kind === "applied" && made.alarms !== undefined) {
+      if (made.kind === "rejected") return made;
+      const unsupported = actorWorkIn(made);
+      if (unsupported !== undefined) {
+        return mistaken(
+          `${machine.name}.${transition} ${unsupported}, which transitionChange cannot store; use runTransition or a node`,
+        );
+      }
+      if (made.alarms !== undefined) {
         warnOnce(`transitionChange does not store alarms, so those of ${machine.name}.${transition} are ignored`);
       }
       return made;
@@ -84,7 +75,7 @@ export function runTransition(
   transition: string,
   state: string | undefined,
   input: string | undefined,
-  moment?: Moment,
+  moment?: Circumstances,
   version: number = versionOf(machine),
 ): TransitionRun {
   return run(transitionOf(machine, transition), state, input, moment, version);
@@ -99,30 +90,28 @@ export function replayTransition(
   transition: string,
   state: string | undefined,
   input: string | undefined,
+  instance?: { readonly id: string },
 ): TransitionRun {
-  return run({ ...transitionOf(machine, transition), isReplay: true }, state, input, undefined, versionOf(machine));
+  return run({ ...transitionOf(machine, transition), isReplay: true }, state, input, instance, versionOf(machine));
 }
 
 /** A transition that is about to run. */
-interface Found {
-  readonly machine: AnyMachine;
-  readonly name: string;
+interface Found extends Source {
   readonly transition: AnyTransition;
-  readonly isReplay?: true;
 }
 
 function run(
   found: Found,
   state: string | undefined,
   input: string | undefined,
-  moment: Moment | undefined,
+  moment: Circumstances | undefined,
   version: number,
 ): TransitionRun {
   const { machine } = found;
   try {
     const start = state === undefined ? undefined : migrated(machine, state, version);
     if (start?.kind === "rejected") return start;
-    const before = start?.state ?? textOf(machine.initial, "initial");
+    const before = start?.state ?? jsonText(machine.initial, "initial");
     const made = step(found, before, input, moment);
     // A migrated state is stored even if the transition does not change it.
     const isNew = state !== undefined && version !== versionOf(machine);
@@ -193,40 +182,18 @@ function decide(make: () => TransitionRun): Decision<TransitionResult> {
 
 /** Decodes the state and input on every run, because `apply` may keep or mutate them and a change may be retried. */
 function step(
-  { machine, name, transition, isReplay }: Found,
+  found: Found,
   before: string,
   input: string | undefined,
-  moment: Moment | undefined,
+  moment: Circumstances | undefined,
 ): TransitionRun {
-  const apply = transition.apply as (state: unknown, input: unknown, context: TransitionContext) => unknown;
-  const context = contextOf(moment);
-  const made = apply(parsed(machine, before), input === undefined ? undefined : JSON.parse(input), context);
+  const apply = found.transition.apply as (state: unknown, input: unknown, context: InstanceContext) => unknown;
+  const context = contextOf(found.machine.name, moment);
+  const made = apply(parsed(found.machine, before), input === undefined ? undefined : JSON.parse(input), context);
   if (made instanceof Promise) {
     return promised(made, "apply must return { state, output } synchronously, but it returned a promise");
   }
-  if (typeof made !== "object" || made === null || !("state" in made)) {
-    return mistaken("apply must return an object { state, output }");
-  }
-  const misspelt = checkFields(made, resultFields, () => `the result of ${machine.name}.${name}`);
-  if (misspelt !== undefined) {
-    if (!isReplay) return mistaken(misspelt);
-    warnOnce(misspelt);
-  }
-  const state = encodeJson(made.state, "state");
-  if (state.kind === "not-json") return mistaken(state.message);
-  const output = encodeJson("output" in made ? made.output : null, "output");
-  if (output.kind === "not-json") return mistaken(output.message);
-  if (!("alarms" in made) || made.alarms === undefined) {
-    return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
-  }
-  const alarms = alarmChanges(
-    made.alarms,
-    `${machine.name}.${name}`,
-    () => context.now,
-    (called) => findTransition(machine, called) !== undefined,
-  );
-  if (typeof alarms === "string") return mistaken(alarms);
-  return { kind: "applied", state: state.text, output: output.text, alarms };
+  return encodeResult(made, before, found, context);
 }
 
 function promised(made: Promise<unknown>, message: string): Rejection {
@@ -237,7 +204,7 @@ function promised(made: Promise<unknown>, message: string): Rejection {
 }
 
 function stateText(machine: Stateful, payload: Uint8Array | undefined): string {
-  if (payload === undefined) return textOf(machine.initial, "initial");
+  if (payload === undefined) return jsonText(machine.initial, "initial");
   try {
     return decodeText(payload);
   } catch (cause) {
@@ -257,10 +224,4 @@ function parsed(machine: Stateful, state: string): unknown {
 function notAState({ name }: Stateful, cause: unknown): TypeError {
   const what = `the value stored for state machine ${JSON.stringify(name)} is not a valid state`;
   return new TypeError(`${what}: ${describeThrown(cause)}`, { cause });
-}
-
-function textOf(value: unknown, name: string): string {
-  const encoded = encodeJson(value, name);
-  if (encoded.kind === "not-json") throw new TypeError(encoded.message);
-  return encoded.text;
 }

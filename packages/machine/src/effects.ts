@@ -1,0 +1,179 @@
+import { checkExactFields, isRecord, resembles, shown } from "./fields.ts";
+import { type Json, jsonText } from "./json.ts";
+import { type AnyMachine, findTransition } from "./machine.ts";
+import { checkName } from "./names.ts";
+
+/** Work with side effects, which a worker runs at least once after the transition is committed. */
+export interface Effect {
+  /** Selects the worker's handler: 1 to 128 printable characters, without "/" or surrounding spaces. */
+  readonly type: string;
+  /** The handler's input. It must be JSON. */
+  readonly input?: unknown;
+  /** The transition to call with the handler's output. */
+  readonly onDone?: string | undefined;
+  /** The transition to call with an {@link EffectError} after the last attempt has failed. */
+  readonly onError?: string | undefined;
+  /** The time limit of one attempt, up to 24 hours. Default: 30,000. */
+  readonly timeoutMs?: number | undefined;
+  /** How failed attempts are repeated. */
+  readonly retry?: EffectRetry | undefined;
+  /** An instance's effects with the same queue run one at a time, in the order in which they were started. */
+  readonly queue?: string | undefined;
+  /** JSON that `onDone` and `onError` receive as `effect.meta` in their context. The handler does not receive it. */
+  readonly meta?: unknown;
+}
+
+/** The retry policy of an effect: exponential backoff with jitter. */
+export interface EffectRetry {
+  /** The number of attempts, including the first. Default: 5. */
+  readonly attempts?: number | undefined;
+  /** The delay before the second attempt. Default: 1,000, or `maxDelayMs` if that is less. */
+  readonly delayMs?: number | undefined;
+  /** The longest delay between attempts. Default: 60,000, or `delayMs` if that is greater. */
+  readonly maxDelayMs?: number | undefined;
+}
+
+/** Effects by name. An effect replaces a pending one with the same name, and `null` cancels it. */
+export type Effects = Readonly<Record<string, Effect | null | undefined>>;
+
+/** The stored form of an effect, with its defaults filled in. See {@link Effect} for the fields. */
+export interface StartedEffect {
+  /** Selects the worker's handler. */
+  readonly type: string;
+  /** The handler's input, encoded as JSON. */
+  readonly input?: string;
+  /** The transition to call with the handler's output. */
+  readonly onDone?: string;
+  /** The transition to call after the last attempt has failed. */
+  readonly onError?: string;
+  /** The time limit of one attempt. */
+  readonly timeoutMs: number;
+  /** The number of attempts, including the first. */
+  readonly attempts: number;
+  /** The delay before the second attempt. */
+  readonly delayMs: number;
+  /** The longest delay between attempts. */
+  readonly maxDelayMs: number;
+  /** The queue in which the effect waits for earlier effects of its instance. */
+  readonly queue?: string;
+  /** The value of `effect.meta` in the context of `onDone` and `onError`, encoded as JSON. */
+  readonly meta?: string;
+}
+
+/** The effects that a transition started, by name. `null` marks a cancelled effect. */
+export type EffectChanges = Readonly<Record<string, StartedEffect | null>>;
+
+/** The input of an effect's `onError` transition. */
+export interface EffectError {
+  /** The message of the last attempt's error. */
+  readonly message: string;
+  /** The error's code, such as the one that the handler passed to `reject`. */
+  readonly code?: string;
+  /** The number of attempts that were made. */
+  readonly attempts: number;
+  /** The JSON form of the thrown value: an error's name and own enumerable fields, or any other value itself. */
+  readonly data?: Json;
+}
+
+const effectFields = ["type", "input", "onDone", "onError", "timeoutMs", "retry", "queue", "meta"];
+const retryFields = ["attempts", "delayMs", "maxDelayMs"];
+const nameLengthMax = 512;
+const durationMax = 24 * 60 * 60 * 1_000;
+const attemptsMax = 1_000_000;
+
+/** Whether a value is meant as effects by name, even if they are not valid ones. */
+export function resemblesEffects(value: unknown): boolean {
+  if (!isRecord(value)) return false;
+  if (namesResult(value)) return true;
+  if (Array.isArray(value)) return value.some(namesResult);
+  const entries = Object.values(value);
+  return entries.some((entry) => namesResult(entry) || hasOnlyEffectFields(entry));
+}
+
+/** Whether a value consists of cancellations only, which may be none. */
+export function onlyCancels(value: unknown): boolean {
+  if (!isRecord(value) || Array.isArray(value)) return false;
+  return Object.values(value).every((entry) => entry === null || entry === undefined);
+}
+
+function namesResult(value: unknown): boolean {
+  return isRecord(value) && (typeof value["onDone"] === "string" || typeof value["onError"] === "string");
+}
+
+function hasOnlyEffectFields(value: unknown): boolean {
+  if (!isRecord(value) || Array.isArray(value)) return false;
+  const fields = Object.keys(value);
+  return (
+    fields.some((field) => resembles(field, "type")) &&
+    (["input", "timeoutMs", "retry"].some((field) => field in value) ||
+      fields.every((field) => effectFields.some((known) => resembles(field, known))))
+  );
+}
+
+/** Validates and encodes the `effects` in a result of `machine`. Throws a TypeError if they are invalid. */
+export function effectChanges(effects: unknown, machine: AnyMachine): EffectChanges {
+  if (!isRecord(effects) || Array.isArray(effects) || namesResult(effects)) {
+    throw new TypeError("effects must be an object that maps names to effects: effects: { NAME: { type, input } }");
+  }
+  const changes = Object.entries(effects)
+    .filter(([, effect]) => effect !== undefined)
+    .map(([name, effect]) => {
+      const where = `effects[${JSON.stringify(label("an effect name", name))}]`;
+      return [name, effect === null ? null : startedEffect(effect, where, machine)] as const;
+    });
+  // Plain assignment would drop an effect named "__proto__".
+  return Object.fromEntries(changes);
+}
+
+function startedEffect(effect: unknown, where: string, machine: AnyMachine): StartedEffect {
+  if (!isRecord(effect) || Array.isArray(effect)) {
+    throw new TypeError(`${where} must be an object or null, got ${shown(effect)}`);
+  }
+  checkExactFields(effect, effectFields, where);
+  const { type, input, onDone, onError, timeoutMs = 30_000, retry = {}, queue, meta } = effect;
+  return {
+    type: checkName(`${where}.type`, type),
+    ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
+    ...(onDone === undefined ? {} : { onDone: transitionName(`${where}.onDone`, onDone, machine) }),
+    ...(onError === undefined ? {} : { onError: transitionName(`${where}.onError`, onError, machine) }),
+    timeoutMs: duration(`${where}.timeoutMs`, timeoutMs, 1),
+    ...retryPolicy(retry, `${where}.retry`),
+    ...(queue === undefined ? {} : { queue: label(`${where}.queue`, queue) }),
+    ...(meta === undefined ? {} : { meta: jsonText(meta, `${where}.meta`) }),
+  };
+}
+
+function retryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
+  if (!isRecord(retry) || Array.isArray(retry)) {
+    throw new TypeError(`${where} must be an object { ${retryFields.join(", ")} }, got ${shown(retry)}`);
+  }
+  checkExactFields(retry, retryFields, where);
+  const { attempts = 5 } = retry;
+  if (typeof attempts !== "number" || !Number.isInteger(attempts) || attempts < 1 || attempts > attemptsMax) {
+    throw new TypeError(`${where}.attempts must be an integer between 1 and ${attemptsMax}, got ${shown(attempts)}`);
+  }
+  const [first, longest] = ["delayMs", "maxDelayMs"].map((field) =>
+    retry[field] === undefined ? undefined : duration(`${where}.${field}`, retry[field], 0),
+  );
+  const delayMs = first ?? Math.min(1_000, longest ?? durationMax);
+  const maxDelayMs = longest ?? Math.max(60_000, delayMs);
+  if (maxDelayMs < delayMs) {
+    throw new TypeError(`${where}.maxDelayMs must be at least delayMs (${delayMs}), got ${maxDelayMs}`);
+  }
+  return { attempts, delayMs, maxDelayMs };
+}
+
+function duration(what: string, value: unknown, min: number): number {
+  if (typeof value === "number" && value >= min && value <= durationMax) return Math.round(value);
+  throw new TypeError(`${what} must be between ${min} and ${durationMax} (24h), got ${shown(value)}`);
+}
+
+function label(what: string, value: unknown): string {
+  if (typeof value === "string" && value !== "" && value.length <= nameLengthMax) return value;
+  throw new TypeError(`${what} must be a string of 1 to ${nameLengthMax} characters, got ${shown(value)}`);
+}
+
+function transitionName(what: string, value: unknown, machine: AnyMachine): string {
+  if (typeof value === "string" && findTransition(machine, value) !== undefined) return value;
+  throw new TypeError(`${what} must name a transition of ${machine.name}, got ${shown(value)}`);
+}

@@ -1,0 +1,137 @@
+import { type AlarmChanges, alarmChanges } from "./alarms.ts";
+import type { TransitionContext } from "./context.ts";
+import { type EffectChanges, effectChanges, onlyCancels, resemblesEffects } from "./effects.ts";
+import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
+import { encodeJson } from "./json.ts";
+import { type AnyMachine, findTransition } from "./machine.ts";
+import { type SentMessage, resemblesMessages, sentMessages } from "./messages.ts";
+import { type Rejection, mistaken } from "./refusal.ts";
+import { describeThrown } from "./text.ts";
+
+/** What a transition requests besides its state and output. Each field is absent if there is nothing to do. */
+export interface TransitionWork {
+  /** The alarms that were set or cancelled. */
+  readonly alarms?: AlarmChanges;
+  /** The messages that were sent, in order. */
+  readonly send?: readonly SentMessage[];
+  /** The effects that were started or cancelled. */
+  readonly effects?: EffectChanges;
+  /** Set if the transition deletes its instance. */
+  readonly isDeleted?: true;
+}
+
+/**
+ * The result of `runTransition`, with `state` and `output` encoded as JSON. `state` is undefined if it did not change
+ * and there is no {@link TransitionWork}.
+ */
+export type TransitionRun =
+  | ({ readonly kind: "applied"; readonly state: string | undefined; readonly output: string } & TransitionWork)
+  | Rejection;
+
+/** The transition that returned a result. */
+export interface Source {
+  readonly machine: AnyMachine;
+  readonly name: string;
+  /** Set if the result was accepted before, so that a field that was ignored then must not fail now. */
+  readonly isReplay?: true;
+}
+
+type Result = Readonly<Record<string, unknown>>;
+
+const resultFields = ["state", "output", "alarms"];
+
+const addedFields: AddedFields = {
+  send: {
+    form: "an array of messages",
+    accepts: (value) => (Array.isArray(value) && value.length === 0) || resemblesMessages(value),
+    isMisspelt: resemblesMessages,
+  },
+  effects: {
+    form: "{ NAME: { type, input, onDone, onError } }",
+    accepts: (value) => onlyCancels(value) || resemblesEffects(value),
+    isMisspelt: resemblesEffects,
+  },
+  delete: {
+    form: "a boolean",
+    accepts: (value) => typeof value === "boolean",
+    // `deleted: true` is a common way to describe an outcome.
+    isMisspelt: (value, field) => value === true && !/^deleted$/i.test(field),
+  },
+};
+
+/** Validates and encodes what `apply` returned for the JSON-encoded state `before`. */
+export function encodeResult(made: unknown, before: string, source: Source, context: TransitionContext): TransitionRun {
+  if (!isRecord(made) || !("state" in made || made["delete"] === true)) {
+    const hint = isRecord(made) && made["deleted"] === true ? '; to delete the instance, return "delete: true"' : "";
+    return mistaken(`apply must return an object { state, output }${hint}`);
+  }
+  const where = (): string => `the result of ${source.machine.name}.${source.name}`;
+  const misspelt = checkFields(made, resultFields, where, addedFields);
+  if (misspelt !== undefined) {
+    if (!source.isReplay) return mistaken(misspelt);
+    warnOnce(misspelt);
+  }
+  const isOmitted = made["delete"] === true && made["state"] === undefined;
+  const state = isOmitted ? ({ kind: "ok", text: before } as const) : encodeJson(made["state"], "state");
+  if (state.kind === "not-json") return mistaken(state.message);
+  const output = encodeJson("output" in made ? made["output"] : null, "output");
+  if (output.kind === "not-json") return mistaken(output.message);
+  const work = workOf(made, source, context);
+  if (typeof work === "string") return mistaken(work);
+  if (work !== undefined) return { kind: "applied", state: state.text, output: output.text, ...work };
+  return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
+}
+
+/** Returns the work in a result, undefined if there is none, or an error message. */
+function workOf(made: Result, source: Source, context: TransitionContext): TransitionWork | string | undefined {
+  const { machine, name, isReplay } = source;
+  const isTransition = (called: string): boolean => findTransition(machine, called) !== undefined;
+  const alarms =
+    made["alarms"] === undefined
+      ? undefined
+      : alarmChanges(made["alarms"], `${machine.name}.${name}`, () => context.now, isTransition);
+  if (typeof alarms === "string") return alarms;
+  const timers = alarms === undefined ? undefined : { alarms };
+  if (isReplay || (made["send"] === undefined && made["effects"] === undefined && made["delete"] !== true)) {
+    return timers;
+  }
+  try {
+    const work = { ...timers, ...actorWork(made, machine) };
+    return work.isDeleted ? (conflictWithDeletion(work) ?? work) : Object.keys(work).length > 0 ? work : undefined;
+  } catch (thrown) {
+    return describeThrown(thrown);
+  }
+}
+
+function actorWork(made: Result, machine: AnyMachine): TransitionWork {
+  const has = (field: string): boolean => addedFields[field]?.accepts(made[field]) === true;
+  const send = has("send") ? sentMessages(made["send"], machine) : [];
+  const changes = has("effects") ? effectChanges(made["effects"], machine) : {};
+  return {
+    ...(send.length > 0 ? { send } : {}),
+    ...(Object.keys(changes).length > 0 ? { effects: changes } : {}),
+    ...(made["delete"] === true ? { isDeleted: true } : {}),
+  };
+}
+
+function conflictWithDeletion({ alarms = {}, effects = {} }: TransitionWork): string | undefined {
+  for (const [verb, changes] of [
+    ["set the alarm", alarms],
+    ["start the effect", effects],
+  ] as const) {
+    const name = Object.keys(changes).find((key) => changes[key] !== null);
+    if (name !== undefined) return `a transition that deletes its instance cannot ${verb} ${JSON.stringify(name)}`;
+  }
+  return undefined;
+}
+
+/**
+ * Describes the first message, effect or deletion in `work`, such as "sends a message", for a caller that cannot store
+ * it. Returns undefined if there is none.
+ */
+export function actorWorkIn({ send, effects = {}, isDeleted }: TransitionWork): string | undefined {
+  if (send !== undefined) return "sends a message";
+  const name = Object.keys(effects).find((key) => effects[key] !== null);
+  if (name !== undefined) return `starts the effect ${JSON.stringify(name)}`;
+  return isDeleted ? "deletes its instance" : undefined;
+}
