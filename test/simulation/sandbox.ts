@@ -9,22 +9,26 @@ import { momentOf } from "@quorate/services/runner";
  */
 export function sandboxed(machine: AnyMachine, delay: () => Promise<void>): Machines {
   const inline = inlineMachines([machine]).get(machine.name)!;
-  const run: Run = async (start, steps) => {
-    await delay();
-    let { state, version } = start;
-    return steps.map((step): TransitionRun => {
-      const result = runTransition(machine, step[0], state, step[1] ?? undefined, momentOf(step), version);
-      if (result.kind === "applied" && result.state !== undefined) [state, version] = [result.state, inline.version];
-      return result;
-    });
-  };
+  const runOf =
+    (id: string): Run =>
+    async (start, steps) => {
+      await delay();
+      let { state, version } = start;
+      return steps.map((step): TransitionRun => {
+        const result = runTransition(machine, step[0], state, step[1] ?? undefined, momentOf(step, id), version);
+        if (result.kind === "applied" && result.state !== undefined) [state, version] = [result.state, inline.version];
+        if (result.kind === "applied" && result.isDeleted === true) [state, version] = [undefined, 1];
+        return result;
+      });
+    };
   const { version, fingerprint } = inline;
   const hosted: HostedMachine = {
     ...inline,
     check: (...args) => delay().then(() => inline.check(...args)),
-    change: (_, step) => remoteChange({ run, isForwarded: false, version, fingerprint }, step),
+    change: (id, step, host) => remoteChange({ run: runOf(id), isForwarded: false, version, fingerprint }, step, host),
     mayTravel: () => true,
-    forwardedChange: (_, step) => remoteChange({ run, isForwarded: true, version, fingerprint }, step),
+    forwardedChange: (id, step, host) =>
+      remoteChange({ run: runOf(id), isForwarded: true, version, fingerprint }, step, host),
   };
   return new Map([[machine.name, hosted]]);
 }

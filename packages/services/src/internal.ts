@@ -40,6 +40,7 @@ export { leasePrefix } from "./leases/content.ts";
 export { RestoredFences } from "./leases/fencing-tokens.ts";
 export { parseJson } from "./machines/execute.ts";
 export { type Run, remoteChange } from "./transitions/evaluation.ts";
+export type { TransitionHost } from "./transitions/hosted-machine.ts";
 export { FailureLog } from "./transitions/failure-log.ts";
 export type { Ran, RunnerRejection, RunnerResult, Start } from "./transitions/transition-result.ts";
 export { decodeRequest } from "./txn/relay-messages.ts";

@@ -4,7 +4,6 @@ import { extname } from "node:path";
 import timers from "node:timers";
 import { Worker } from "node:worker_threads";
 import {
-  type AlarmChanges,
   type AnyMachine,
   type Moment,
   type TransitionRun,
@@ -112,12 +111,12 @@ function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   let length = 0;
   for (const step of job.steps) {
     const [transition, input] = step;
-    const result = bounded(run(machine, transition, state, input ?? undefined, momentOf(step), version));
+    const result = bounded(run(machine, transition, state, input ?? undefined, momentOf(step, job.id), version));
     results.push(result);
     if (result.kind === "applied" && result.state !== undefined) {
-      state = result.state;
+      state = result.isDeleted === true ? undefined : result.state;
       version = versionOf(machine);
-      length += state.length;
+      length += result.state.length + inputsLength(result);
     }
     if (length > runLengthMax || performance.now() > endBy) break;
   }
@@ -140,14 +139,23 @@ function checked(machine: AnyMachine, [transition, input]: Step): Checked {
 
 function bounded(run: TransitionRun): TransitionRun {
   if (run.kind === "rejected") return run;
-  const length = Math.max(run.state?.length ?? 0, run.output.length, lengthOf(run.alarms));
+  const length = Math.max(run.state?.length ?? 0, run.output.length, inputsLength(run));
   if (length <= textLengthMax) return run;
-  const message = `the state, output and alarm inputs must each be at most ${textLengthMax} characters, got ${length}`;
+  const message = `the state, the output, and the inputs of alarms, messages and effects must each be at most ${textLengthMax} characters, got ${length}`;
   return { kind: "rejected", message, isMistake: true };
 }
 
-function lengthOf(alarms: AlarmChanges = {}): number {
-  return Object.values(alarms).reduce((sum, alarm) => sum + (alarm?.input?.length ?? 0), 0);
+/** Names count too, because the number of messages is checked only by the node. */
+function inputsLength({ alarms, send: messages, effects }: TransitionRun & { kind: "applied" }): number {
+  if (alarms === undefined && messages === undefined && effects === undefined) return 0;
+  let length = 0;
+  for (const alarm of Object.values(alarms ?? {})) length += alarm?.input?.length ?? 0;
+  for (const { machine, id, transition, input = "" } of messages ?? []) {
+    length += machine.length + id.length + transition.length + input.length;
+  }
+  for (const effect of Object.values(effects ?? {}))
+    length += (effect?.input?.length ?? 0) + (effect?.meta?.length ?? 0);
+  return length;
 }
 
 /** `written` is called once the message has been flushed. */

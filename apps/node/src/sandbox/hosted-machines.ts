@@ -2,7 +2,14 @@ import type { Change } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import { loadMs } from "./load.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type HostedMachine, type Machines, type Ran, type Run, remoteChange } from "@quorate/services/internal";
+import {
+  type HostedMachine,
+  type Machines,
+  type Ran,
+  type Run,
+  type TransitionHost,
+  remoteChange,
+} from "@quorate/services/internal";
 import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/runner";
 import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
 
@@ -25,10 +32,10 @@ function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
     isForwarded,
     submittedAt: performance.now(),
   });
-  const change = (id: string, step: Step, isForwarded: boolean): Change<Ran> => {
+  const change = (id: string, step: Step, isForwarded: boolean, host: TransitionHost | undefined): Change<Ran> => {
     const subject = subjectOf(id, isForwarded);
     const run: Run = (start, steps) => runner.run(subject, start, steps);
-    return remoteChange({ run, isForwarded, version, fingerprint }, step);
+    return remoteChange({ run, isForwarded, version, fingerprint }, step, host);
   };
   return {
     ...facts,
@@ -44,10 +51,10 @@ function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
       const text = input === undefined ? undefined : JSON.stringify(input);
       return await runner.check(subjectOf(id, false), stepOf(transition, text));
     },
-    change: (id, step) => change(id, step, false),
+    change: (id, step, host) => change(id, step, false, host),
     mayTravel: (id, step) => runner.mayTravel(subjectOf(id, false), step),
-    forwardedChange(id, step) {
-      return runner.isSuspect(subjectOf(id, true), step) ? undefined : change(id, step, true);
+    forwardedChange(id, step, host) {
+      return runner.isSuspect(subjectOf(id, true), step) ? undefined : change(id, step, true, host);
     },
   };
 }

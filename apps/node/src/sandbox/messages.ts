@@ -25,15 +25,14 @@ export type Response =
  */
 export type PackedDone = (Done & { kind: "checked" }) | readonly PackedRun[];
 
-/** The new state, or 0 if unchanged, and the output. */
-type PackedRun =
-  | readonly [state: string | 0, output: string, alarms?: AlarmChanges]
-  | (TransitionRun & { kind: "rejected" });
+/** The new state, or 0 if unchanged, and the output. Less common results are sent in full. */
+type PackedRun = readonly [state: string | 0, output: string, alarms?: AlarmChanges] | TransitionRun;
 
 export function packed(done: Done): PackedDone {
   if (done.kind === "checked") return done;
   return done.results.map((run) => {
     if (run.kind === "rejected") return run;
+    if (run.send !== undefined || run.effects !== undefined || run.isDeleted === true) return run;
     const { state = 0, output, alarms } = run;
     return alarms === undefined ? [state, output] : [state, output, alarms];
   });

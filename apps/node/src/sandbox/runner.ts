@@ -124,7 +124,7 @@ export class Runner {
   /** Runs transitions in sequence from `start`. May return fewer results if time runs out. */
   async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
     const { machine, id, isForwarded } = subject;
-    const done = await this.#together(subject, { kind: "run", machine, ...start, steps }, steps);
+    const done = await this.#together(subject, { kind: "run", machine, id, ...start, steps }, steps);
     if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
     if (done?.kind === "stopped" && steps.length === 1) return [this.#convicted(subject, steps[0] as Step, done)];
     if (!isForwarded) return this.#runApart(subject, start, steps);
@@ -172,7 +172,8 @@ export class Runner {
     const rulings: RunnerResult[] = [];
     let at = start;
     for (const step of steps) {
-      const done = await this.#alone(subject, { kind: "run", machine: subject.machine, ...at, steps: [step] }, step);
+      const job = { kind: "run", machine: subject.machine, id: subject.id, ...at, steps: [step] } as const;
+      const done = await this.#alone(subject, job, step);
       const [ruling] =
         done.kind === "ran" ? this.#cleared(subject, [step], done.results) : [this.#convicted(subject, step, done)];
       if (ruling === undefined) return rulings;
@@ -180,7 +181,7 @@ export class Runner {
       // The remaining steps are resubmitted, so that the earlier ones need not wait.
       if ("isFinal" in ruling) return rulings;
       if (ruling.kind !== "applied" || ruling.state === undefined) continue;
-      at = { state: ruling.state, version: this.#versionOf(subject.machine) };
+      at = { state: ruling.isDeleted === true ? undefined : ruling.state, version: this.#versionOf(subject.machine) };
     }
     return rulings;
   }

@@ -42,7 +42,7 @@ import type { Connect } from "../relay/port.ts";
 import { Relay } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
-import type { Machines } from "../transitions/hosted-machine.ts";
+import type { Machines, TransitionHost } from "../transitions/hosted-machine.ts";
 import type { TxnContext } from "../txn/plan.ts";
 import { Reservations } from "../txn/reservations.ts";
 import { Router } from "../txn/router.ts";
@@ -125,6 +125,7 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
   const { name, clock, random, log, machines = new Map(), requestTimeoutMs = 5_000, budgets } = options;
+  const { valueBytesMax = 1024 * 1024 } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
@@ -154,7 +155,7 @@ export function createServices(options: ServicesOptions): Services {
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
-    valueBytesMax: options.valueBytesMax ?? 1024 * 1024,
+    valueBytesMax,
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     failureIndex,
@@ -167,8 +168,8 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      commands: commandsOf(machines),
       attention: attentionOf({ access, autopilot, directory, failureIndex, leaseExpiry, alarms }, locks),
+      commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
       onRelay: (request, origin, deadline) =>
         isSurvey(request) ? serveSurvey(base, request) : coordinate(services, request, origin, deadline),
     },
@@ -266,8 +267,8 @@ function membershipServices(
 }
 
 /** Executes the commands that other nodes forward, and declines unknown kinds. */
-export function commandsOf(machines: Machines): Commands {
-  const handlers = { ...kvCommands, ...lockCommands, ...transitionCommands(machines) };
+export function commandsOf(machines: Machines, host?: TransitionHost): Commands {
+  const handlers = { ...kvCommands, ...lockCommands, ...transitionCommands(machines, host) };
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 

@@ -2,10 +2,10 @@ import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorat
 import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
 import { unreachable } from "@quorate/synod";
-import { type NamedAlarm, versionIn } from "../transitions/tag.ts";
+import { type NamedAlarm, versionIn, withState } from "../transitions/tag.ts";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { type Outdated, outdated, type RunnerRejection } from "../transitions/transition-result.ts";
+import { type Full, type Outdated, outdated, type RunnerRejection } from "../transitions/transition-result.ts";
 import { type Place, failureOf } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
@@ -55,11 +55,12 @@ export async function execute(node: MachineContext, execution: Execution, deadli
   const { machine, register, place, step } = await prepare(node, execution, deadline);
   return await afterDueAlarms(node, deadline, async (dueByOf) => {
     const dueBy = dueByOf(register);
-    const change = unlessAlarmDue(machine.change(place.id, step), dueBy);
+    const change = unlessAlarmDue(machine.change(place.id, step, node), dueBy);
     const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step, dueBy) : undefined;
     const { output, revision, version } = await node.replica().change(register, change, deadline, command);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     if (output.kind === "rejected") throw rejected(node, place, output);
+    if (output.isAbsent === true) return { output: JSON.parse(output.output), revision: undefined, version: 0 };
     return { output: JSON.parse(output.output), revision, version };
   });
 }
@@ -85,17 +86,15 @@ export async function prepare(
   const register = registerOf(machine, id);
   checkText("transition", transition, nameBytesMax);
   const place = { machine: name, transition, id };
+  if (machine.internal?.includes(transition) === true) {
+    const why = "is internal; only alarms, messages and effect results can call it";
+    throw unknownTransition(machine, `transition ${JSON.stringify(transition)} of state machine ${name} ${why}`);
+  }
   // The check may be queued beyond the deadline. Nothing has been sent by then.
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
   switch (check.kind) {
     case "unknown-transition":
-      throw new ServiceError(
-        "UNKNOWN_TRANSITION",
-        `state machine ${name} has no transition ${JSON.stringify(transition)}`,
-        {
-          known: check.known.join(","),
-        },
-      );
+      throw unknownTransition(machine, `state machine ${name} has no transition ${JSON.stringify(transition)}`);
     case "invalid-input":
       throw invalid("input", `invalid input for ${name}.${transition}: ${check.message}`);
     case "rejected":
@@ -112,12 +111,22 @@ export async function prepare(
   }
 }
 
+function unknownTransition({ transitions, internal = [] }: HostedMachine, message: string): ServiceError {
+  const known = Object.keys(transitions).filter((name) => !internal.includes(name));
+  return new ServiceError("UNKNOWN_TRANSITION", message, { known: known.join(",") });
+}
+
 /** The error for a transition that was rejected or failed. A failure is also logged for the machine's author. */
 export function rejected(
   node: MachineContext,
   place: Place,
-  rejection: Rejection | RunnerRejection | Outdated,
+  rejection: Rejection | RunnerRejection | Outdated | Full,
 ): ServiceError {
+  if ("isFull" in rejection) {
+    const detail = `${place.machine} ${shown(place.id)} has too much pending work: ${rejection.message}; retry later`;
+    return new ServiceError("OVERLOADED", detail);
+  }
+  if ("isLevel" in rejection) return new ServiceError("MEMBER_OUTDATED", rejection.message);
   if ("isOutdated" in rejection) {
     const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
     return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
@@ -150,7 +159,7 @@ export async function readState(
 ): Promise<MachineState> {
   const machine = machineNamed(node, name);
   const register = registerOf(machine, id);
-  const current = await readRegister(node, register, deadline);
+  const current = withState(await readRegister(node, register, deadline));
   const state = decodeState(machine, await presentPayload(node, machine, id, current));
   return { state, revision: current?.revision, version: current?.version ?? 0 };
 }

@@ -8,7 +8,7 @@ import {
   withEncodedOutput,
 } from "../base/commands.ts";
 import { type AlarmDue, unlessAlarmDue } from "./due-alarm.ts";
-import type { HostedMachine, Machines } from "./hosted-machine.ts";
+import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
 import type { Ran } from "./transition-result.ts";
 
@@ -31,22 +31,23 @@ export function transitionCommand(
 }
 
 /** Executes the transitions that other nodes forward. */
-export function transitionCommands(machines: Machines): CommandHandlers {
+export function transitionCommands(machines: Machines, host?: TransitionHost): CommandHandlers {
   return {
-    [commandKind.transition]: (content) => transitionOf(machines, decodeJson<Forwarded>(content), undefined),
+    [commandKind.transition]: (content) => transitionOf(machines, host, decodeJson<Forwarded>(content), undefined),
     [commandKind.transitionAfterAlarms]: (content) => {
       const [dueBy, ...forwarded] = decodeJson<readonly [number, ...Forwarded]>(content);
-      return transitionOf(machines, forwarded, dueBy);
+      return transitionOf(machines, host, forwarded, dueBy);
     },
   };
 }
 
 function transitionOf(
   machines: Machines,
+  host: TransitionHost | undefined,
   [fingerprint, name, id, ...step]: Forwarded,
   dueBy: number | undefined,
 ): Change<Uint8Array> | undefined {
   const machine = machines.get(name);
-  const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step) : undefined;
+  const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step, host) : undefined;
   return change && withEncodedOutput(unlessAlarmDue(change, dueBy));
 }

@@ -1,8 +1,9 @@
-import type { AlarmChanges } from "@quorate/machine";
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
-import { type Step, authorOf, nameOf } from "./job.ts";
+import { type Writer, commit, payloadOf } from "./commit.ts";
+import type { TransitionHost } from "./hosted-machine.ts";
+import type { Step } from "./job.ts";
 import { type Ran, outdated, type RunnerResult, type Start } from "./transition-result.ts";
-import { versionIn, withAlarms } from "./tag.ts";
+import { versionIn, withState } from "./tag.ts";
 
 /** Runs transitions in sequence, the first on `start`. Returns the results of as many as there was time for. */
 export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly RunnerResult[]>;
@@ -18,17 +19,18 @@ export interface Evaluator {
   readonly isForwarded: boolean;
 }
 
-/** The content of a register. `payload` is undefined if the register is absent. */
+/** The content of a register. `payload` is undefined if the instance has no state. */
 interface Content {
   readonly payload: Uint8Array | undefined;
   /** The version of the machine that wrote it. */
   readonly version: number;
 }
 
-/** The cached decision for one content. With `isFinal` it applies to every content. */
+/** The cached result for one content. With `isFinal` it applies to every content. */
 interface Made extends Content {
-  readonly decision: Decision<Ran>;
-  readonly alarms: AlarmChanges | undefined;
+  readonly result: RunnerResult;
+  /** The state that the result stores. */
+  readonly next: Uint8Array | undefined;
   readonly isFinal: boolean;
 }
 
@@ -36,34 +38,35 @@ interface Made extends Content {
  * A transition as a change of a register, evaluated asynchronously by a runner. A transition depends only on the state,
  * so its result is reused while the register has exactly that state, and is evaluated again for any other.
  */
-export function remoteChange(evaluator: Evaluator, step: Step): Change<Ran> {
-  const remote = new Remote(evaluator, step);
+export function remoteChange(evaluator: Evaluator, step: Step, host?: TransitionHost): Change<Ran> {
+  const remote = new Remote(evaluator, step, host);
   return (current) => remote.decide(current);
 }
 
-class Remote {
-  readonly evaluator: Evaluator;
+class Remote implements Writer {
+  readonly machine: Evaluator;
   readonly step: Step;
+  readonly host: TransitionHost | undefined;
   #made: Made | undefined;
   /** The evaluation in progress. */
   #ahead: Ahead | undefined;
 
-  constructor(evaluator: Evaluator, step: Step) {
-    this.evaluator = evaluator;
+  constructor(evaluator: Evaluator, step: Step, host: TransitionHost | undefined) {
+    this.machine = evaluator;
+    this.host = host;
     this.step = step;
   }
 
   decide(current: Current | undefined): Decision<Ran> {
     if (current instanceof Unready) return this.#after(current);
-    const { version, fingerprint: code } = this.evaluator;
-    const content = { payload: current?.payload, version: versionIn(current?.tag) };
+    const { version } = this.machine;
+    const content = { payload: withState(current)?.payload, version: versionIn(current?.tag) };
     if (content.version > version) return { kind: "keep", output: outdated(content.version, version) };
     if (this.#made !== undefined && (this.#made.isFinal || isSame(this.#made, content))) {
-      const writer = { version, code, set: nameOf(this.step), ...authorOf(this.step) };
-      return withAlarms(this.#made.decision, this.#made.alarms, current, writer);
+      return commit(this.#made.result, this.#made.next, current, this);
     }
     if (this.#ahead?.evaluation.beginsWith(this, content) === true) return this.#ahead;
-    this.#ahead = new Evaluation(this.evaluator, content).add(this, undefined);
+    this.#ahead = new Evaluation(this.machine, content).add(this, undefined);
     return this.#ahead;
   }
 
@@ -135,13 +138,12 @@ class Evaluation {
    */
   follow(before: Ahead, remote: Remote): Ahead {
     if (this.#takes(remote)) return this.add(remote, before);
-    if (this.#next === undefined || !this.#next.#takes(remote))
-      this.#next = new Evaluation(remote.evaluator, this.#end);
+    if (this.#next === undefined || !this.#next.#takes(remote)) this.#next = new Evaluation(remote.machine, this.#end);
     return this.#next.add(remote, before);
   }
 
-  #takes({ evaluator }: Remote): boolean {
-    return this.#isOpen && evaluator.isForwarded === this.#evaluator.isForwarded;
+  #takes({ machine }: Remote): boolean {
+    return this.#isOpen && machine.isForwarded === this.#evaluator.isForwarded;
   }
 
   async #make(start: Content | undefined): Promise<Content | undefined> {
@@ -159,9 +161,10 @@ class Evaluation {
         at = undefined;
         continue;
       }
-      const decision = decisionOf(result);
-      ahead.remote.end(ahead, { ...at, decision, alarms: alarmsOf(result), isFinal: "isFinal" in result });
-      if (decision.kind === "write") at = { payload: decision.payload, version: this.#evaluator.version };
+      const next = payloadOf(result);
+      ahead.remote.end(ahead, { ...at, result, next, isFinal: "isFinal" in result });
+      if (next !== undefined) at = { payload: next, version: this.#evaluator.version };
+      else if (result.kind === "applied" && result.isDeleted === true) at = { payload: undefined, version: 1 };
     }
     return at;
   }
@@ -179,18 +182,6 @@ class Evaluation {
       this.#parts.map(({ remote }) => remote.step),
     );
   }
-}
-
-/** Converts the result of a transition to a decision for its register. */
-export function decisionOf(result: RunnerResult): Decision<Ran> {
-  if (result.kind === "rejected") return { kind: "keep", output: result };
-  const output = { kind: "applied", output: result.output } as const;
-  if (result.state === undefined) return { kind: "keep", output };
-  return { kind: "write", payload: Buffer.from(result.state), output };
-}
-
-export function alarmsOf(result: RunnerResult): AlarmChanges | undefined {
-  return result.kind === "applied" ? result.alarms : undefined;
 }
 
 function isSame(one: Content, other: Content): boolean {

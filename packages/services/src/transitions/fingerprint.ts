@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { AnyMachine } from "@quorate/machine";
 
 /** Incremented when a release changes how the same machine file behaves. */
-const semantics = 4;
+const semantics = 5;
 
 const known = new WeakMap<AnyMachine, string>();
 

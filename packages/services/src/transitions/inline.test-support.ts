@@ -7,7 +7,7 @@ export function travellingMachines(definitions: readonly AnyMachine[]): Machines
   const travelling = definitions.map((machine) => {
     const hosted = inlineMachines([machine]).get(machine.name);
     if (hosted === undefined) throw new Error("a machine is known by its name");
-    const forwardedChange: typeof hosted.forwardedChange = (_, step) => inlineChange(machine, step);
+    const forwardedChange: typeof hosted.forwardedChange = (id, step, host) => inlineChange(machine, step, id, host);
     return [machine.name, { ...hosted, mayTravel: () => true, forwardedChange }] as const;
   });
   return new Map(travelling);

@@ -1,11 +1,11 @@
 import { type AnyMachine, checkTransition, migrated, runTransition, versionOf } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
-import { alarmsOf, decisionOf } from "./evaluation.ts";
+import { commit, payloadOf } from "./commit.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type Ran, outdated } from "./transition-result.ts";
-import { type Step, checkedText, factsOf, momentOf, authorOf, nameOf } from "./job.ts";
-import type { HostedMachine, Machines } from "./hosted-machine.ts";
-import { versionIn, withAlarms } from "./tag.ts";
+import { type Step, checkedText, factsOf, momentOf } from "./job.ts";
+import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
+import { isStateless, versionIn } from "./tag.ts";
 
 /**
  * Runs machines in this process, without the CPU and memory limits of a sandbox (R30). Their transitions are never
@@ -19,7 +19,7 @@ function hosted(machine: AnyMachine): HostedMachine {
   return {
     ...factsOf(machine),
     check: async (_, transition, input) => checkedText(checkTransition(machine, transition, input)),
-    change: (_, step) => inlineChange(machine, step),
+    change: (id, step, host) => inlineChange(machine, step, id, host),
     mayTravel: () => false,
     forwardedChange: () => undefined,
     migrated: async (_, { state = "", version }) => migrated(machine, state, version),
@@ -27,15 +27,15 @@ function hosted(machine: AnyMachine): HostedMachine {
 }
 
 /** A transition as a change of its register, evaluated synchronously. */
-export function inlineChange(machine: AnyMachine, step: Step): Change<Ran> {
+export function inlineChange(machine: AnyMachine, step: Step, id = "", host?: TransitionHost): Change<Ran> {
   const [transition, input] = step;
   const version = versionOf(machine);
+  const writer = { step, machine: { version, fingerprint: fingerprintOf(machine) }, host };
   return (current) => {
     const written = versionIn(current?.tag);
     if (written > version) return { kind: "keep", output: outdated(written, version) };
-    const state = current && Buffer.from(current.payload).toString();
-    const result = runTransition(machine, transition, state, input ?? undefined, momentOf(step), written);
-    const writer = { version, code: fingerprintOf(machine), set: nameOf(step), ...authorOf(step) };
-    return withAlarms(decisionOf(result), alarmsOf(result), current, writer);
+    const state = current === undefined || isStateless(current) ? undefined : Buffer.from(current.payload).toString();
+    const result = runTransition(machine, transition, state, input ?? undefined, momentOf(step, id), written);
+    return commit(result, payloadOf(result), current, writer);
   };
 }

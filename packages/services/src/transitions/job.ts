@@ -7,14 +7,24 @@ export interface MachineFacts {
   readonly initial: unknown;
   /** Names of the transitions, and whether each takes an input. */
   readonly transitions: Readonly<Record<string, boolean>>;
+  /** The transitions that only alarms, messages and effect results may call. */
+  readonly internal?: readonly string[];
   readonly fingerprint: string;
   readonly version: number;
 }
 
 /**
- * A transition and its JSON input. A step to run also has the time, the random seed and the user id of its operation.
+ * A transition and its JSON input. A step to run also has the time, the random seed and the user id of its operation,
+ * and the effect whose result it receives.
  */
-export type Step = readonly [transition: string, input?: string | null, now?: number, seed?: number, by?: string];
+export type Step = readonly [
+  transition: string,
+  input?: string | null,
+  now?: number,
+  seed?: number,
+  by?: string | null,
+  effect?: NonNullable<Moment["effect"]>,
+];
 
 /** A job for a machine runner: inputs to validate, or transitions to run in sequence. */
 export type Job =
@@ -22,6 +32,7 @@ export type Job =
   | {
       readonly kind: "run";
       readonly machine: string;
+      readonly id: string;
       /** The state as JSON; undefined for the initial state. */
       readonly state: string | undefined;
       /** The version of the machine that wrote the state. */
@@ -47,13 +58,17 @@ export const migration: Step = [""];
 
 /** JSON has no undefined, so a missing input is omitted or null. */
 export function stepOf(transition: string, input: string | undefined, moment?: Moment, by?: string): Step {
+  if (moment?.effect !== undefined)
+    return [transition, input ?? null, moment.now, moment.seed, by ?? null, moment.effect];
   if (moment !== undefined && by !== undefined) return [transition, input ?? null, moment.now, moment.seed, by];
   if (moment !== undefined) return [transition, input ?? null, moment.now, moment.seed];
   return input === undefined ? [transition] : [transition, input];
 }
 
-export function momentOf([, , now, seed]: Step): Moment | undefined {
-  return now === undefined || seed === undefined ? undefined : { now, seed };
+/** The moment of a step that runs on the instance `id`. */
+export function momentOf([, , now, seed, , effect]: Step, id: string): Moment | undefined {
+  if (now === undefined || seed === undefined) return undefined;
+  return effect === undefined ? { now, seed, id } : { now, seed, id, effect };
 }
 
 /** Identifies the operation that a step belongs to. */
@@ -63,7 +78,7 @@ export function nameOf([, , now = 0, seed = 0]: Step): string {
 
 /** The id of the user who requested the step, if authentication is enabled. */
 export function authorOf([, , , , by]: Step): { readonly by?: string } {
-  return by === undefined ? {} : { by };
+  return typeof by === "string" ? { by } : {};
 }
 
 /** Serializes the validated input. */
@@ -80,6 +95,7 @@ export function factsOf(machine: AnyMachine): MachineFacts {
     name,
     initial,
     transitions: Object.fromEntries(inputs) as Record<string, boolean>,
+    internal: Object.keys(transitions).filter((transition) => transitions[transition]?.internal === true),
     fingerprint: fingerprintOf(machine),
     version: versionOf(machine),
   };

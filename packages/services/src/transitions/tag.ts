@@ -1,75 +1,136 @@
-import type { AlarmChanges, SetAlarm } from "@quorate/machine";
-import type { Current, Decision } from "@quorate/replica";
-import type { Ran } from "./transition-result.ts";
+import type { Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
+import type { Current } from "@quorate/replica";
 
-/** The metadata that is stored with the state of an instance. */
-interface Tag {
+/** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
+export interface Tag {
   /** The version of the machine that wrote the state. Default: 1. */
   readonly version?: number;
   /** The pending alarms by name. */
   readonly alarms?: Readonly<Record<string, PendingAlarm>>;
+  /** The undelivered messages, in the order they were sent. */
+  readonly outbox?: readonly PendingMessage[];
+  /** The unfinished effects, in the order they were started. */
+  readonly effects?: readonly PendingEffect[];
 }
 
-/** A pending alarm. `set` identifies the operation that set it. */
-export interface PendingAlarm extends SetAlarm {
-  readonly set: string;
-  /** The fingerprint of the machine that set it. */
+/** The code and user that created an alarm, message or effect. */
+export interface Origin {
+  /** The fingerprint of the machine that created it. */
   readonly code: string;
-  /** The id of the user with whose permissions the alarm fires (R27); absent if authentication was disabled. */
+  /** The id of the user with whose permissions it runs (R27); absent if authentication was disabled. */
   readonly by?: string;
 }
 
-const alarmsMax = 100;
-/** The alarms are sent in every message that carries the state, and must fit in the same frame. */
-const charactersMax = 64 * 1024;
+/** A pending alarm. `set` identifies the operation that set it. */
+export interface PendingAlarm extends SetAlarm, Origin {
+  readonly set: string;
+}
+
+/** An alarm with the name that its machine gave it. */
+export interface NamedAlarm extends PendingAlarm {
+  readonly name: string;
+}
+
+/** The effect whose result a transition receives. `meta` is JSON. */
+export type EffectSource = NonNullable<Moment["effect"]>;
+
+/** A message in the outbox of its sender. */
+export interface PendingMessage extends SentMessage, Origin {
+  /** Globally unique. Two attempts of one transition that send different messages use different keys. */
+  readonly key: string;
+  /** When it was sent, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Set if the message repeats the result transition of an effect. */
+  readonly effect?: EffectSource;
+}
+
+/** An effect that waits for a worker, or that a worker is running. */
+export interface PendingEffect extends StartedEffect, Origin {
+  readonly name: string;
+  /** The effect id: globally unique, and the same for every attempt. */
+  readonly id: string;
+  /** The number of attempts started so far. */
+  readonly attempt: number;
+  /** When the effect is ready, or the deadline of the running attempt, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Identifies the claim of the running attempt. */
+  readonly claim?: string;
+  /** The error of the last failed attempt. */
+  readonly error?: string;
+}
+
+const emptyTag: Tag = {};
 const none: Readonly<Record<string, PendingAlarm>> = {};
+
+/** One write passes the same tag to several readers, and a delivery alternates between two instances. */
+const recent: { readonly text: string; readonly tag: Tag }[] = [];
+const recentMax = 4;
+
+/** Parses a tag. The result is shared between callers and must not be mutated. Throws if the text is not JSON. */
+export function parseTag(text: string | undefined): Tag {
+  if (text === undefined) return emptyTag;
+  for (const entry of recent) if (entry.text === text) return entry.tag;
+  const tag = JSON.parse(text) as Tag;
+  if (recent.unshift({ text, tag }) > recentMax) recent.pop();
+  return tag;
+}
+
+/** Encodes a tag without its empty fields; undefined if nothing remains. */
+export function encodeTag({ version = 1, alarms = none, outbox = [], effects = [] }: Tag): string | undefined {
+  const text = JSON.stringify({
+    version: version === 1 ? undefined : version,
+    alarms: Object.keys(alarms).length === 0 ? undefined : alarms,
+    outbox: outbox.length === 0 ? undefined : outbox,
+    effects: effects.length === 0 ? undefined : effects,
+  });
+  return text === "{}" ? undefined : text;
+}
+
+/** Whether the register of an instance only holds the undelivered messages of a deleted instance. */
+export function isStateless(current: Pick<Current, "payload"> | undefined): boolean {
+  return current !== undefined && current.payload.length === 0;
+}
+
+/** The register of an instance as clients see it: a stateless register is absent. */
+export function withState<Stored extends Pick<Current, "payload">>(current: Stored | undefined): Stored | undefined {
+  return isStateless(current) ? undefined : current;
+}
+
+/** A decision for the register of an instance, without its output. */
+export type InstanceWrite =
+  | { readonly kind: "write"; readonly payload: Uint8Array; readonly tag: string | undefined }
+  | { readonly kind: "delete"; readonly payload?: undefined; readonly tag?: undefined };
+
+/** Replaces the tag and keeps the state. Deletes a stateless register whose outbox is now empty. */
+export function retagged(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
+  return isStateless(current) ? deleted(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
+}
+
+/** Deletes the state, alarms and effects of an instance. Its undelivered messages stay in a stateless register. */
+export function deleted({ outbox = [] }: Tag): InstanceWrite {
+  if (outbox.length === 0) return { kind: "delete" };
+  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox }) };
+}
 
 /** The alarms of an instance by their names. */
 export function alarmsIn(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
-  return tag === undefined ? none : ((JSON.parse(tag) as Tag).alarms ?? none);
+  return parseTag(tag).alarms ?? none;
 }
 
 /** The version of the machine that wrote a state. */
 export function versionIn(tag: string | undefined): number {
-  return tag === undefined ? 1 : ((JSON.parse(tag) as Tag).version ?? 1);
+  return parseTag(tag).version ?? 1;
 }
 
-/** The machine version, code fingerprint, operation and user that write a state. */
-export interface Writer extends Pick<PendingAlarm, "set" | "code" | "by"> {
-  readonly version: number;
-}
-
-/** Adds the tag to a decision that writes a state. Rejects the transition if its alarms exceed the limits. */
-export function withAlarms(
-  decision: Decision<Ran>,
-  changes: AlarmChanges | undefined,
-  current: Pick<Current, "tag"> | undefined,
-  { version, ...writer }: Writer,
-): Decision<Ran> {
-  if (decision.kind !== "write") return decision;
-  if (changes === undefined && current?.tag === undefined && version === 1) return decision;
-  const alarms = new Map(Object.entries(alarmsIn(current?.tag)));
-  for (const [name, alarm] of Object.entries(changes ?? {})) {
-    alarms.delete(name);
-    if (alarm !== null) alarms.set(name, { ...alarm, ...writer });
-  }
-  const tag = tagOf(version, Object.fromEntries(alarms));
-  const problem = problemOf(alarms.size, tag);
-  if (problem === undefined) return { ...decision, tag };
-  return { kind: "keep", output: { kind: "rejected", message: `the instance would have ${problem}`, isMistake: true } };
-}
-
-function problemOf(count: number, tag: string | undefined): string | undefined {
-  if (count > alarmsMax) return `${count} alarms; at most ${alarmsMax} are allowed`;
-  const { length } = tag ?? "";
-  if (length <= charactersMax) return undefined;
-  return `alarms of ${length} characters with their inputs; at most ${charactersMax} are allowed`;
-}
-
-/** The tag with all of its alarms attributed to this user. */
-export function setBy(tag: string, by: string): string | undefined {
-  const alarms = Object.entries(alarmsIn(tag)).map(([name, alarm]) => [name, { ...alarm, by }] as const);
-  return tagOf(versionIn(tag), Object.fromEntries(alarms));
+/** The tag with all of its alarms, messages and effects attributed to this user. */
+export function setBy(text: string, by: string): string | undefined {
+  const { alarms = none, outbox = [], effects = [], ...others } = parseTag(text);
+  return encodeTag({
+    ...others,
+    alarms: Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, by }])),
+    outbox: outbox.map((message) => ({ ...message, by })),
+    effects: effects.map((effect) => ({ ...effect, by })),
+  });
 }
 
 /**
@@ -86,18 +147,7 @@ export function withoutAlarm(
   name: string,
   expected: PendingAlarm,
 ): { readonly tag: string | undefined } | undefined {
-  const { [name]: alarm, ...others } = alarmsIn(tag);
-  return alarm !== undefined && isSameAlarm(alarm, expected) ? { tag: tagOf(versionIn(tag), others) } : undefined;
-}
-
-function tagOf(version: number, alarms: Readonly<Record<string, PendingAlarm>>): string | undefined {
-  const isQuiet = Object.keys(alarms).length === 0;
-  if (isQuiet && version === 1) return undefined;
-  const tag: Tag = { ...(version === 1 ? {} : { version }), ...(isQuiet ? {} : { alarms }) };
-  return JSON.stringify(tag);
-}
-
-/** An alarm with the name that its machine gave it. */
-export interface NamedAlarm extends PendingAlarm {
-  readonly name: string;
+  const { [name]: alarm, ...alarms } = alarmsIn(tag);
+  const remaining = () => ({ tag: encodeTag({ ...parseTag(tag), alarms }) });
+  return alarm !== undefined && isSameAlarm(alarm, expected) ? remaining() : undefined;
 }

@@ -1,14 +1,40 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 
 /** The result of a transition: its output as JSON, or the reason that it was not applied. */
-export type Ran = { readonly kind: "applied"; readonly output: string } | Rejection | RunnerRejection | Outdated;
+export type Ran = Committed | Rejection | RunnerRejection | Outdated | Full;
 
-/** A newer version of the machine wrote the state, so this version must not change it (R30). */
+interface Committed {
+  readonly kind: "applied";
+  readonly output: string;
+  /** The instance has no state afterwards, even if its register remains for undelivered messages. */
+  readonly isAbsent?: true;
+}
+
+/** The instance has too much pending work for this transition, which may succeed after some of it has finished. */
+export interface Full {
+  readonly kind: "rejected";
+  readonly message: string;
+  readonly isFull: true;
+}
+
+/**
+ * The transition must wait for an update. A newer version of the machine wrote the state, so this version must not
+ * change it (R30), or, with `isLevel`, the cluster's format level is too low for the result.
+ */
 export interface Outdated {
   readonly kind: "rejected";
   readonly message: string;
   readonly isOutdated: true;
+  readonly isLevel?: true;
 }
+
+export const levelTooLow: Outdated = {
+  kind: "rejected",
+  message:
+    "the cluster's format level does not support messages, effects or deletion by a transition; run quorate upgrade",
+  isOutdated: true,
+  isLevel: true,
+};
 
 export function outdated(written: number, here: number): Outdated {
   const message = `the state was written by version ${written} of the machine, but this node runs version ${here}`;

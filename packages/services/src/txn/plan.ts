@@ -3,6 +3,7 @@ import { type Moment, decodeState } from "@quorate/machine";
 import { type Current, type Decision, Unready } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
+import { deleted, parseTag, withState } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { type ServiceError, invalid } from "../base/error.ts";
 import { checkText, checkedValue, registerOfKey } from "../kv/kv.ts";
@@ -104,7 +105,12 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
   await Promise.all([...Map.groupBy(ids, (id) => id)].map(([id, puts]) => pruneLease(node, id, puts.length, deadline)));
 }
 
-function comparisonOf(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
+function comparisonOf(node: TxnContext, comparison: TxnComparison): Comparison {
+  const { register, holds } = registerComparison(node, comparison);
+  return { register, holds: comparison.key === "" ? (current) => holds(withState(current)) : holds };
+}
+
+function registerComparison(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
     throw invalid("compare", "a comparison must name either a key, or a state machine and an instance id");
   }
@@ -168,14 +174,12 @@ async function operationOf(
           "a delete in a transaction cannot have `if_revision`; add a comparison of the revision instead",
         );
       }
-      const { kind } = step;
-      const register =
-        kind === "delete" ? registerOfKey(step.key) : registerOf(machineNamed(node, step.machine), step.id);
+      if (step.kind === "deleteState") return stateDeletion(registerOf(machineNamed(node, step.machine), step.id));
       return {
-        register,
+        register: registerOfKey(step.key),
         mayChange: true,
         make: (current) => ({
-          answer: { kind, deleted: current === undefined ? 0 : 1 },
+          answer: { kind: "delete", deleted: current === undefined ? 0 : 1 },
           write: { payload: undefined },
         }),
       };
@@ -185,7 +189,8 @@ async function operationOf(
       return {
         register: registerOf(machine, step.id),
         mayChange: false,
-        make: async (current) => {
+        make: async (stored) => {
+          const current = withState(stored);
           const { revision, version } = placeOf(current);
           const payload = await presentPayload(node, machine, step.id, current);
           const stateJson = JSON.stringify(decodeState(machine, payload));
@@ -202,6 +207,19 @@ async function operationOf(
     default:
       return unreachable(step);
   }
+}
+
+function stateDeletion(register: string): Operation {
+  return {
+    register,
+    mayChange: true,
+    make: (stored) => {
+      const current = withState(stored);
+      if (current === undefined) return { answer: { kind: "deleteState", deleted: 0 } };
+      const { payload, tag } = deleted(parseTag(current.tag));
+      return { answer: { kind: "deleteState", deleted: 1 }, write: { payload, tag } };
+    },
+  };
 }
 
 function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
@@ -237,8 +255,8 @@ function momentIn(text: string): Moment {
 }
 
 function transitionOf(node: TxnContext, { machine, register, place, step }: Prepared, isPreview: boolean): Operation {
-  const change = machine.change(place.id, step);
-  const moment = isPreview ? momentOf(step) : undefined;
+  const change = machine.change(place.id, step, node);
+  const moment = isPreview ? momentOf(step, place.id) : undefined;
   const seen = moment === undefined ? {} : { moment: textOf(moment) };
   return {
     register,
@@ -247,7 +265,13 @@ function transitionOf(node: TxnContext, { machine, register, place, step }: Prep
       const decision = await decided(change, current);
       const { output } = decision;
       if (output.kind === "rejected") return () => rejected(node, place, output);
-      const answer = { kind: "execute", outputJson: output.output, ...placeOf(current), ...seen } as const;
+      const answer = {
+        kind: "execute",
+        outputJson: output.output,
+        ...placeOf(output.isAbsent === true ? undefined : current),
+        ...seen,
+      } as const;
+      if (decision.kind === "delete") return { answer, write: { payload: undefined } };
       return decision.kind === "write"
         ? { answer, write: { payload: decision.payload, tag: decision.tag } }
         : { answer };

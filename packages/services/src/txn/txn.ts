@@ -191,7 +191,8 @@ async function resolve(
       tags.delete(register);
       if (made.write.tag !== undefined) tags.set(register, made.write.tag);
     }
-    const after = made.write && written(before, made.write.payload, undefined);
+    const isAbsent = register.startsWith("machine/") && made.write?.payload?.length === 0;
+    const after = made.write === undefined || isAbsent ? undefined : written(before, made.write.payload, undefined);
     const answer = after === undefined ? made.answer : { ...made.answer, revision: "", version: after.version };
     results.push(answer);
     bytes += answerBytes(answer);

@@ -1,0 +1,108 @@
+import type { Change } from "@quorate/replica";
+import { agreedTime, momentAt } from "../base/agreed-time.ts";
+import { ServiceError } from "../base/error.ts";
+import type { MachineContext } from "./context.ts";
+import { stepOf } from "./job.ts";
+import type { EffectSource } from "./tag.ts";
+import type { Ran } from "./transition-result.ts";
+
+/** The retry delay for a transition that was not attempted because similar ones had to be killed. */
+export const untriedMs = 3_000;
+/** The retry delay for a call that only another node may have the code for. */
+export const elsewhereMs = 10_000;
+/** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */
+export const updateMsMax: number = 60 * 60_000;
+
+/** A transition that an alarm, a message or the result of an effect calls. It may be internal. */
+export interface InternalCall {
+  readonly machine: string;
+  readonly id: string;
+  readonly transition: string;
+  /** JSON. */
+  readonly input?: string | undefined;
+  /** The id of the user with whose permissions the transition runs (R27). */
+  readonly by?: string | undefined;
+  /** The fingerprint of the machine that created the call. */
+  readonly code: string;
+  /** When the call became due, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Set for the result of an effect. The input is then dropped if the transition takes none. */
+  readonly effect?: EffectSource | undefined;
+  /** Names the caller in the audit log, such as "an alarm". */
+  readonly from?: string;
+}
+
+/** The transition as a change of its instance, a delay before the next try, or the reason why it can never run. */
+export type PreparedCall =
+  | { readonly kind: "ready"; readonly change: Change<Ran> }
+  | { readonly kind: "later"; readonly retryMs: number }
+  | {
+      readonly kind: "failed";
+      readonly reason:
+        | "PERMISSION_DENIED"
+        | "UNKNOWN_MACHINE"
+        | "UNKNOWN_TRANSITION"
+        | "INVALID_ARGUMENT"
+        | "TRANSITION_FAILED";
+      readonly message: string;
+    };
+
+/** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
+export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
+  const { machine: name, id, transition, by, effect } = call;
+  const register = `machine/${name}/${id}`;
+  if (by !== undefined && !(await node.access.mayExecute(by, register))) {
+    const from = call.from ?? (effect === undefined ? "an alarm or message" : "an effect");
+    node.access.audit.refused({ user: by, from, call: transition, on: register }, "PERMISSION_DENIED");
+    const message = `the user who started this work may not execute transitions of ${name} ${JSON.stringify(id)}`;
+    return { kind: "failed", reason: "PERMISSION_DENIED", message };
+  }
+  const machine = node.machines.get(name);
+  if (machine === undefined) {
+    const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
+    return unlessElsewhere(node, call, { kind: "failed", reason: "UNKNOWN_MACHINE", message });
+  }
+  const isIgnored = effect !== undefined && machine.transitions[transition] === false;
+  const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
+  const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
+  if (check.kind === "ok") {
+    const moment = await momentAt(node, deadline);
+    const step = stepOf(transition, check.input, effect === undefined ? moment : { ...moment, effect }, by);
+    return { kind: "ready", change: machine.change(id, step, node) };
+  }
+  if (check.kind === "rejected") {
+    if (check.isUntried) return { kind: "later", retryMs: untriedMs };
+    return { kind: "failed", reason: "TRANSITION_FAILED", message: `${name}.${transition} failed: ${check.message}` };
+  }
+  return unlessElsewhere(
+    node,
+    call,
+    check.kind === "invalid-input"
+      ? {
+          kind: "failed",
+          reason: "INVALID_ARGUMENT",
+          message: `invalid input for ${name}.${transition}: ${check.message}`,
+        }
+      : {
+          kind: "failed",
+          reason: "UNKNOWN_TRANSITION",
+          message: `state machine ${name} has no transition ${JSON.stringify(transition)}`,
+        },
+  );
+}
+
+/**
+ * During a rolling update, only some nodes have the code that created a call. The creator of a message is another
+ * machine than its receiver, so any loaded machine may match.
+ */
+function unlessElsewhere(node: MachineContext, { code, at }: InternalCall, failure: PreparedCall): PreparedCall {
+  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === code);
+  return !hasCode && agreedTime(node) < at + updateMsMax ? { kind: "later", retryMs: elsewhereMs } : failure;
+}
+
+function tooBusy(): ServiceError {
+  return new ServiceError(
+    "OVERLOADED",
+    "timed out running an alarm, message or effect result, because the process that runs state machines is overloaded",
+  );
+}

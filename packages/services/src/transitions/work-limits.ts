@@ -1,0 +1,51 @@
+import type { Tag } from "./tag.ts";
+
+// The limits of the alarms, messages and effects of one instance. Pure.
+
+/** The first format level at which every member preserves messages and effects, and honours `delete`. */
+export const workLevel = 4;
+
+const alarmsMax = 100;
+/** The alarms are sent in every message that carries the state, and must fit in the same frame. */
+const alarmCharactersMax = 64 * 1024;
+const messagesMax = 1_000;
+const effectsMax = 100;
+const workBytesMax = 256 * 1024;
+/** Leaves room in a transaction for the names of its registers and for the cause of a failure. */
+const reservedBytes = 16 * 1024;
+
+/** Describes the limit that these alarms exceed, if any. */
+export function alarmExcess({ alarms = {} }: Tag): string | undefined {
+  const count = Object.keys(alarms).length;
+  if (count > alarmsMax) return `${count} alarms; at most ${alarmsMax} are allowed`;
+  const { length } = JSON.stringify(alarms);
+  if (length <= alarmCharactersMax) return undefined;
+  return `alarms of ${length} characters with their inputs; at most ${alarmCharactersMax} are allowed`;
+}
+
+/** Describes the limit that these messages and effects exceed, if any. */
+export function workExcess({ outbox = [], effects = [] }: Tag, valueBytesMax: number): string | undefined {
+  if (outbox.length > messagesMax) return `${outbox.length} undelivered messages; at most ${messagesMax} are allowed`;
+  if (effects.length > effectsMax) return `${effects.length} pending effects; at most ${effectsMax} are allowed`;
+  const bytes = Buffer.byteLength(JSON.stringify([outbox, effects]));
+  const bytesMax = Math.min(workBytesMax, Math.floor(valueBytesMax / 2));
+  if (bytes <= bytesMax) return undefined;
+  return `messages and effects of ${bytes} bytes with their inputs; at most ${bytesMax} are allowed`;
+}
+
+/** The size of an instance's register. */
+export function instanceBytes(payload: Uint8Array | undefined, tag: string | undefined): number {
+  return (payload?.length ?? 0) + Buffer.byteLength(tag ?? "");
+}
+
+/** Describes the excess if an instance with pending work is too large for the transactions that remove that work. */
+export function sizeExcess(bytes: number, valueBytesMax: number): string | undefined {
+  const bytesMax = valueBytesMax - Math.min(reservedBytes, Math.floor(valueBytesMax / 4));
+  if (bytes <= bytesMax) return undefined;
+  return `a state and pending work of ${bytes} bytes in total; at most ${bytesMax} are allowed`;
+}
+
+/** Whether the tag holds a message or an effect. */
+export function hasWork({ outbox = [], effects = [] }: Tag): boolean {
+  return outbox.length > 0 || effects.length > 0;
+}
