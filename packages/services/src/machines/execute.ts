@@ -167,10 +167,12 @@ export async function readState(
 /** The stored state of an instance, migrated if an earlier machine version wrote it (R30). */
 export async function presentPayload(
   node: MachineContext,
-  machine: HostedMachine,
+  held: HostedMachine,
   id: string,
   current: Pick<Current, "payload" | "tag"> | undefined,
 ): Promise<Uint8Array | undefined> {
+  // A watch holds its machine for long, and `quorate dev` may replace the code meanwhile.
+  const machine = node.machines.get(held.name) ?? held;
   const version = versionIn(current?.tag);
   if (current === undefined || version === machine.version) return current?.payload;
   const place = { machine: machine.name, transition: "migrate", id };

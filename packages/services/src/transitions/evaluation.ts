@@ -143,7 +143,9 @@ class Evaluation {
   }
 
   #takes({ machine }: Remote): boolean {
-    return this.#isOpen && machine.isForwarded === this.#evaluator.isForwarded;
+    const { isForwarded, fingerprint } = this.#evaluator;
+    // `quorate dev` replaces the code while operations are pending.
+    return this.#isOpen && machine.isForwarded === isForwarded && machine.fingerprint === fingerprint;
   }
 
   async #make(start: Content | undefined): Promise<Content | undefined> {

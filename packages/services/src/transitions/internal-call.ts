@@ -60,7 +60,10 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   const machine = node.machines.get(name);
   if (machine === undefined) {
     const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
-    return unlessElsewhere(node, call, { kind: "failed", reason: "UNKNOWN_MACHINE", message });
+    // The sender's node had the machine, so another node is likely to have it now.
+    return isRollingOut(node, call)
+      ? { kind: "later", retryMs: elsewhereMs }
+      : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
   const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
@@ -95,9 +98,15 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
  * During a rolling update, only some nodes have the code that created a call. The creator of a message is another
  * machine than its receiver, so any loaded machine may match.
  */
-function unlessElsewhere(node: MachineContext, { code, at }: InternalCall, failure: PreparedCall): PreparedCall {
-  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === code);
-  return !hasCode && agreedTime(node) < at + updateMsMax ? { kind: "later", retryMs: elsewhereMs } : failure;
+function unlessElsewhere(node: MachineContext, call: InternalCall, failure: PreparedCall): PreparedCall {
+  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === call.code);
+  return !hasCode && node.isSoleCode !== true && isRollingOut(node, call)
+    ? { kind: "later", retryMs: elsewhereMs }
+    : failure;
+}
+
+function isRollingOut(node: MachineContext, { at }: InternalCall): boolean {
+  return agreedTime(node) < at + updateMsMax;
 }
 
 function tooBusy(): ServiceError {
