@@ -4,7 +4,6 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
 import { FakeNode, Refusal, never, unusedUrl } from "./fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
-import { now } from "./wait.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -62,10 +61,10 @@ describe("a deadline", () => {
     node.on["Put"] = () => {
       throw new Refusal(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied");
     };
-    const startedAt = now();
+    const startedAt = performance.now();
     const error = await failureOf(clientOf([node], { timeoutMs: 700 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied", retryable: true });
-    expect(now() - startedAt).toBeLessThan(1_200);
+    expect(performance.now() - startedAt).toBeLessThan(1_200);
     expect(node.count("Put")).toBeLessThan(15);
   });
 });
@@ -83,10 +82,10 @@ describe("a signal", () => {
   it("that fires while a connection is awaited leaves nothing applied, and rejects at once", async () => {
     const stop = new AbortController();
     const failure = failureOf(clientOf([await muteUrl()]).put("k", "v", { signal: stop.signal }));
-    const firedAt = now();
+    const firedAt = performance.now();
     stop.abort(why);
     expect(await failure).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: why });
-    expect(now() - firedAt).toBeLessThan(900);
+    expect(performance.now() - firedAt).toBeLessThan(900);
   });
 
   it("that fires while the node proves that it is alive leaves nothing applied", async () => {
@@ -107,7 +106,7 @@ describe("a signal", () => {
     let firedAt = 0;
     node.on["Put"] = () => {
       const fire = (): void => {
-        firedAt = now();
+        firedAt = performance.now();
         stop.abort(why);
       };
       // By then the pauses between attempts are so long that this is in the middle of one.
@@ -116,7 +115,7 @@ describe("a signal", () => {
     };
     const error = await failureOf(clientOf([node]).put("k", "v", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: why });
-    expect(now() - firedAt).toBeLessThan(200);
+    expect(performance.now() - firedAt).toBeLessThan(200);
     expect(node.count("Put")).toBe(5);
   });
 
@@ -126,7 +125,7 @@ describe("a signal", () => {
     let firedAt = 0;
     const ended = new Promise<void>((resolve) => {
       node.on["Put"] = async (_request, { cancelled }) => {
-        firedAt = now();
+        firedAt = performance.now();
         stop.abort(why);
         await cancelled;
         resolve();
@@ -137,7 +136,7 @@ describe("a signal", () => {
     const client = clientOf([node], { timeoutMs: 60_000 });
     const error = await failureOf(client.put("k", "v", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown", retryable: false, cause: why });
-    expect(now() - firedAt).toBeLessThan(900);
+    expect(performance.now() - firedAt).toBeLessThan(900);
     // A session goes on: there is no call that could be ended.
     if (!FakeNode.hasSessions) await ended;
   });

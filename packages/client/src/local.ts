@@ -13,6 +13,7 @@ export { http2Transport } from "./connection/http2-transport.ts";
 export type { TraceHeaders } from "./connection/tracing.ts";
 export type { ConnectAttempt, Connection, Transport } from "./connection/transport.ts";
 export type { LocalNode } from "./operations/local.ts";
+export type { Platform, Timer } from "./platform.ts";
 export type { LocalWatch, WatchableNode } from "./watching/local.ts";
 export type { Target, Told } from "./watching/source.ts";
 
@@ -52,10 +53,17 @@ export interface TransportOptions {
   readonly discovery?: boolean;
 }
 
+/** A client on a custom transport. */
+export interface TransportConnection extends LocalConnection {
+  /** The IDs of the leases that the client renews automatically. */
+  readonly renewedLeases: ReadonlySet<string>;
+}
+
 /** Creates a client that sends every call through `transport` instead of HTTP/2. */
-export function connectWith(transport: Transport, options: TransportOptions): LocalConnection {
+export function connectWith(transport: Transport, options: TransportOptions): TransportConnection {
   const runner = new Runner(options.endpoints, undefined, options.timeoutMs, transport, options.discovery);
-  return connectionOf(runner, clientOf(runner, runner, new NetworkSource(runner)));
+  const client = clientOf(runner, runner, new NetworkSource(runner));
+  return { ...connectionOf(runner, client), renewedLeases: runner.renewedLeases };
 }
 
 function connectionOf(runner: Runner, client: Client): LocalConnection {

@@ -10,7 +10,6 @@ import { requireUrlArgument } from "./input/url.ts";
 import { requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status as codes } from "./status.ts";
-import { now } from "./wait.ts";
 
 /** The status of tombstone garbage collection on one node. */
 export interface CollectionStatus {
@@ -147,11 +146,11 @@ export class Nodes {
       const known = this.runner.find(url);
       const node = known ?? new Endpoint(url, this.runner.transport);
       try {
-        const deadline = now() + timeoutMs;
+        const deadline = this.runner.platform.now() + timeoutMs;
         const connection = await node.connected(timeoutMs, stop);
         if (connection === "stopped") throw interruption("not-applied");
         if (connection !== "ready") throw await this.silent(url, connection === "failed");
-        const answer = await node.unary(method, request, deadline - now(), stop);
+        const answer = await node.unary(method, request, deadline - this.runner.platform.now(), stop);
         if (answer.kind === "answered") return answer.response;
         if (answer.kind === "refused") throw judge(answer.error, "read", url).error;
         throw answer.kind === "stopped"

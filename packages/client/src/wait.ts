@@ -1,4 +1,5 @@
 import { offAbort, onAbort } from "./abort.ts";
+import type { Platform } from "./platform.ts";
 
 /** The result of a wait: the promise's value, a timeout (`late`), or an aborted signal (`stopped`). */
 export type Waited<Value> =
@@ -7,30 +8,30 @@ export type Waited<Value> =
   | { readonly kind: "stopped" };
 
 /** Waits for a promise until the timeout expires or the signal is aborted. The promise must not reject. */
-export function within<Value>(promise: Promise<Value>, limitMs: number, signal: AbortSignal): Promise<Waited<Value>> {
+export function within<Value>(
+  platform: Platform,
+  promise: Promise<Value>,
+  limitMs: number,
+  signal: AbortSignal,
+): Promise<Waited<Value>> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve({ kind: "stopped" });
       return;
     }
     const finish = (waited: Waited<Value>): void => {
-      clearTimeout(timer);
+      platform.clear(timer);
       offAbort(signal, stop);
       resolve(waited);
     };
     const stop = (): void => finish({ kind: "stopped" });
-    const timer = setTimeout(() => finish({ kind: "late" }), Math.max(0, limitMs));
+    const timer = platform.setTimeout(() => finish({ kind: "late" }), Math.max(0, limitMs));
     onAbort(signal, stop);
     void promise.then((value) => finish({ kind: "value", value }));
   });
 }
 
 /** Sleeps for the given time, or until the signal is aborted. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await within(new Promise<never>(() => {}), ms, signal);
-}
-
-/** The monotonic clock, in milliseconds. */
-export function now(): number {
-  return performance.now();
+export async function pause(platform: Platform, ms: number, signal: AbortSignal): Promise<void> {
+  await within(platform, new Promise<never>(() => {}), ms, signal);
 }

@@ -39,7 +39,7 @@ export const time: readonly Mutant[] = [
       {
         file: "packages/client/src/leases/lease.ts",
         from: "if (!this.isOver) this.sentAt = sentAt;",
-        to: "if (!this.isOver) this.sentAt = { ...sentAt, ...moment() };",
+        to: "if (!this.isOver) this.sentAt = { ...sentAt, ...moment(this.runner.platform) };",
       },
     ],
     killer: scripted(
@@ -54,8 +54,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/client/src/leases/lease.ts",
-        from: "return Math.max(now() - steadyMs, Date.now() - wallMs);",
-        to: "return Math.max(now() - steadyMs, 0 * wallMs);",
+        from: "return Math.max(platform.now() - steadyMs, platform.wall() - wallMs);",
+        to: "return Math.max(platform.now() - steadyMs, 0 * wallMs);",
       },
     ],
     killer: scripted("packages/client/src/leases/lease.test.ts", "by whichever clock ran further"),

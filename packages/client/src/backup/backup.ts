@@ -11,7 +11,6 @@ import { invalid, requireOptions } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
 
 /** One register (a key, instance, lease or lock) in a backup. */
 export interface BackupEntry {
@@ -161,14 +160,14 @@ class Stream {
       const stream = new Stream(endpoint);
       let isOpen = false;
       const settle = (answer: Answer<Stream>): void => {
-        clearTimeout(timer);
+        endpoint.platform.clear(timer);
         offAbort(signal, stop);
         isOpen = answer.kind === "answered";
         if (!isOpen) stream.leave();
         resolve(answer);
       };
       const stop = (): void => settle({ kind: "stopped", sent: true });
-      const timer = setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
+      const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
       onAbort(signal, stop);
       stream.call = endpoint.begin(path, {
         message: (bytes) => {
@@ -201,13 +200,13 @@ class Stream {
   async next(): Promise<Next> {
     if (this.waiting.length === 0 && this.stopped === undefined) {
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(() => {
+        const timer = this.endpoint.platform.setTimeout(() => {
           this.waiting.push(failure(status.UNAVAILABLE, `the node sent no backup data for ${silenceMs / 1_000} s`));
           this.leave();
           resolve();
         }, silenceMs);
         this.wake = () => {
-          clearTimeout(timer);
+          this.endpoint.platform.clear(timer);
           resolve();
         };
       });
@@ -230,7 +229,7 @@ class Stream {
   };
 
   private take(next: Next): void {
-    this.endpoint.heardAt = now();
+    this.endpoint.heardAt = this.endpoint.platform.now();
     this.waiting.push(next);
     if (this.waiting.length >= waitingMax) this.call?.pause();
     this.wake();

@@ -3,8 +3,9 @@ import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/pr
 import { offAbort, onAbort } from "../abort.ts";
 import type { Kind } from "../failure.ts";
 import { answerReserveMs, avoidForeignMs, avoidMs, reconnectMs, signMs, trustMs } from "../limits.ts";
+import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
-import { now, within } from "../wait.ts";
+import { within } from "../wait.ts";
 import { type Call, type CallEvents, failure } from "./call.ts";
 import type { Answer, Method } from "./method.ts";
 import { type Unanswered, SessionCall } from "./session-call.ts";
@@ -16,7 +17,8 @@ import { type Answered, callUnary } from "./unary-call.ts";
 /** A node's URL, the connection to it, and the client's view of its health. */
 export class Endpoint {
   readonly url: string;
-  /** When the last message from the node arrived, by {@link now}. */
+  readonly platform: Platform;
+  /** When the last message from the node arrived, by the monotonic clock. */
   heardAt: number = Number.NEGATIVE_INFINITY;
   /** Whether the node has reported the expected cluster id on this connection. */
   familiar = false;
@@ -41,6 +43,7 @@ export class Endpoint {
   constructor(url: string, transport: Transport) {
     this.url = url;
     this.transport = transport;
+    this.platform = transport.platform ?? nodePlatform;
   }
 
   /** The connection that new calls use, if there is one. */
@@ -50,19 +53,19 @@ export class Endpoint {
 
   /** Records a successful response. */
   worked(): void {
-    this.heardAt = now();
+    this.heardAt = this.platform.now();
     if (!this.leaving) this.avoidUntil = Number.NEGATIVE_INFINITY;
   }
 
   /** Records that the node did not respond or could not serve a request. */
   failed(): void {
-    this.avoidUntil = Math.max(this.avoidUntil, now() + avoidMs);
+    this.avoidUntil = Math.max(this.avoidUntil, this.platform.now() + avoidMs);
   }
 
   /** Records that the node belongs to a different cluster. */
   foreign(): void {
     this.familiar = false;
-    this.avoidUntil = Math.max(this.avoidUntil, now() + avoidForeignMs);
+    this.avoidUntil = Math.max(this.avoidUntil, this.platform.now() + avoidForeignMs);
   }
 
   /** Records that the node has reported that it no longer serves requests. */
@@ -75,13 +78,13 @@ export class Endpoint {
     if (this.retired) return "failed";
     if (this.connection?.isOpen === true) return "ready";
     if (this.opening === undefined) {
-      if (now() < this.connectAt) return "failed";
+      if (this.platform.now() < this.connectAt) return "failed";
       this.forget();
       this.open();
     }
     const { opening } = this;
     if (opening === undefined) return "failed";
-    const waited = await within(opening.ready, limitMs, signal);
+    const waited = await within(this.platform, opening.ready, limitMs, signal);
     if (waited.kind !== "value") return waited.kind;
     return waited.value === undefined || this.retired ? "failed" : "ready";
   }
@@ -111,7 +114,7 @@ export class Endpoint {
   ): Promise<Answer<Answered>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
-    const endBy = now() + limitMs;
+    const endBy = this.platform.now() + limitMs;
     if (this.sessionSupports(operation)) {
       const session = this.opened(connection);
       const answer = await waitFor(
@@ -123,7 +126,7 @@ export class Endpoint {
       );
       if (answer.kind !== "unsupported") return answer;
     }
-    return callUnary(this, operation, endBy - now(), signal);
+    return callUnary(this, operation, endBy - this.platform.now(), signal);
   }
 
   /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
@@ -153,7 +156,7 @@ export class Endpoint {
     if (connection === undefined || this.retired || signal.aborted) return Promise.resolve({ kind: "unsent" });
     return new Promise((resolve) => {
       const finish = (answer: Answer<undefined>): void => {
-        clearTimeout(timer);
+        this.platform.clear(timer);
         offAbort(signal, stop);
         resolve(answer);
       };
@@ -161,7 +164,7 @@ export class Endpoint {
       const nodeMs = Math.max(1, Math.floor(limitMs - Math.min(answerReserveMs, limitMs / 4)));
       const events: CallEvents = {
         message: (bytes) => {
-          this.heardAt = now();
+          this.heardAt = this.platform.now();
           onMessage(responseDeserialize(bytes));
         },
         ended: (how) => {
@@ -175,7 +178,7 @@ export class Endpoint {
         call.cancel();
       };
       const stop = (): void => end("stopped");
-      const timer = setTimeout(() => end("late"), Math.max(0, limitMs));
+      const timer = this.platform.setTimeout(() => end("late"), Math.max(0, limitMs));
       onAbort(signal, stop);
       call.write(requestSerialize(request));
       call.end();
@@ -212,7 +215,7 @@ export class Endpoint {
       this.calm?.();
       this.connection?.retire();
       this.connection = connection;
-      if (connection === undefined) this.connectAt = now() + reconnectMs;
+      if (connection === undefined) this.connectAt = this.platform.now() + reconnectMs;
       if (this.retired) connection?.retire();
     });
   }
@@ -225,18 +228,20 @@ export class Endpoint {
   private doubt(connection: Connection): void {
     if (this.calm !== undefined || connection !== this.connection) return;
     let rival: ConnectAttempt | undefined;
-    const timer = setTimeout(() => {
-      rival = this.transport.connect(this.url);
-      void rival.ready.then((next) => {
-        if (this.calm !== calm) return next?.destroy();
-        this.calm = undefined;
-        if (next !== undefined) this.replace(next);
-      });
-    }, signMs).unref();
+    const timer = this.platform
+      .setTimeout(() => {
+        rival = this.transport.connect(this.url);
+        void rival.ready.then((next) => {
+          if (this.calm !== calm) return next?.destroy();
+          this.calm = undefined;
+          if (next !== undefined) this.replace(next);
+        });
+      }, signMs)
+      .unref();
     const calm = (): void => {
       if (this.calm !== calm) return;
       this.calm = undefined;
-      clearTimeout(timer);
+      this.platform.clear(timer);
       rival?.cancel();
     };
     this.calm = calm;
@@ -265,8 +270,8 @@ export class Endpoint {
     if (this.session !== undefined) return this.session;
     // Events from the session of a previous connection do not apply to the current one.
     const isCurrent = (): boolean => connection === this.connection;
-    const session: Session = new Session(connection, {
-      heard: () => (this.heardAt = now()),
+    const session: Session = new Session(this.platform, connection, {
+      heard: () => (this.heardAt = this.platform.now()),
       hinted: (url) => (this.ownerUrl = url),
       silent: () => {
         if (isCurrent()) this.failed();

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { nodePlatform } from "../platform.ts";
 import type { Connection } from "./transport.ts";
 import { sessionIdleMs } from "../limits.ts";
 import { SessionCall, type Unanswered } from "./session-call.ts";
@@ -38,7 +39,7 @@ it("drops expired calls while the stream is blocked, so that the idle session cl
   const closed = vi.fn<() => void>();
   const unheard = (): void => {};
   const events = { heard: unheard, silent: unheard, doubted: unheard, draining: unheard, closed, ended: unheard };
-  const session: Session = new Session(connection, {
+  const session: Session = new Session(nodePlatform, connection, {
     ...events,
     hinted: unheard,
     outdated: () => {},

@@ -1,5 +1,6 @@
 import { WireWriter, hasWriteOptions, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionHeader } from "@quorate/protos/contract";
+import type { Platform, Timer } from "../platform.ts";
 import { failure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
 import type { Connection } from "./transport.ts";
@@ -17,7 +18,6 @@ import {
 import { SessionCall, sizeOf } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceHeadersOf } from "./tracing.ts";
-import { now } from "../wait.ts";
 
 /** The prefix of a gRPC message: a compression flag and the length. */
 const frameHeaderBytes = 5;
@@ -50,6 +50,7 @@ export interface SessionEvents {
 
 /** The client side of one `Session.Operate` stream. All calls of one event loop turn are sent in one message. */
 export class Session {
+  private readonly platform: Platform;
   private readonly connection: Connection;
   private readonly events: SessionEvents;
   private readonly stream: Call;
@@ -65,13 +66,15 @@ export class Session {
   private scheduled = false;
   private blocked = false;
   private state: "open" | "closed" | "ended" = "open";
-  private usedAt: number = now();
+  private usedAt: number;
   private heardAt: number = Number.NEGATIVE_INFINITY;
-  private timer: NodeJS.Timeout | undefined;
-  private doubt: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
+  private doubt: Timer | undefined;
   private wakeAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(connection: Connection, events: SessionEvents) {
+  constructor(platform: Platform, connection: Connection, events: SessionEvents) {
+    this.platform = platform;
+    this.usedAt = platform.now();
     this.connection = connection;
     this.events = events;
     this.stream = connection.call(operatePath, undefined, {
@@ -93,7 +96,7 @@ export class Session {
   /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
   send(call: SessionCall, limitMs: number): void {
     if (this.connection.isProxied && !this.reserve(call)) return this.passOn(call, limitMs);
-    this.usedAt = now();
+    this.usedAt = this.platform.now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
     call.deadline = this.usedAt + limitMs;
@@ -104,7 +107,7 @@ export class Session {
     if (this.usedAt + next < this.wakeAt) this.wake(this.usedAt + next);
     if (this.scheduled || this.blocked) return;
     this.scheduled = true;
-    setImmediate(() => {
+    this.platform.defer(() => {
       this.scheduled = false;
       this.renewCalls();
       this.flush();
@@ -125,7 +128,7 @@ export class Session {
 
   /** Sends the pending reads on another session as well. The first response wins. */
   repeatReads(other: Session): void {
-    const time = now();
+    const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
       const answered = (answer: SessionAnswer, header: SessionHeader | null): void => {
@@ -177,7 +180,7 @@ export class Session {
 
   private flush(): void {
     const { queue, writer } = this;
-    const time = now();
+    const time = this.platform.now();
     let taken = 0;
     while (taken < queue.length && !this.blocked && this.state !== "ended") {
       const call = queue[taken++];
@@ -201,7 +204,7 @@ export class Session {
   }
 
   private receive(message: Buffer): void {
-    this.heardAt = now();
+    this.heardAt = this.platform.now();
     this.events.heard();
     // A decoding error ends the stream, because the responses in the message are lost.
     const { header, responses, draining, ownerUrl } = readResponses(message);
@@ -237,8 +240,8 @@ export class Session {
   private end(how: Ended): void {
     if (this.state === "open") this.events.closed();
     this.state = "ended";
-    clearTimeout(this.timer);
-    clearTimeout(this.doubt);
+    this.platform.clear(this.timer);
+    this.platform.clear(this.doubt);
     const isUnsupported = how.kind === "error" && how.code === status.UNIMPLEMENTED;
     const calls = [...this.calls.values()];
     this.calls.clear();
@@ -255,24 +258,26 @@ export class Session {
     return this.calls.delete(call.id);
   }
 
-  private listen(): NodeJS.Timeout {
-    const since = now();
-    return setTimeout(() => {
-      const isWaiting = this.calls.size > 0;
-      this.doubt = isWaiting ? this.listen() : undefined;
-      if (isWaiting && this.heardAt < since) this.events.doubted();
-    }, doubtMs).unref();
+  private listen(): Timer {
+    const since = this.platform.now();
+    return this.platform
+      .setTimeout(() => {
+        const isWaiting = this.calls.size > 0;
+        this.doubt = isWaiting ? this.listen() : undefined;
+        if (isWaiting && this.heardAt < since) this.events.doubted();
+      }, doubtMs)
+      .unref();
   }
 
   private wake(at: number): void {
-    clearTimeout(this.timer);
+    this.platform.clear(this.timer);
     this.wakeAt = at;
-    this.timer = setTimeout(() => this.sweep(), Math.max(0, Math.ceil(at - now())));
+    this.timer = this.platform.setTimeout(() => this.sweep(), Math.max(0, Math.ceil(at - this.platform.now())));
   }
 
   /** Runs on the timer that all calls share: expires calls, detects a silent node, and closes an idle session. */
   private sweep(): void {
-    const time = now();
+    const time = this.platform.now();
     // Expired and cancelled calls must not accumulate while the stream is blocked.
     if (this.blocked) this.queue = this.queue.filter(({ over }) => !over);
     let next = Math.max(this.usedAt, this.calls.size > 0 ? time : 0) + sessionIdleMs;

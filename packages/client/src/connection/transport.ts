@@ -1,8 +1,11 @@
+import type { Platform } from "../platform.ts";
 import type { Call, CallEvents } from "./call.ts";
 import type { TraceHeaders } from "./tracing.ts";
 
 /** Carries all calls of a client to the nodes. The default uses HTTP/2; embedded nodes and the simulator use no sockets. */
 export interface Transport {
+  /** The clocks, timers and randomness of the client. Default: those of Node.js. */
+  readonly platform?: Platform;
   /** Starts connecting to the node at `url`. */
   connect(url: string): ConnectAttempt;
   /**

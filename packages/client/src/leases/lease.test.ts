@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
+import { nodePlatform } from "../platform.ts";
 import { type Lease, beginLease } from "./lease.ts";
 
 /** How each renewal goes: answered after so long, or refused. */
@@ -8,6 +9,8 @@ let renewals: { readonly afterMs: number; readonly reason?: string }[] = [];
 let calls: string[] = [];
 
 const runner = {
+  platform: nodePlatform,
+  renewedLeases: new Set(),
   untilClosed: () => () => {},
   async unary({ name }: { readonly name: string }, { timeoutMs = 1e9 }: { readonly timeoutMs?: number }) {
     calls.push(name);

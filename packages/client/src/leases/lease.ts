@@ -3,8 +3,8 @@ import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
 import { describeValue, invalid, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import type { Platform, Timer } from "../platform.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
 
 /** A lease that the client renews automatically until it is ended or lost. */
 export interface Lease extends AsyncDisposable {
@@ -41,25 +41,25 @@ interface Moment {
   readonly wallMs: number;
 }
 
-function moment(): Moment {
-  return { steadyMs: now(), wallMs: Date.now() };
+function moment(platform: Platform): Moment {
+  return { steadyMs: platform.now(), wallMs: platform.wall() };
 }
 
 /**
  * Uses the larger of the two differences: the monotonic clock stops during system sleep, and the wall clock can be set
  * back.
  */
-function elapsedMs({ steadyMs, wallMs }: Moment): number {
-  return Math.max(now() - steadyMs, Date.now() - wallMs);
+function elapsedMs(platform: Platform, { steadyMs, wallMs }: Moment): number {
+  return Math.max(platform.now() - steadyMs, platform.wall() - wallMs);
 }
 
 /** Creates a lease and starts renewing it. */
 export async function beginLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
   requireOptions(given, "ttlMs");
   const { ttlMs = ttlMsDefault, ...options } = given;
-  const sentAt = moment();
+  const sentAt = moment(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
-  const request = { id: crypto.randomUUID(), ttlMs: requireTtl(ttlMs) };
+  const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
   const granted = await runner.unary({ name: "lease", kind: "read", method: services.Lease.Grant, request }, options);
   return new RenewedLease(runner, granted.id, integer(granted.ttlMs), sentAt);
 }
@@ -75,7 +75,7 @@ export class RenewedLease implements Lease {
   readonly ttlMs: number;
   private readonly runner: Runner;
   private readonly loss = new AbortController();
-  private readonly timer: NodeJS.Timeout;
+  private readonly timer: Timer;
   private readonly forget: () => void;
   /** When the last acknowledged renewal was sent. */
   private sentAt: Moment;
@@ -89,8 +89,9 @@ export class RenewedLease implements Lease {
     this.id = id;
     this.ttlMs = ttlMs;
     this.sentAt = sentAt;
-    this.timer = setInterval(() => this.look(), ttlMs / looks);
+    this.timer = this.runner.platform.setInterval(() => this.look(), ttlMs / looks);
     this.forget = runner.untilClosed("lease", () => this.lose("the client was closed"));
+    runner.renewedLeases.add(id);
   }
 
   get signal(): AbortSignal {
@@ -118,7 +119,7 @@ export class RenewedLease implements Lease {
   }
 
   private get isOver(): boolean {
-    return elapsedMs(this.sentAt) >= safeShare * this.ttlMs;
+    return elapsedMs(this.runner.platform, this.sentAt) >= safeShare * this.ttlMs;
   }
 
   private async revoke(): Promise<void> {
@@ -138,13 +139,14 @@ export class RenewedLease implements Lease {
 
   private look(): void {
     if (this.isOver) this.lose("it could not be renewed in time");
-    else if (!this.isRenewing && elapsedMs(this.sentAt) >= renewShare * this.ttlMs) void this.renew();
+    else if (!this.isRenewing && elapsedMs(this.runner.platform, this.sentAt) >= renewShare * this.ttlMs)
+      void this.renew();
   }
 
   private async renew(): Promise<void> {
     this.isRenewing = true;
-    const sentAt = moment();
-    const timeoutMs = Math.max(1, Math.floor(safeShare * this.ttlMs - elapsedMs(this.sentAt)));
+    const sentAt = moment(this.runner.platform);
+    const timeoutMs = Math.max(1, Math.floor(safeShare * this.ttlMs - elapsedMs(this.runner.platform, this.sentAt)));
     const request = { id: this.id };
     try {
       const method = services.Lease.KeepAlive;
@@ -164,7 +166,8 @@ export class RenewedLease implements Lease {
 
   private lose(why: string, cause?: unknown): void {
     if (this.loss.signal.aborted) return;
-    clearInterval(this.timer);
+    this.runner.platform.clear(this.timer);
+    this.runner.renewedLeases.delete(this.id);
     this.forget();
     this.loss.abort(
       new QuorateError(`lease ${this.id} is no longer valid: ${why}`, {

@@ -47,7 +47,7 @@ export function leasesOf(runner: Runner): Leases {
   return {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
-      const request = { id: crypto.randomUUID(), ttlMs: requireTtl(ttlMs) };
+      const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
       const { id, ...granted } = await runner.unary(
         { name: "grant", kind: "idempotent", method: Grant, request },
         options,

@@ -1,10 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
+import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 
 /** Starts one join per name. Each stays in flight until the test finishes it. */
 function startJoins(names: readonly string[]) {
-  const limiter = new JoinLimiter();
+  const limiter = new JoinLimiter(nodePlatform);
   const started: { readonly name: string; readonly finish: () => void }[] = [];
   const all = names.map((name) =>
     limiter.run(name, 60_000, undefined, () => new Promise<void>((finish) => void started.push({ name, finish }))),

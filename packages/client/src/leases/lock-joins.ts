@@ -1,6 +1,7 @@
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
-import { now, within } from "../wait.ts";
+import type { Platform } from "../platform.ts";
+import { within } from "../wait.ts";
 
 /** The number of concurrent calls that join the queue of one lock, and of all locks. One busy lock leaves room for others. */
 const joinsMax = 32;
@@ -22,6 +23,11 @@ interface Joins {
  */
 export class JoinLimiter {
   private readonly locks = new Map<string | typeof allLocks, Joins>();
+  private readonly platform: Platform;
+
+  constructor(platform: Platform) {
+    this.platform = platform;
+  }
 
   /**
    * Runs `join` when there is room, after `limitMs`, or when the signal is aborted. Its argument tells whether other calls are
@@ -33,10 +39,10 @@ export class JoinLimiter {
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const endsAt = now() + limitMs;
+    const endsAt = this.platform.now() + limitMs;
     // The calls of one lock queue among themselves first, so that a long queue does not delay other locks.
     return this.limit(name, limitMs, signal, (isLockBusy) =>
-      this.limit(allLocks, endsAt - now(), signal, (isBusy) => join(isLockBusy || isBusy)),
+      this.limit(allLocks, endsAt - this.platform.now(), signal, (isBusy) => join(isLockBusy || isBusy)),
     );
   }
 
@@ -50,7 +56,7 @@ export class JoinLimiter {
     this.locks.set(name, joins);
     let room = name === allLocks ? allJoinsMax : joinsMax;
     if (joins.active < room || limitMs <= 0) joins.active++;
-    else await admission(joins, limitMs, signal);
+    else await admission(this.platform, joins, limitMs, signal);
     const { succeeded } = joins;
     try {
       const result = await join(joins.delayed.size > 0);
@@ -70,7 +76,12 @@ export class JoinLimiter {
   }
 }
 
-async function admission(joins: Joins, limitMs: number, signal: AbortSignal | undefined): Promise<void> {
+async function admission(
+  platform: Platform,
+  joins: Joins,
+  limitMs: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   let start = (): void => {};
   const started = new Promise<void>((resolve) => {
     start = () => {
@@ -79,6 +90,6 @@ async function admission(joins: Joins, limitMs: number, signal: AbortSignal | un
     };
   });
   joins.delayed.add(start);
-  await within(started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
+  await within(platform, started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
   start();
 }

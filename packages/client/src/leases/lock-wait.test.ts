@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { Answer } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
+import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 import { type NodeWait, waitOnNode } from "./lock-wait.ts";
 
@@ -19,7 +20,7 @@ function silentNode(isProxied = false) {
     state.waits.push(waitMs);
     return new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "stopped", sent: true })));
   };
-  const endpoint = { current: { isProxied, ping }, unary };
+  const endpoint = { current: { isProxied, ping }, platform: nodePlatform, unary };
   const runner = {
     isDraining: false,
     open: async (_: string, __: unknown, open: Parameters<Runner["open"]>[2]) => {
@@ -65,7 +66,7 @@ it("a call through a proxy is short, because pings do not reach the node", () =>
 });
 
 it("calls join a queue 32 at a time and in order, unless they time out, are cancelled or meet an outage", async () => {
-  const limiter = new JoinLimiter();
+  const limiter = new JoinLimiter(nodePlatform);
   const started = new Map<unknown, PromiseWithResolvers<void>>();
   const run = async (id: unknown, limitMs = Number.POSITIVE_INFINITY, signal?: AbortSignal, name = "a") => {
     const result = Promise.withResolvers<void>();

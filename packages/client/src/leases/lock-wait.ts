@@ -6,7 +6,7 @@ import type { Connection } from "../connection/transport.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { heartbeatMs, silentBeatsMax } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { now } from "../wait.ts";
+import type { Platform, Timer } from "../platform.ts";
 
 /** How long one call waits on the node, which is the most that a node allows. */
 const waitMsMax = 30_000;
@@ -19,7 +19,7 @@ export interface NodeWait<Request, Response> {
   readonly name: string;
   readonly method: Method<Request & { readonly waitMs: number }, Response>;
   readonly request: Request;
-  /** The time, by {@link now}, at which the node should answer at the latest. */
+  /** The time, by the monotonic clock, at which the node should answer at the latest. */
   readonly endsAt?: number;
   /** Ends the wait with the reason of the signal. */
   readonly until?: AbortSignal;
@@ -54,13 +54,16 @@ async function attempt<Request, Response>(
   limitMs: number,
   stop: AbortSignal,
 ): Promise<Answer<Response>> {
-  const connection = endpoint.current;
+  const { current: connection, platform } = endpoint;
   if (connection === undefined || stop.aborted) return { kind: "unsent" };
-  const waitMs = Math.max(0, Math.floor(Math.min(connection.isProxied ? proxiedWaitMs : waitMsMax, endsAt - now())));
+  const waitMs = Math.max(
+    0,
+    Math.floor(Math.min(connection.isProxied ? proxiedWaitMs : waitMsMax, endsAt - platform.now())),
+  );
   const call = new AbortController();
   const cancel = (): void => call.abort();
   let isLate = false;
-  const stopWatching = watchConnection(connection, (isSilent) => {
+  const stopWatching = watchConnection(platform, connection, (isSilent) => {
     isLate = isSilent;
     if (isSilent || runner.isDraining) cancel();
   });
@@ -75,25 +78,28 @@ async function attempt<Request, Response>(
 /** Is told after each heartbeat interval whether the node has failed to answer a ping in time. */
 type Listener = (isSilent: boolean) => void;
 
-const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout }>();
+const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: Timer }>();
 
 /** Pings a connection until the returned function is called. All waits on a connection share the pings. */
-function watchConnection(connection: Connection, listener: Listener): () => void {
-  const heartbeat = heartbeats.get(connection) ?? startHeartbeat(connection);
+function watchConnection(platform: Platform, connection: Connection, listener: Listener): () => void {
+  const heartbeat = heartbeats.get(connection) ?? startHeartbeat(platform, connection);
   heartbeats.set(connection, heartbeat);
   heartbeat.listeners.add(listener);
   return () => {
     heartbeat.listeners.delete(listener);
     if (heartbeat.listeners.size > 0) return;
-    clearInterval(heartbeat.timer);
+    platform.clear(heartbeat.timer);
     heartbeats.delete(connection);
   };
 }
 
-function startHeartbeat(connection: Connection): { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout } {
+function startHeartbeat(
+  platform: Platform,
+  connection: Connection,
+): { readonly listeners: Set<Listener>; readonly timer: Timer } {
   const listeners = new Set<Listener>();
   let beats = 0;
-  const timer = setInterval(() => {
+  const timer = platform.setInterval(() => {
     beats++;
     for (const listener of listeners) listener(beats >= silentBeatsMax);
     if (beats === 1) connection.ping(() => (beats = 0));

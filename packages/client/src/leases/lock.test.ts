@@ -4,6 +4,7 @@ import { QuorateError } from "../error.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import { Runner } from "../operations/runner.ts";
 import { pause } from "../wait.ts";
+import { nodePlatform } from "../platform.ts";
 import { electionOf } from "./election.ts";
 import { beginLease } from "./lease.ts";
 import { KeyValue } from "../kv.ts";
@@ -33,7 +34,7 @@ class Nodes extends Runner {
         (response: object) => ({ kind: "answered", response: { ...response, header: null } }),
         (error: unknown) => ({ kind: "refused", error }),
       );
-    const endpoint = { current: { ping: (onAlive: () => void) => onAlive() }, unary };
+    const endpoint = { current: { ping: (onAlive: () => void) => onAlive() }, platform: nodePlatform, unary };
     const answer = await open(endpoint as never, 1_250, new AbortController().signal);
     if (answer.kind !== "answered") throw (answer as unknown as { error: Error }).error;
     return answer.response as never;
@@ -43,7 +44,7 @@ class Nodes extends Runner {
     calls.push({ name, request });
     const { afterMs = 1, reason, isFinal = false, answer } = plans[name]?.shift() ?? {};
     const stop = signal ?? new AbortController().signal;
-    await pause(Math.min(afterMs, timeoutMs), stop);
+    await pause(nodePlatform, Math.min(afterMs, timeoutMs), stop);
     const facts = { outcome: "not-applied", code: 0 } as const;
     if (stop.aborted) throw new QuorateError("stopped", { ...facts, reason: "CANCELLED", retryable: false });
     if (reason !== undefined || afterMs > timeoutMs) {

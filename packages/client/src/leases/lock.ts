@@ -4,7 +4,8 @@ import { integer } from "../input/integer.ts";
 import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { now, pause } from "../wait.ts";
+import type { Platform } from "../platform.ts";
+import { pause } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 import { waitOnNode } from "./lock-wait.ts";
@@ -53,10 +54,11 @@ const retryMs = 250;
 export class Locks {
   private readonly runner: Runner;
   private readonly leases: SharedLeases;
-  private readonly joins = new JoinLimiter();
+  private readonly joins: JoinLimiter;
 
   constructor(runner: Runner) {
     this.runner = runner;
+    this.joins = new JoinLimiter(runner.platform);
     this.leases = new SharedLeases(runner);
   }
 
@@ -76,24 +78,31 @@ export class Locks {
     if (typeof timeoutMs !== "number" || Number.isNaN(timeoutMs)) {
       throw invalid(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
     }
-    const endsAt = now() + timeoutMs;
+    const endsAt = this.runner.platform.now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.asked("lock", { signal });
     // A single attempt does not wait for the lock, but needs as much time as any other call.
-    const leftMs = (): number => (timeoutMs === 0 ? callMs : Math.max(0, endsAt - now()) + answerMs);
+    const leftMs = (): number =>
+      timeoutMs === 0 ? callMs : Math.max(0, endsAt - this.runner.platform.now()) + answerMs;
     const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {
       let place: Place | undefined;
       try {
         const loan = await this.leases.borrow(ttlMs, call());
         place = new Place(this.runner, this.joins, name, loan);
-        const fence = await turnOf(place, name, { value, timeoutMs, endsAt, call });
+        const fence = await turnOf(this.runner.platform, place, name, { value, timeoutMs, endsAt, call });
         return lockOf(name, fence, loan.lease, place.leave.bind(place, {}));
       } catch (error) {
         await place?.leave({ timeoutMs: answerMs }).catch(() => undefined);
         outlastsOutage ||= place?.wasQueued === true;
         // A waiter that has lost its lease starts again at the end of the queue.
-        if (now() >= endsAt || !(isLoss(error) || (outlastsOutage && isTransient(error)))) throw error;
-        if (!isLoss(error)) await pause(Math.min(retryMs, endsAt - now()), signal ?? new AbortController().signal);
+        if (this.runner.platform.now() >= endsAt || !(isLoss(error) || (outlastsOutage && isTransient(error))))
+          throw error;
+        if (!isLoss(error))
+          await pause(
+            this.runner.platform,
+            Math.min(retryMs, endsAt - this.runner.platform.now()),
+            signal ?? new AbortController().signal,
+          );
       }
     }
   }
@@ -107,9 +116,14 @@ interface Patience {
 }
 
 /** Waits until the entry is first in the queue. Resolves with its fencing token. */
-async function turnOf(place: Place, name: string, { value, timeoutMs, endsAt, call }: Patience): Promise<number> {
+async function turnOf(
+  platform: Platform,
+  place: Place,
+  name: string,
+  { value, timeoutMs, endsAt, call }: Patience,
+): Promise<number> {
   for (;;) {
-    const leftMs = endsAt - now();
+    const leftMs = endsAt - platform.now();
     const answer = place.wait(value, endsAt, call);
     // The queue entry lasts as long as the lease, regardless of node failures.
     const turn = await patiently(answer, () => place.wasQueued && leftMs > 0 && !place.lease.signal.aborted);

@@ -1,7 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { readAttemptMs } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { now, pause } from "../wait.ts";
+import { pause } from "../wait.ts";
 import type { Lease } from "./lease.ts";
 import type { JoinLimiter } from "./lock-joins.ts";
 import { waitOnNode } from "./lock-wait.ts";
@@ -39,7 +39,7 @@ export class Place {
     this.joins = joins;
     this.runner = runner;
     this.loan = loan;
-    this.request = { name, lease: loan.lease.id, by: crypto.randomUUID().slice(0, 13) };
+    this.request = { name, lease: loan.lease.id, by: this.runner.platform.uuid().slice(0, 13) };
   }
 
   get lease(): Lease {
@@ -54,8 +54,8 @@ export class Place {
   /** Joins the queue if necessary, and waits for the lock. It may return before `endsAt` without the lock. */
   wait(value: string, endsAt: number, call: () => CallOptions): Promise<Turn> {
     if (this.fence === undefined) {
-      return this.joins.run(this.request.name, endsAt - now(), call().signal, (isBusy) =>
-        this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - now()), call()),
+      return this.joins.run(this.request.name, endsAt - this.runner.platform.now(), call().signal, (isBusy) =>
+        this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - this.runner.platform.now()), call()),
       );
     }
     // Release 0.2.0 ignores the token and joins the queue, so an abandoned request can create the entry there too.
@@ -75,12 +75,12 @@ export class Place {
   /** The first call is short, because a node removes the entry if the connection breaks before it has answered. */
   private async join(value: string, waitMs: number, options: CallOptions): Promise<Turn> {
     const request = { ...this.request, value, waitMs: Math.max(0, Math.floor(waitMs)) };
-    const sentAt = now();
+    const sentAt = this.runner.platform.now();
     let isAnswered = false;
     try {
       const method = services.Lock.Acquire;
       const answer = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
-      isAnswered = now() - sentAt < readAttemptMs;
+      isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
       this.fence = answer.fence;
       return answer;
     } finally {
@@ -128,7 +128,7 @@ export class Place {
   private async leaveAgain(): Promise<void> {
     const { signal, ttlMs } = this.loan.lease;
     while (!signal.aborted) {
-      await pause(againShare * ttlMs, signal);
+      await pause(this.runner.platform, againShare * ttlMs, signal);
       await this.release({}).catch(() => undefined);
     }
   }

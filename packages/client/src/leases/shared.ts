@@ -1,5 +1,6 @@
 import { type QuorateError, deadlineError } from "../error.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import type { Timer } from "../platform.ts";
 import { within } from "../wait.ts";
 import { type RenewedLease, beginLease } from "./lease.ts";
 
@@ -9,7 +10,7 @@ interface Shared {
   readonly lease: Promise<{ readonly lease: RenewedLease } | { readonly error: unknown }>;
   users: number;
   /** The timer that revokes the lease while it is unused. */
-  end: NodeJS.Timeout | undefined;
+  end: Timer | undefined;
 }
 
 /** One lock's reference to a shared lease. */
@@ -36,7 +37,7 @@ export class SharedLeases {
   /** Returns a reference to a valid lease with this TTL. */
   async borrow(ttlMs: number, options: CallOptions): Promise<Loan> {
     const shared = this.all.get(ttlMs) ?? this.begin(ttlMs);
-    clearTimeout(shared.end);
+    this.runner.platform.clear(shared.end);
     shared.users++;
     let isUsed = true;
     const giveBack = (): void => {
@@ -79,7 +80,7 @@ export class SharedLeases {
   /** Waits for the grant. A timeout does not cancel it, because other locks may be waiting for the same lease. */
   private begun({ lease }: Shared, options: CallOptions): Promise<RenewedLease> {
     return this.runner.stoppable("lock", options, async (timeoutMs, stop, interruption) => {
-      const waited = await within(lease, timeoutMs, stop);
+      const waited = await within(this.runner.platform, lease, timeoutMs, stop);
       if (waited.kind === "stopped") throw interruption("not-applied");
       if (waited.kind === "late") throw late(timeoutMs);
       if ("error" in waited.value) throw waited.value.error;
@@ -96,7 +97,7 @@ export class SharedLeases {
     };
     if (this.all.get(ttlMs) !== shared) return end();
     // An unused lease must not keep the process alive. If the process exits, the lease expires.
-    shared.end = setTimeout(end, ttlMs).unref();
+    shared.end = this.runner.platform.setTimeout(end, ttlMs).unref();
     whenBegun(shared, async (lease) => lease.keepProcess(shared.users > 0));
   }
 }

@@ -10,7 +10,6 @@ import type { Pool } from "./pool.ts";
 import { status } from "../status.ts";
 import { parseEndpoint } from "../input/url.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { now } from "../wait.ts";
 
 /** The result of the liveness check that precedes a write. */
 export type Proof =
@@ -39,7 +38,7 @@ export class Directory {
    * member discovery in the background. Returns an error if the response is from another cluster.
    */
   heard(endpoint: Endpoint, header: SessionHeader | null, kind: Kind): QuorateError | undefined {
-    const time = now();
+    const time = this.pool.platform.now();
     endpoint.heardAt = time;
     const home = this.pool.dueHome(time);
     if (home !== undefined) void this.lookAt(home);
@@ -52,7 +51,8 @@ export class Directory {
     }
     endpoint.familiar = true;
     const isOutdated = this.pool.discovery && header.epoch > this.epoch;
-    if (isOutdated && !this.learning && now() - this.learntAt >= learnIntervalMs) void this.learn(endpoint);
+    if (isOutdated && !this.learning && this.pool.platform.now() - this.learntAt >= learnIntervalMs)
+      void this.learn(endpoint);
     return undefined;
   }
 
@@ -73,7 +73,7 @@ export class Directory {
       return error === undefined ? { kind: "alive" } : { kind: "foreign", error };
     }
     if (answer.kind !== "refused" || !isFromServer(answer.error)) return { kind: "silent" };
-    endpoint.heardAt = now();
+    endpoint.heardAt = this.pool.platform.now();
     return { kind: "alive" };
   }
 
@@ -93,7 +93,7 @@ export class Directory {
   /** Discovers the members. Never rejects: no operation depends on it, and the next response triggers it again. */
   private async learn(endpoint: Endpoint): Promise<void> {
     this.learning = true;
-    this.learntAt = now();
+    this.learntAt = this.pool.platform.now();
     const answer = await endpoint.unary(services.Cluster.MemberList, {}, learnMs, this.closing);
     this.learning = false;
     if (answer.kind !== "answered") return;

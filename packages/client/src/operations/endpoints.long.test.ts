@@ -4,7 +4,6 @@ import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, never, unusedUrl } from "../fake-node.test-support.ts";
 import type { FakeNode } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "../harness.test-support.ts";
-import { now } from "../wait.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -14,9 +13,9 @@ function introduce(members: readonly FakeNode[], to: readonly FakeNode[] = membe
 }
 
 async function timed(promise: Promise<unknown>): Promise<number> {
-  const startedAt = now();
+  const startedAt = performance.now();
   await promise;
-  return now() - startedAt;
+  return performance.now() - startedAt;
 }
 
 describe("the endpoint an operation goes to", () => {
@@ -156,7 +155,7 @@ describe("a client that had to leave the endpoint it was given first", () => {
   /** Has that much time pass for the client. */
   const pass = (ms: number): void => {
     const now = performance.now.bind(performance);
-    vi.spyOn(performance, "now").mockImplementation(() => now() + ms);
+    vi.spyOn(performance, "now").mockImplementation(() => performance.now() + ms);
   };
   afterEach(() => vi.restoreAllMocks());
 

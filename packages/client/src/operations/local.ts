@@ -3,7 +3,6 @@ import { offAbort, onAbort } from "../abort.ts";
 import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
 import { type Kind, judge } from "../failure.ts";
-import { now } from "../wait.ts";
 import { reserveMs, rest } from "./operation.ts";
 import {
   type AnswerTo,
@@ -63,19 +62,19 @@ export class LocalOperator implements Operator {
     interruption: Interruption,
     sent: SentAttempts | undefined,
   ): Promise<SessionAnswer> {
-    const endBy = now() + timeoutMs;
+    const endBy = this.runner.platform.now() + timeoutMs;
     const startBy = endBy - reserveMs({ kind, startMs: timeoutMs });
     for (let round = 0; ; round++) {
       if (stop.aborted) throw interruption("not-applied");
-      const result = await unlessStopped(this.node.operate(operation, endBy - now()), stop);
+      const result = await unlessStopped(this.node.operate(operation, endBy - this.runner.platform.now()), stop);
       if (result === undefined) sent?.add({ kind: "stopped", sent: true });
       if (result === undefined) throw interruption(kind === "read" ? "not-applied" : "unknown");
       if (result.kind !== "error") return result;
       sent?.add({ kind: "refused", error: result });
       const { error, again } = judge(result, kind, this.node.url);
-      if (!again || now() >= startBy) throw error;
-      await rest(round, startBy, stop);
-      if (now() >= startBy) throw error;
+      if (!again || this.runner.platform.now() >= startBy) throw error;
+      await rest(this.runner.platform, round, startBy, stop);
+      if (this.runner.platform.now() >= startBy) throw error;
     }
   }
 }

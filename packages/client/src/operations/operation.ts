@@ -5,8 +5,9 @@ import { QuorateError, withMessage } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, pauseMsMax, pauseMsMin, readAttemptMs, silenceMs, trustMs, writeReserveMs } from "../limits.ts";
+import type { Platform, Timer } from "../platform.ts";
 import { status } from "../status.ts";
-import { now, pause, within } from "../wait.ts";
+import { pause, within } from "../wait.ts";
 import type { Directory } from "./discovery.ts";
 import type { Pool } from "./pool.ts";
 
@@ -61,7 +62,8 @@ export async function perform<Response>(
   interruption: (outcome: "not-applied" | "unknown") => QuorateError,
   begun?: Begun<Response>,
 ): Promise<Response> {
-  const startedAt = begun?.startedAt ?? now();
+  const { platform } = network.pool;
+  const startedAt = begun?.startedAt ?? platform.now();
   const endBy = startedAt + operation.timeoutMs;
   const startBy = startedAt + operation.startMs - reserveMs(operation);
   let refusal: Judgement | undefined;
@@ -78,7 +80,8 @@ export async function perform<Response>(
     ) {
       if (first === undefined) {
         if (stop.aborted) throw interruption("not-applied");
-        if (now() >= startBy) throw outOfTime(refusal, attempts, onlyUnreachable, now() - startedAt, mistakes);
+        if (platform.now() >= startBy)
+          throw outOfTime(refusal, attempts, onlyUnreachable, platform.now() - startedAt, mistakes);
       }
       tried.add(endpoint);
       attempts++;
@@ -96,12 +99,12 @@ export async function perform<Response>(
       refusal = mostTelling(refusal, last);
       // A connection attempt that the deadline cut short does not contradict the failed attempts before it.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
-      if (last.kind === "refused" && last.judgement.pause) await rest(round, startBy, stop);
+      if (last.kind === "refused" && last.judgement.pause) await rest(platform, round, startBy, stop);
     }
     // Diagnose in the background, so that the diagnosis cannot delay the error.
     if (round === 0 && onlyUnreachable)
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (mistakes = found));
-    await rest(round, startBy, stop);
+    await rest(platform, round, startBy, stop);
   }
 }
 
@@ -133,7 +136,7 @@ async function attempt<Response>(
   progress: Progress,
 ): Promise<Attempt<Response>> {
   const { startBy, stop, interruption } = progress;
-  const limitMs = Math.min(connectMs, startBy - now());
+  const limitMs = Math.min(connectMs, startBy - endpoint.platform.now());
   const connection = await endpoint.connected(limitMs, stop);
   if (connection !== "ready") {
     if (connection === "stopped") return { kind: "over", error: interruption("not-applied") };
@@ -155,9 +158,14 @@ async function attempt<Response>(
  * cannot be retried and has an unknown outcome. Returns undefined if the write may be sent.
  */
 async function prove(network: Network, endpoint: Endpoint, progress: Progress): Promise<Attempt<never> | undefined> {
-  if (endpoint.familiar && now() - endpoint.heardAt < trustMs) return undefined;
+  if (endpoint.familiar && endpoint.platform.now() - endpoint.heardAt < trustMs) return undefined;
   const { startBy, stop, interruption } = progress;
-  const waited = await within(network.directory.prove(endpoint), startBy - now(), stop);
+  const waited = await within(
+    endpoint.platform,
+    network.directory.prove(endpoint),
+    startBy - endpoint.platform.now(),
+    stop,
+  );
   if (waited.kind === "stopped") return { kind: "over", error: interruption("not-applied") };
   if (waited.kind === "late") return { kind: "silent" };
   const proof = waited.value;
@@ -179,11 +187,11 @@ async function send<Response>(
   { endBy, round, interruption }: Progress,
 ): Promise<Attempt<Response>> {
   const { kind } = operation;
-  const left = endBy - now();
+  const left = endBy - endpoint.platform.now();
   const limitMs = kind === "read" ? Math.min(left, readAttemptMs * 2 ** round) : left;
   const silence = kind === "write" ? watchSilence(endpoint) : undefined;
   const answer = await operation.call(endpoint, limitMs);
-  clearTimeout(silence);
+  endpoint.platform.clear(silence);
   return settle(network, operation, endpoint, answer, interruption);
 }
 
@@ -219,16 +227,16 @@ function settle<Response>(
 }
 
 /** Steers new operations away from an endpoint that sends nothing while a write is pending. */
-function watchSilence(endpoint: Endpoint): NodeJS.Timeout {
-  const sentAt = now();
-  return setTimeout(() => {
+function watchSilence(endpoint: Endpoint): Timer {
+  const sentAt = endpoint.platform.now();
+  return endpoint.platform.setTimeout(() => {
     if (endpoint.heardAt < sentAt) endpoint.failed();
   }, silenceMs);
 }
 
 /** Updates endpoint selection after an error from a node. */
 export function takeNote(pool: Pool, endpoint: Endpoint, judgement: Judgement): void {
-  if (judgement.fromServer) endpoint.heardAt = now();
+  if (judgement.fromServer) endpoint.heardAt = endpoint.platform.now();
   if (judgement.endpoint === "failed") endpoint.failed();
   if (judgement.endpoint === "dropped") endpoint.dropped();
   const { members } = judgement.error.metadata;
@@ -236,10 +244,10 @@ export function takeNote(pool: Pool, endpoint: Endpoint, judgement: Judgement): 
 }
 
 /** Exponential backoff with jitter, so that clients that failed together do not retry together. */
-export async function rest(round: number, startBy: number, stop: AbortSignal): Promise<void> {
+export async function rest(platform: Platform, round: number, startBy: number, stop: AbortSignal): Promise<void> {
   const most = Math.min(pauseMsMax, pauseMsMin * 2 ** Math.min(round, 10));
-  const chosen = most / 2 + (Math.random() * most) / 2;
-  await pause(Math.min(chosen, startBy - now()), stop);
+  const chosen = most / 2 + (platform.random() * most) / 2;
+  await pause(platform, Math.min(chosen, startBy - platform.now()), stop);
 }
 
 function lateError(timeoutMs: number, endpoint: Endpoint): QuorateError {

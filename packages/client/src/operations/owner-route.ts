@@ -2,7 +2,6 @@ import type { SessionOperation } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import { parseEndpoint } from "../input/url.ts";
 import { avoidMs, connectMs, followMs, sessionIdleMs } from "../limits.ts";
-import { now } from "../wait.ts";
 import type { Network } from "./operation.ts";
 
 /**
@@ -34,7 +33,7 @@ export class OwnerRoute {
   /** Handles a hint from an endpoint of this cluster. */
   hinted(from: Endpoint, url: string): void {
     const { pool } = this.network;
-    const time = now();
+    const time = this.network.pool.platform.now();
     if (time < this.ignoreUntil) return;
     // The owner forwards most writes itself now, so it has lost the keys.
     if (from === this.owner) this.owner = undefined;
@@ -60,8 +59,8 @@ export class OwnerRoute {
     owner.worked();
     owner.openSession();
     this.owner = owner;
-    this.followUntil = now() + followMs;
+    this.followUntil = this.network.pool.platform.now() + followMs;
     // Let the nodes' statistics reflect the move before acting on them again.
-    this.ignoreUntil = now() + sessionIdleMs;
+    this.ignoreUntil = this.network.pool.platform.now() + sessionIdleMs;
   }
 }

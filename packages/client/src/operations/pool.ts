@@ -1,12 +1,13 @@
 import { Endpoint } from "../connection/endpoint.ts";
 import type { Transport } from "../connection/transport.ts";
 import { awayMs, endpointsMax } from "../limits.ts";
+import { type Platform, nodePlatform } from "../platform.ts";
 import { isDowngrade } from "../tls/downgrade.ts";
-import { now } from "../wait.ts";
 
 /** The endpoints of a client, and the order in which operations try them. */
 export class Pool {
   readonly transport: Transport;
+  readonly platform: Platform;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
   readonly discovery: boolean;
   private readonly seeds: readonly string[];
@@ -21,6 +22,7 @@ export class Pool {
   constructor(seeds: readonly string[], transport: Transport, discovery: boolean) {
     this.discovery = discovery;
     this.transport = transport;
+    this.platform = transport.platform ?? nodePlatform;
     this.seeds = [...new Set(seeds)];
     this.settle();
     this.preferred = this.home;
@@ -41,7 +43,7 @@ export class Pool {
    * nodes, configured URLs, and finally endpoints that failed recently.
    */
   next(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
-    const time = now();
+    const time = this.platform.now();
     const penalty = (endpoint: Endpoint): number => Math.max(0, endpoint.avoidUntil - time);
     let best: Endpoint | undefined;
     for (const endpoint of this.endpoints.values()) {
@@ -60,20 +62,21 @@ export class Pool {
   /** Records a success. The endpoint becomes the preferred one if the current one has failed. */
   worked(endpoint: Endpoint): void {
     endpoint.worked();
-    if (endpoint !== this.preferred && this.first(now()) === undefined) this.prefer(endpoint);
+    if (endpoint !== this.preferred && this.first(this.platform.now()) === undefined) this.prefer(endpoint);
   }
 
   /** Makes this the preferred endpoint. */
   prefer(endpoint: Endpoint): void {
     if (endpoint === this.preferred) return;
     this.preferred = endpoint;
-    this.lookAt = endpoint === this.home ? Number.POSITIVE_INFINITY : now() + awayMs * (1 + Math.random());
+    this.lookAt =
+      endpoint === this.home ? Number.POSITIVE_INFINITY : this.platform.now() + awayMs * (1 + this.platform.random());
   }
 
   /** Returns the first configured endpoint if a failback check is due. */
   dueHome(time: number): Endpoint | undefined {
     if (time < this.lookAt) return undefined;
-    this.lookAt = time + awayMs * (1 + Math.random());
+    this.lookAt = time + awayMs * (1 + this.platform.random());
     return this.home;
   }
 

@@ -16,8 +16,8 @@ import { QuorateError, badResponseError } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
+import type { Platform } from "../platform.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
 import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
 import { Directory } from "./discovery.ts";
 import { type Begun, type Network, type Operation as Performed, perform, takeNote } from "./operation.ts";
@@ -58,6 +58,9 @@ export interface Operator {
 
 /** Runs a client's operations and ends them all when the client is closed. */
 export class Runner implements DirectCallOwner, Operator {
+  readonly platform: Platform;
+  /** The IDs of the leases that this client renews automatically. */
+  readonly renewedLeases: Set<string> = new Set();
   private readonly network: Network;
   private readonly route: OwnerRoute | undefined;
   private readonly timeoutMs: number;
@@ -86,6 +89,7 @@ export class Runner implements DirectCallOwner, Operator {
   ) {
     const pool = new Pool(endpoints, transport, discovery);
     const directory = new Directory(pool, clusterId, this.closing.signal);
+    this.platform = pool.platform;
     this.network = { pool, directory };
     this.route = directWrites ? new OwnerRoute(this.network, this.closing.signal) : undefined;
     this.timeoutMs = timeoutMs;
@@ -153,7 +157,7 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<AnswerTo<Operation>> {
     const asked = this.asked(name, options);
     this.admit(operation);
-    const time = now();
+    const time = this.platform.now();
     const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.first(time);
     const session = endpoint?.sessionSupports(operation) === true ? endpoint.ready(kind, time) : undefined;
     if (endpoint === undefined || session === undefined || asked.signal?.aborted === true) {

@@ -1,5 +1,4 @@
 import { isIP } from "node:net";
-import { now } from "../wait.ts";
 import { TlsError } from "./pem.ts";
 import { type Credentials, type TlsOptions, readCredentials } from "./credentials.ts";
 
@@ -26,7 +25,7 @@ export class Renewal implements Encryption {
   readonly serverName: string | undefined;
   private readonly options: TlsOptions;
   private credentials: Credentials | undefined;
-  private readAt: number = now();
+  private readAt: number = performance.now();
 
   /** Throws a TlsError if the options are invalid. */
   constructor(options: TlsOptions | undefined, token?: string) {
@@ -42,8 +41,8 @@ export class Renewal implements Encryption {
   }
 
   current(): Credentials {
-    if (this.credentials !== undefined && now() - this.readAt < freshMs) return this.credentials;
-    this.readAt = now();
+    if (this.credentials !== undefined && performance.now() - this.readAt < freshMs) return this.credentials;
+    this.readAt = performance.now();
     try {
       this.credentials = readCredentials(this.options);
     } catch (error) {

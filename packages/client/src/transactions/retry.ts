@@ -3,7 +3,7 @@ import { QuorateError, deadlineError } from "../error.ts";
 import { invalid, requireOptions } from "../input/validate.ts";
 import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { now, pause, within } from "../wait.ts";
+import { pause, within } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 
 /**
@@ -50,7 +50,7 @@ export async function repeat<Result>(
     );
   }
   return await runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
-    const endBy = now() + timeoutMs;
+    const endBy = runner.platform.now() + timeoutMs;
     // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
     // unknown one.
     const startBy = endBy - reserveMs({ kind: "write", startMs: timeoutMs });
@@ -60,14 +60,19 @@ export async function repeat<Result>(
       async act(act) {
         const mark = { operator, isOver: false };
         const acting = around.run(mark, async () => act());
-        const waited = await within(Promise.allSettled([acting]), startBy - now(), stop);
+        const waited = await within(
+          runner.platform,
+          Promise.allSettled([acting]),
+          startBy - runner.platform.now(),
+          stop,
+        );
         mark.isOver = true;
         if (waited.kind === "value") return waited.value[0];
         throw waited.kind === "stopped" ? interruption("not-applied") : late();
       },
       async ask(operate) {
         try {
-          return await operate({ timeoutMs: Math.max(1, endBy - now()), signal: stop });
+          return await operate({ timeoutMs: Math.max(1, endBy - runner.platform.now()), signal: stop });
         } catch (error) {
           // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
           const isStopped =
@@ -77,13 +82,14 @@ export async function repeat<Result>(
       },
     };
     for (;;) {
-      const beganAt = now();
+      const beganAt = runner.platform.now();
       const ended = await runOnce(attempt);
       if (ended.kind === "done") return ended.result;
-      const most = Math.min(pauseMsMax, (now() - beganAt) / ++conflicts);
-      if (ended.isRefreshed !== true) await pause(Math.min(Math.random() * most, startBy - now()), stop);
+      const most = Math.min(pauseMsMax, (runner.platform.now() - beganAt) / ++conflicts);
+      if (ended.isRefreshed !== true)
+        await pause(runner.platform, Math.min(runner.platform.random() * most, startBy - runner.platform.now()), stop);
       if (stop.aborted) throw interruption("not-applied");
-      if (now() >= startBy) throw late();
+      if (runner.platform.now() >= startBy) throw late();
     }
   });
 }

@@ -1,10 +1,8 @@
-import { randomUUID } from "node:crypto";
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError, isTransient } from "../error.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
 import { type Attempt, repeat } from "./retry.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
@@ -37,16 +35,16 @@ export async function transaction<Result>(
   if (typeof act !== "function")
     throw invalid(`transaction requires a function such as async (tx) => { … }, got ${typeName(act)}`);
   let known: Known = new Map();
-  const beganAt = now();
+  const beganAt = runner.platform.now();
   let [runs, id] = [0, ""];
   return await repeat({ runner, operator, name: "transaction" }, options, async (attempt) => {
-    if (runs++ === optimisticRuns) id = randomUUID();
-    const runBeganAt = now();
+    if (runs++ === optimisticRuns) id = runner.platform.uuid();
+    const runBeganAt = runner.platform.now();
     const ask: Ask = async (parts) => {
       let txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
       if (id !== "" && txn.compare.length > 0) {
-        const reserveMs = Math.ceil(roundTripMs + 2 * (now() - runBeganAt));
-        txn = { ...txn, retry: { id, ageMs: Math.ceil(now() - beganAt), reserveMs } };
+        const reserveMs = Math.ceil(roundTripMs + 2 * (runner.platform.now() - runBeganAt));
+        txn = { ...txn, retry: { id, ageMs: Math.ceil(runner.platform.now() - beganAt), reserveMs } };
       }
       return await attempt.ask((within) => operator.operate("transaction", kindOf(txn), txn, within));
     };

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { queuedEvents } from "../limits.ts";
+import { nodePlatform } from "../platform.ts";
 import { Memory, type News } from "./deduplication.ts";
 import { keyEventOf } from "./events.ts";
 import { followBy } from "./followed.ts";
@@ -47,7 +48,7 @@ describe("a group of changes (R32)", () => {
   it("is applied by follow before any listener is called, and so are the initial contents", async () => {
     const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
     const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
-    const watcher = new Watcher(source, { ...options, eventOf: keyEventOf });
+    const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: keyEventOf });
     const map = followBy((() => watcher) as unknown as Watch)({ prefix: "" });
     const seen: string[] = [];
     map.on("change", ({ key, more }) => {

@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { queuedEvents } from "../limits.ts";
+import { nodePlatform } from "../platform.ts";
 import { keyEventOf } from "./events.ts";
 import { followBy } from "./followed.ts";
 import type { Told } from "./source.ts";
@@ -14,7 +15,7 @@ function event(kind: Told["kind"], key = "", more = false): Told {
 it("does not advance currentAt past writes that wait in an incomplete group (R32)", async () => {
   const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
   const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
-  const watcher = new Watcher(source, { ...options, eventOf: keyEventOf });
+  const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: keyEventOf });
   const map = followBy((() => watcher) as unknown as Watch)({ prefix: "" });
   onTestFinished(() => map.close());
   watcher.take([event("SYNCED")]);

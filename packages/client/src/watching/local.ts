@@ -2,6 +2,7 @@ import type { SessionFailure } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import { judge } from "../failure.ts";
 import { rest } from "../operations/operation.ts";
+import { nodePlatform } from "../platform.ts";
 import { ProgressPoll } from "./progress.ts";
 import type { Listener, Source, Target, Told } from "./source.ts";
 
@@ -29,7 +30,7 @@ export class LocalSource implements Source {
   private readonly node: WatchableNode;
   private readonly listeners = new Map<Listener, AbortController>();
   private readonly watches = new WeakMap<Listener, LocalWatch>();
-  private readonly poll = new ProgressPoll((listener) => {
+  private readonly poll = new ProgressPoll(nodePlatform, (listener) => {
     listener.awaitedMark = { kind: "PROGRESS", requestedAt: new Date() };
     this.watches.get(listener)?.progress?.();
   });
@@ -62,7 +63,7 @@ export class LocalSource implements Source {
       const { error, again } = judge(failure, "read", this.node.url);
       if (!again) return listener.end(error);
       listener.trouble = error;
-      await rest(round, Number.POSITIVE_INFINITY, stop);
+      await rest(nodePlatform, round, Number.POSITIVE_INFINITY, stop);
     }
   }
 

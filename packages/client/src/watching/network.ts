@@ -6,7 +6,6 @@ import { watchAgainMs } from "../limits.ts";
 import { rest } from "../operations/operation.ts";
 import type { Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
 import { ProgressPoll } from "./progress.ts";
 import { Stream, type StreamEvents } from "./stream.ts";
 import type { Listener, Source } from "./source.ts";
@@ -31,10 +30,11 @@ export class NetworkSource implements Source, StreamEvents {
   private readonly lacking = new Set<string>();
   /** Endpoints that answered for a different cluster since this one last answered, and when the first of them did. */
   private foreign: { readonly since: number; readonly urls: Set<string | undefined> } | undefined;
-  private readonly poll = new ProgressPoll((listener) => this.stream?.requestProgress(listener));
+  private readonly poll: ProgressPoll;
 
   constructor(runner: Runner) {
     this.runner = runner;
+    this.poll = new ProgressPoll(runner.platform, (listener) => this.stream?.requestProgress(listener));
   }
 
   add(listener: Listener): void {
@@ -70,7 +70,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (!again) return listener.end(error);
     listener.trouble = error;
     if (endpoint !== "fine") return this.goOn(stream);
-    const timer = setTimeout(() => this.resume(listener), watchAgainMs);
+    const timer = this.runner.platform.setTimeout(() => this.resume(listener), watchAgainMs);
     timer.unref();
   }
 
@@ -93,7 +93,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (stream !== this.stream) return;
     stream.leave();
     this.stream = undefined;
-    if (now() - this.openedAt > shortMs) this.round = 0;
+    if (this.runner.platform.now() - this.openedAt > shortMs) this.round = 0;
     if (this.listeners.size > 0) void this.open();
   }
 
@@ -102,21 +102,23 @@ export class NetworkSource implements Source, StreamEvents {
     while (this.stream === undefined && this.listeners.size > 0) {
       const search = new AbortController();
       this.search = search;
-      if (this.round++ > 0) await rest(this.round, Number.POSITIVE_INFINITY, search.signal);
+      if (this.round++ > 0) await rest(this.runner.platform, this.round, Number.POSITIVE_INFINITY, search.signal);
       const stream = await this.find(search.signal);
       if (stream?.isOpen !== true) continue;
       if (this.listeners.size === 0) stream.leave();
       else this.stream = stream;
     }
     this.search = undefined;
-    this.openedAt = now();
+    this.openedAt = this.runner.platform.now();
     for (const listener of this.listeners) this.stream?.create(listener);
   }
 
   private async find(signal: AbortSignal): Promise<Stream | undefined> {
     const waiting = [...this.listeners].filter(({ hasBegun }) => !hasBegun);
     const timeoutMs =
-      waiting.length === 0 ? undefined : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - now());
+      waiting.length === 0
+        ? undefined
+        : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     let opened: Stream | undefined;
     try {
       const stream = await this.runner.open("watch", { timeoutMs, signal }, async (endpoint, limitMs, stop) => {
@@ -133,7 +135,7 @@ export class NetworkSource implements Source, StreamEvents {
       if (!(error instanceof QuorateError)) throw error;
       const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isReplaced(error) : !error.retryable;
       for (const listener of this.listeners) {
-        const isLate = !listener.hasBegun && listener.deadline <= now();
+        const isLate = !listener.hasBegun && listener.deadline <= this.runner.platform.now();
         if (isFinal || (!listener.hasBegun && !error.retryable)) listener.end(error);
         else if (isLate) listener.end(listener.trouble ?? error);
       }
@@ -146,10 +148,10 @@ export class NetworkSource implements Source, StreamEvents {
    * the remaining endpoints get some time to answer.
    */
   private isReplaced({ metadata }: QuorateError): boolean {
-    this.foreign ??= { since: now(), urls: new Set() };
+    this.foreign ??= { since: this.runner.platform.now(), urls: new Set() };
     const { since, urls } = this.foreign;
     urls.add(metadata["endpoint"]);
-    return now() - since >= foreignMs || this.runner.urls().every((url) => urls.has(url));
+    return this.runner.platform.now() - since >= foreignMs || this.runner.urls().every((url) => urls.has(url));
   }
 
   private async openAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<Answer<Stream>> {

@@ -1,3 +1,4 @@
+import type { Platform, Timer } from "../platform.ts";
 import type { Listener } from "./source.ts";
 
 /** How often progress is requested, and for how many listeners at a time. Further listeners take turns. */
@@ -7,22 +8,24 @@ const listenersMax = 100;
 /** Periodically requests a progress mark for the listeners that want to know when they were last current. */
 export class ProgressPoll {
   private readonly listeners = new Set<Listener>();
+  private readonly platform: Platform;
   private readonly request: (listener: Listener) => void;
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
 
-  constructor(request: (listener: Listener) => void) {
+  constructor(platform: Platform, request: (listener: Listener) => void) {
+    this.platform = platform;
     this.request = request;
   }
 
   add(listener: Listener): void {
     this.listeners.add(listener);
-    this.timer ??= setInterval(() => this.poll(), pollMs).unref();
+    this.timer ??= this.platform.setInterval(() => this.poll(), pollMs).unref();
   }
 
   remove(listener: Listener): void {
     this.listeners.delete(listener);
     if (this.listeners.size > 0) return;
-    clearInterval(this.timer);
+    this.platform.clear(this.timer);
     this.timer = undefined;
   }
 

@@ -31,7 +31,7 @@ export interface Listener {
   readonly target: Target;
   /** The position of the last event received. Empty before the first. */
   readonly position: string;
-  /** The deadline for the first event, on the clock of `now()`. */
+  /** The deadline for the first event, on the client's monotonic clock. */
   readonly deadline: number;
   /** Whether any event has arrived. After that, the watch has no deadline. */
   readonly hasBegun: boolean;

@@ -7,7 +7,7 @@ import { headerOf } from "../connection/unary-call.ts";
 import { offAbort, onAbort } from "../abort.ts";
 import { integer } from "../input/integer.ts";
 import { heartbeatMs, silentBeatsMax } from "../limits.ts";
-import { now } from "../wait.ts";
+import type { Timer } from "../platform.ts";
 import type { Listener, Told } from "./source.ts";
 
 const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
@@ -36,7 +36,7 @@ export class Stream {
   private readonly ids = new Map<Listener, number>();
   private nextId = 1;
   private silentBeats = 0;
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
   private isOver = false;
 
   private constructor(endpoint: Endpoint, events: StreamEvents) {
@@ -49,13 +49,13 @@ export class Stream {
     return new Promise((resolve) => {
       const stream = new Stream(endpoint, events);
       const settle = (answer: Answer<Stream>): void => {
-        clearTimeout(timer);
+        endpoint.platform.clear(timer);
         offAbort(signal, stop);
         if (answer.kind !== "answered") stream.leave();
         resolve(answer);
       };
       const stop = (): void => settle({ kind: "stopped", sent: true });
-      const timer = setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
+      const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
       onAbort(signal, stop);
       stream.call = endpoint.begin(path, {
         message: (bytes) => {
@@ -106,15 +106,15 @@ export class Stream {
   leave(): void {
     if (this.isOver) return;
     this.isOver = true;
-    clearInterval(this.timer);
+    this.endpoint.platform.clear(this.timer);
     this.call?.cancel();
   }
 
   private receive(bytes: Buffer): void {
     if (this.isOver) return;
     this.silentBeats = 0;
-    this.timer ??= setInterval(() => this.beat(), heartbeatMs).unref();
-    this.endpoint.heardAt = now();
+    this.timer ??= this.endpoint.platform.setInterval(() => this.beat(), heartbeatMs).unref();
+    this.endpoint.heardAt = this.endpoint.platform.now();
     const { header, watches, draining } = responseDeserialize(bytes);
     const { epoch, clusterId } = this.header ?? {};
     this.header = headerOf(header);

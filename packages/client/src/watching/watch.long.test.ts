@@ -3,7 +3,6 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, unusedUrl } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
-import { now } from "../wait.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import type { Watching } from "./watcher.ts";
 
@@ -49,9 +48,9 @@ describe("client.watch", () => {
     // Changes that no node has told of.
     there.values.set("a", Buffer.from("2"));
     there.values.delete("b");
-    const startedAt = now();
+    const startedAt = performance.now();
     expect(await take(all, 2)).toEqual(["delete b", "a=2"]);
-    expect(now() - startedAt).toBeLessThan(1_000);
+    expect(performance.now() - startedAt).toBeLessThan(1_000);
     await client.put("c", "2");
     expect(await take(all, 1)).toEqual(["c=2"]);
   });
@@ -103,13 +102,13 @@ describe("client.watch", () => {
   it("begins without a pause after others have ended", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
-    const startedAt = now();
+    const startedAt = performance.now();
     for (let turn = 0; turn < 10; turn++) {
       const watching = client.watch("a");
       expect(await take(watching, 1)).toEqual(["synced"]);
       watching.close();
     }
-    expect(now() - startedAt).toBeLessThan(1_000);
+    expect(performance.now() - startedAt).toBeLessThan(1_000);
   });
 
   it("says why it cannot begin, in its time", async () => {
@@ -133,10 +132,10 @@ describe("client.watch", () => {
     const client = clientOf([old, fresh]);
     expect(await take(client.watch("a"), 1)).toEqual(["synced"]);
     fresh.watches.failure = old.watches.failure;
-    const startedAt = now();
+    const startedAt = performance.now();
     const error = await failureOf(clientOf([old, fresh]).watch("a").next());
     expect(error).toMatchObject({ reason: "UNIMPLEMENTED", outcome: "not-applied" });
-    expect(now() - startedAt).toBeLessThan(2_000);
+    expect(performance.now() - startedAt).toBeLessThan(2_000);
   });
 
   it("keeps of what nobody takes the last state of each key", async () => {

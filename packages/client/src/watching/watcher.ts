@@ -1,7 +1,7 @@
 import { offAbort, onAbort } from "../abort.ts";
 import { type QuorateError, cancelledError, deadlineError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
-import { now } from "../wait.ts";
+import type { Platform, Timer } from "../platform.ts";
 import { Memory, type News } from "./deduplication.ts";
 import { Queue } from "./queue.ts";
 import type { AwaitedMark, Listener, Source, Target, Told } from "./source.ts";
@@ -23,6 +23,7 @@ export interface WatcherOptions<Event> {
   readonly target: Target;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
+  readonly platform: Platform;
   readonly eventOf: (news: News) => Event;
   /** Called when the watch has ended. */
   readonly onEnd: () => void;
@@ -55,16 +56,19 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private isOver = false;
   /** The error that ended the watch, until the consumer has received it. */
   private error: QuorateError | undefined;
-  private readonly patience: NodeJS.Timeout;
+  private readonly patience: Timer;
 
   constructor(source: Source, options: WatcherOptions<Event>) {
     const { target, timeoutMs, signal } = options;
     this.source = source;
     this.options = options;
     this.target = target;
-    this.deadline = now() + timeoutMs;
+    this.deadline = options.platform.now() + timeoutMs;
     // A fallback: the source normally reports a more specific error before this fires.
-    this.patience = setTimeout(() => this.end(this.trouble ?? lateError(timeoutMs)), timeoutMs + graceMs);
+    this.patience = options.platform.setTimeout(
+      () => this.end(this.trouble ?? lateError(timeoutMs)),
+      timeoutMs + graceMs,
+    );
     if (signal?.aborted === true) this.abort();
     else {
       if (signal !== undefined) onAbort(signal, this.abort);
@@ -80,7 +84,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     if (this.isOver) return;
     this.hasBegun = true;
     this.trouble = undefined;
-    clearTimeout(this.patience);
+    this.options.platform.clear(this.patience);
     // Copy the value: a view would keep the whole received message in memory.
     for (const one of this.memory.take(told)) this.queue.push({ ...one, value: new Uint8Array(one.value) });
     while (this.takers.length > 0 && this.queue.length > 0) this.takers.shift()?.(this.taken());
@@ -105,7 +109,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     if (this.isOver) return;
     this.isOver = true;
     this.error = error;
-    clearTimeout(this.patience);
+    this.options.platform.clear(this.patience);
     if (this.options.signal !== undefined) offAbort(this.options.signal, this.abort);
     this.source.remove(this);
     this.options.onEnd();

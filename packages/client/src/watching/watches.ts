@@ -31,6 +31,7 @@ export function watchOf(runner: Runner, source: Source): Watch {
         target,
         timeoutMs,
         signal,
+        platform: runner.platform,
         eventOf,
         onEnd,
       });
