@@ -105,6 +105,12 @@ export class AlarmScheduler {
     this.#tasks.stop();
   }
 
+  /** Retries the overdue alarms immediately, for example because the state machine code has changed. */
+  retryNow(): void {
+    const now = this.#timeOfDay();
+    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#wait(register, alarm);
+  }
+
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     if (isOwn) this.#own.add(register);

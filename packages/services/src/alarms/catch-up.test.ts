@@ -56,7 +56,12 @@ function forwarding(node: RequestContext, replica: MemoryReplica): RequestContex
   };
   return {
     ...node,
-    replica: () => Object.assign(Object.create(replica) as Replica, { change, read: replica.read.bind(replica) }),
+    replica: () =>
+      Object.assign(Object.create(replica) as Replica, {
+        change,
+        read: replica.read.bind(replica),
+        status: replica.status.bind(replica),
+      }),
   };
 }
 

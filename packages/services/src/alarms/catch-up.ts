@@ -3,7 +3,7 @@ import { ServiceError } from "../base/error.ts";
 import { agreedTime } from "../base/agreed-time.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
-import { elsewhereMs, machinePrefix, fireAlarm } from "./fire.ts";
+import { fireAlarm, isPostponed, machinePrefix } from "./fire.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
 /** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */
@@ -42,7 +42,7 @@ export async function afterDueAlarms<Result>(
   attempt: (dueBy: DueBy) => Promise<Result>,
 ): Promise<Result> {
   let now: number | undefined;
-  /** Instances with an alarm that only other code can run. It may stay for an hour, and must not block them that long. */
+  /** Instances with an alarm that waits for other code or for space in the outbox. It must not block them that long. */
   const skipped = new Set<string>();
   for (let pass = 0; ; pass++) {
     try {
@@ -53,7 +53,7 @@ export async function afterDueAlarms<Result>(
       if (!(error instanceof AlarmsDue)) throw error;
       const firing = [...error.alarms].map(async ([register, alarm]) => {
         const retryMs = await fire(node, register, alarm);
-        if (retryMs === elsewhereMs) skipped.add(register);
+        if (isPostponed(retryMs)) skipped.add(register);
         else if (retryMs !== undefined) throw tooLate();
       });
       await node.deadlines.within(deadline, Promise.all(firing), tooLate);

@@ -1,5 +1,5 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { alarmsIn, type NamedAlarm } from "../transitions/tag.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
@@ -65,7 +65,7 @@ it("an alarm is over when its machine says no, and stays through other changes",
   await run("ring");
   await fireAlarm(node, register, alarm());
   expect(state()).toBe(2);
-  expect(alarm).toThrow("no alarm");
+  await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
 });
 
 it("all that is due of an instance rings at once, in the order of its time, and what that sets has its own turn", async () => {
@@ -127,7 +127,7 @@ describe("an alarm that cannot ring here", () => {
     Object.assign(replica, { time: () => Date.now() + 2 * hour });
     expect(await fireAlarm(other, register, alarm())).toBeUndefined();
     expect(state()).toBe(1);
-    expect(alarm).toThrow("no alarm");
+    await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
   });
 
   it("holds up no other one of its instance", async () => {
@@ -154,7 +154,7 @@ describe("an alarm that cannot ring here", () => {
         alarm(),
       ),
     ).toBeUndefined();
-    expect(alarm).toThrow("no alarm");
+    await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
   });
 
   it.each(["check", "change"] as const)(
@@ -171,7 +171,7 @@ describe("an alarm that cannot ring here", () => {
       expect(await fireAlarm(stopping(true), register, alarm())).toBe(3_000);
       expect(alarm()).toMatchObject({ name: "wake" });
       expect(await fireAlarm(stopping(false), register, alarm())).toBeUndefined();
-      expect(alarm).toThrow("no alarm");
+      await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
     },
   );
 });

@@ -1,29 +1,33 @@
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
-import { stepOf } from "../transitions/job.ts";
-import type { HostedMachine } from "../transitions/hosted-machine.ts";
-import type { Ran } from "../transitions/transition-result.ts";
-import { isSameAlarm, withoutAlarm, type NamedAlarm } from "../transitions/tag.ts";
-import { ServiceError } from "../base/error.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import { type FailureCause, causeOf } from "../failures/content.ts";
+import { recordFailure } from "../failures/record.ts";
 import { readRegister } from "../kv/kv.ts";
-import { agreedTime, momentAt } from "../base/agreed-time.ts";
-import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { allowsWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { type PreparedCall, elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
+import { type NamedAlarm, isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
+import type { Ran } from "../transitions/transition-result.ts";
 
 export const machinePrefix = "machine/";
 
-/** The retry delay for a transition that was not attempted because similar ones had to be killed. */
-const untriedMs = 3_000;
-/** The retry delay for an alarm that only another node may have the code for. */
-export const elsewhereMs = 10_000;
-/** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */
-const updateMsMax = 60 * 60_000;
+/** The retry delay for an alarm whose messages or effects do not fit into its instance yet. */
+const fullMs = 1_000;
+
+/** Whether an alarm with this retry delay may wait for a long time, so that operations must not wait for it. */
+export function isPostponed(retryMs: number | undefined): boolean {
+  return retryMs === elsewhereMs || retryMs === fullMs;
+}
 
 /** An instance of a machine that runs on this node, and the deadline for firing its alarms. */
 interface Instance {
-  readonly machine: HostedMachine;
+  readonly machine: string;
   readonly id: string;
   readonly register: string;
   readonly deadline: number;
+  /** Whether the format level allows failures. Otherwise a failed alarm is dropped. */
+  readonly keepsFailures: boolean;
 }
 
 type Alarms = readonly NamedAlarm[];
@@ -33,6 +37,16 @@ interface Fired {
   /** The delay before a retry; undefined if the alarm is finished. */
   readonly retryMs: number | undefined;
   readonly left: Alarms;
+  /** The alarm did not run, because an earlier one of its batch failed. */
+  readonly isHeld?: boolean;
+}
+
+/**
+ * Alarms that share a consensus round. A failed alarm stays set until its failure is stored. The later ones are held
+ * back meanwhile, or another node could run it again after them, out of order.
+ */
+interface Batch {
+  failedIndex: number;
 }
 
 /**
@@ -44,99 +58,109 @@ export async function fireAlarm(
   register: string,
   alarm: NamedAlarm,
 ): Promise<number | undefined> {
-  const [name = "", ...rest] = register.slice(machinePrefix.length).split("/");
-  const machine = node.machines.get(name);
-  if (machine === undefined) return elsewhereMs;
-  const instance = { machine, id: rest.join("/"), register, deadline: node.clock.now() + node.requestTimeoutMs };
+  const [machine = "", ...rest] = register.slice(machinePrefix.length).split("/");
+  if (!node.machines.has(machine)) return elsewhereMs;
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const instance = { machine, id: rest.join("/"), register, deadline, keepsFailures: allowsWork(node) };
   const { retryMs, left } = await fire(node, instance, alarm, await callOf(node, instance, alarm));
   const now = agreedTime(node);
   // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
   const due = left.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
-  const calls = await Promise.all(due.map((each) => callOf(node, instance, each)));
-  // They are submitted in order and share a consensus round.
-  const behind = await Promise.all(due.map((each, index) => fire(node, instance, each, calls[index])));
-  return retryMs ?? behind.find((each) => each.retryMs !== undefined)?.retryMs;
+  const calls = await Promise.all(due.map(async (each) => [each, await callOf(node, instance, each)] as const));
+  const batch = { failedIndex: Number.POSITIVE_INFINITY };
+  const fired = await Promise.all(calls.map(([each, call], index) => fire(node, instance, each, call, batch, index)));
+  for (const [index, [each, call]] of calls.entries()) {
+    if (fired[index]?.isHeld === true) fired[index] = await fire(node, instance, each, call);
+  }
+  return retryMs ?? fired.find((each) => each.retryMs !== undefined)?.retryMs;
+}
+
+function callOf(node: MachineContext, { machine, id, deadline }: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
+  return prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
 }
 
 /** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
 async function fire(
   node: MachineContext,
-  { machine, id, register, deadline }: Instance,
+  instance: Instance,
   alarm: NamedAlarm,
-  call: Change<Ran> | number | undefined,
+  call: PreparedCall,
+  batch: Batch = { failedIndex: Number.POSITIVE_INFINITY },
+  index = 0,
 ): Promise<Fired> {
-  if (typeof call === "number") {
-    return { retryMs: call, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
+  const { machine, id, register, deadline, keepsFailures } = instance;
+  if (call.kind === "later") {
+    return { retryMs: call.retryMs, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
   }
-  const { output } = await node.replica().change(register, firing(alarm, call), deadline);
-  const { ran, left } = output;
-  if (ran?.kind !== "rejected") return { retryMs: undefined, left };
-  if ("isOutdated" in ran) return { retryMs: elsewhereMs, left: [] };
-  if ("isFinal" in ran) return { retryMs: ran.isUntried ? untriedMs : undefined, left };
-  node.failureLog.report({ machine: machine.name, id, transition: alarm.transition }, ran);
+  const change = firing(alarm, call, keepsFailures);
+  const { output } = await node.replica().change(register, inBatch(change, batch, index), deadline);
+  const { ran, cause, left, isHeld = false } = output;
+  if (ran !== undefined && "isOutdated" in ran && ran.isLevel !== true) return { retryMs: elsewhereMs, left: [] };
+  if (cause === undefined) return { retryMs: ran && retryMsOf(ran), left, isHeld };
+  const place = { machine, id, transition: alarm.transition };
+  // The runner has already logged a transition that it killed.
+  if (ran?.kind === "rejected" && !("isFinal" in ran)) node.failureLog.report(place, ran);
+  if (keepsFailures) {
+    // A transition that had to be killed may have used up the deadline, and would then run again and again.
+    await recordFailure(node, register, { kind: "alarm", alarm }, cause, node.clock.now() + node.requestTimeoutMs);
+  } else if (cause.reason === "UNKNOWN_TRANSITION" || cause.reason === "INVALID_ARGUMENT") {
+    const message = `dropped a scheduled transition (alarm) that its state machine cannot run: ${cause.message}`;
+    node.log.error({ ...place, alarm: alarm.name }, message);
+  }
   return { retryMs: undefined, left };
 }
 
-/** Returns the transition of an alarm, a retry delay, or undefined if the alarm must be dropped. */
-async function callOf(
-  node: MachineContext,
-  { machine, id, register, deadline }: Instance,
-  alarm: NamedAlarm,
-): Promise<Change<Ran> | number | undefined> {
-  const { transition, input, name, at, code, by } = alarm;
-  if (by !== undefined && !(await node.access.mayExecute(by, register))) {
-    node.access.audit.refused({ user: by, from: "an alarm", call: transition, on: register }, "PERMISSION_DENIED");
-    return undefined;
-  }
-  const now = agreedTime(node);
-  const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
-  const tooBusy = (): ServiceError =>
-    new ServiceError(
-      "OVERLOADED",
-      "timed out running an alarm (a scheduled transition), because the process that runs state machines is overloaded",
-    );
-  const check = await node.deadlines.within(deadline, machine.check(id, transition, given), tooBusy);
-  if (check.kind === "ok") {
-    return machine.change(id, stepOf(transition, check.input, await momentAt(node, deadline), by));
-  }
-  if (check.kind === "rejected") return check.isUntried ? untriedMs : undefined;
-  // During a rolling update, only some nodes have the code that set the alarm.
-  if (code !== machine.fingerprint && now < at + updateMsMax) return elsewhereMs;
-  const why = check.kind === "invalid-input" ? check.message : "the state machine has no such transition";
-  node.log.error(
-    { machine: machine.name, id, transition, alarm: name },
-    `dropped a scheduled transition (alarm) that its state machine cannot run: ${why}`,
-  );
-  return undefined;
-}
-
-/** Whether the alarm stays set because the transition was not attempted, or a newer machine version wrote the state. */
-function isStillSet(output: Ran): boolean {
-  return "isOutdated" in output || ("isUntried" in output && output.isUntried);
+/** The retry delay if the alarm stays set: the transition was not attempted, needs an update, or does not fit yet. */
+function retryMsOf(ran: Ran): number | undefined {
+  if ("isOutdated" in ran) return elsewhereMs;
+  if ("isFull" in ran) return fullMs;
+  return "isUntried" in ran && ran.isUntried ? untriedMs : undefined;
 }
 
 interface Made {
-  readonly ran: Ran | undefined;
+  readonly ran?: Ran | undefined;
+  /** Set if the alarm failed. */
+  readonly cause?: FailureCause | undefined;
   readonly left: Alarms;
+  readonly isHeld?: true;
 }
 
-function firing(alarm: NamedAlarm, change: Change<Ran> | undefined): Change<Made> {
+function firing(
+  alarm: NamedAlarm,
+  call: Exclude<PreparedCall, { kind: "later" }>,
+  keepsFailures: boolean,
+): Change<Made> {
+  const change = call.kind === "ready" ? call.change : undefined;
   return (current) => {
     if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Made>;
     const cleared = withoutAlarm(current?.tag, alarm.name, alarm);
-    if (current === undefined || cleared === undefined) return keeping(current, undefined);
+    if (current === undefined || cleared === undefined) return keeping(current, {});
     const { payload, revision, version } = current;
-    const before: Current = { payload, revision, version, tag: cleared.tag };
-    const decision = change?.(before);
+    const decision = change?.({ payload, revision, version, tag: cleared.tag });
     if (decision instanceof Unready) return decision as Unready<never>;
     const ran = decision?.output;
     if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsInOrder(decision.tag) } };
-    if (ran !== undefined && isStillSet(ran)) return keeping(current, ran);
-    // The alarm is cleared even if the transition rejected it or left the state unchanged.
-    return { kind: "write", payload, tag: cleared.tag, output: { ran, left: alarmsInOrder(cleared.tag) } };
+    if (decision?.kind === "delete") return { kind: "delete", output: { ran, left: [] } };
+    if (ran !== undefined && retryMsOf(ran) !== undefined) return keeping(current, { ran });
+    const cause = call.kind === "failed" ? call : ran?.kind === "rejected" ? causeOf(ran) : undefined;
+    // The transaction that stores the failure clears the alarm (R35).
+    if (cause !== undefined && keepsFailures) return keeping(current, { ran, cause });
+    return { kind: "write", payload, tag: cleared.tag, output: { ran, cause, left: alarmsInOrder(cleared.tag) } };
   };
 }
 
-function keeping(current: Current | undefined, ran: Ran | undefined): Decision<Made> {
-  return { kind: "keep", output: { ran, left: alarmsInOrder(current?.tag) } };
+function inBatch(change: Change<Made>, batch: Batch, index: number): Change<Made> {
+  return (current) => {
+    if (current instanceof Unready) return change(current);
+    if (index > batch.failedIndex) return keeping(current, { isHeld: true });
+    const decision = change(current);
+    if (decision.kind === "keep" && !(decision instanceof Unready) && decision.output.cause !== undefined) {
+      batch.failedIndex = index;
+    }
+    return decision;
+  };
+}
+
+function keeping(current: Current | undefined, made: Omit<Made, "left">): Decision<Made> {
+  return { kind: "keep", output: { ...made, left: alarmsInOrder(current?.tag) } };
 }

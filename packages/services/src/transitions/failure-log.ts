@@ -36,7 +36,7 @@ export class FailureLog {
     if (code !== undefined) return;
     const name = `${place.machine}.${place.transition}`;
     const facts = stack === undefined ? place : { ...place, err: Object.assign(new Error(message), { stack }) };
-    if (isMistake === true) return this.#failure(facts, failureOf(place, message));
+    if (isMistake === true) return this.error(facts, failureOf(place, message));
     // A thrown error counts as a rejection for compatibility, but it may be a bug in the machine, so it is logged once.
     if (this.#throwing.has(name)) return;
     this.#throwing.add(name);
@@ -44,7 +44,8 @@ export class FailureLog {
     this.#log.warn(facts, `${name} threw an error: ${message} (${advice})`);
   }
 
-  #failure(facts: object, message: string): void {
+  /** Logs an error, unless the same message was logged within the last minute. */
+  error(facts: object, message: string): void {
     const now = this.#clock.now();
     if (now - (this.#loggedAt.get(message) ?? -silenceMs) < silenceMs) return;
     this.#loggedAt.delete(message);

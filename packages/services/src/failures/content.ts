@@ -1,0 +1,50 @@
+import type { Rejection } from "@quorate/machine";
+import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
+
+// The stored form of a failure. Pure.
+
+/** An alarm, message or effect as it was in the tag of its instance. */
+export type FailedWork =
+  | { readonly kind: "alarm"; readonly alarm: NamedAlarm }
+  | { readonly kind: "message"; readonly message: PendingMessage }
+  | {
+      readonly kind: "effect";
+      readonly effect: PendingEffect;
+      /** Set if the effect has run and the transition for its result failed. A retry then repeats only that. */
+      readonly result?: PendingMessage | undefined;
+    };
+
+/** Why work failed. */
+export interface FailureCause {
+  /** The error reason that a client would have received, or EFFECT_FAILED or EFFECT_TIMEOUT. */
+  readonly reason: string;
+  readonly message: string;
+  /** The code that was passed to `reject`. */
+  readonly code?: string | undefined;
+}
+
+/** The payload of a failure's register. */
+export interface StoredFailure {
+  readonly work: FailedWork;
+  readonly cause: FailureCause;
+  /** The latest occurrence, as Unix time in milliseconds. */
+  readonly at: number;
+  readonly count: number;
+  /** The last part of the failure's id. */
+  readonly nonce: string;
+}
+
+/** The cause for a transition that was rejected, threw or was killed. */
+export function causeOf({ message, code, isMistake }: Rejection): FailureCause {
+  return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message, code };
+}
+
+/** Encodes the payload of a failure's register. */
+export function encodeFailure(failure: StoredFailure): Uint8Array {
+  return Buffer.from(JSON.stringify(failure));
+}
+
+/** The inverse of {@link encodeFailure}. */
+export function decodeFailure(payload: Uint8Array): StoredFailure {
+  return JSON.parse(Buffer.from(payload).toString()) as StoredFailure;
+}
