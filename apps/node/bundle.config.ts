@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { type Plugin, build } from "esbuild";
 
 // Bundles the client commands into dist/cli/bundle.cjs. Loading their 130 modules one by one would take most of the time
-// of a `quorate get`. `quorate start` and the library entry point do not use the bundle.
+// of a `quorate get`. `quorate start`, `quorate dev` and the library entry point do not use the bundle.
 
 /** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
 const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|varint|services\/values))$/;
@@ -12,7 +13,10 @@ const externals: Plugin = {
   name: "externals",
   setup(bundler) {
     // The server locates files relative to its modules, so it must run from them.
-    bundler.onResolve({ filter: /\/run-node\.js$/ }, () => ({ path: "./run-node.js", external: true }));
+    bundler.onResolve({ filter: /\/run-(node|dev)\.js$/ }, ({ path }) => ({
+      path: `./${basename(path)}`,
+      external: true,
+    }));
     bundler.onResolve({ filter: /^[^./]/ }, ({ path }) => (inlined.test(path) ? undefined : { path, external: true }));
   },
 };

@@ -66,7 +66,7 @@ export function cliPage(): string {
       program.commands.map((command) => [link(command), sentence(command.summary() || command.description())]),
     ),
     "## Global flags",
-    "These flags go before or after the subcommand. They do not apply to `start`. Put a value that begins with a dash after `--`.",
+    "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",
     table(["Flag", "Description"], globalFlags),
     "An error is three lines on stderr (problem, subject, next step), or one object with `-w json`. See [exit codes](errors.md#exit-codes).",
     ...descendantsOf(program).flatMap((command) => section(command, listed)),

@@ -9,7 +9,7 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
   process.exitCode = 1;
 } else {
   // Imported after the version check: an older Node.js would fail on these modules with a less helpful error.
-  const { main } = await (process.argv[2] === "start" ? loadForNode() : loadForClient());
+  const { main } = await (["start", "dev"].includes(process.argv[2] ?? "") ? loadForNode() : loadForClient());
   await main();
 }
 

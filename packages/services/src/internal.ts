@@ -41,6 +41,7 @@ export { RestoredFences } from "./leases/fencing-tokens.ts";
 export { parseJson } from "./machines/execute.ts";
 export { type Run, remoteChange } from "./transitions/evaluation.ts";
 export type { TransitionHost } from "./transitions/hosted-machine.ts";
+export { versionIn } from "./transitions/tag.ts";
 export { FailureLog } from "./transitions/failure-log.ts";
 export type { Ran, RunnerRejection, RunnerResult, Start } from "./transitions/transition-result.ts";
 export { decodeRequest } from "./txn/relay-messages.ts";

@@ -3,8 +3,9 @@ import type { Shell } from "./shell.ts";
 
 type CommandFactory = (shell: Shell, program: Command) => Command;
 
-/** The client commands by name, in the order of the help. Each is loaded on demand, because modules dominate startup time. */
+/** The commands other than `start` by name, in the order of the help. Each is loaded on demand, because modules dominate startup time. */
 const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
+  dev: async () => (await import("./commands/dev.ts")).devCommand,
   member: async () => (await import("./commands/member.ts")).memberCommand,
   reconfig: async () => (await import("./commands/reconfig.ts")).reconfigCommand,
   autopilot: async () => (await import("./commands/autopilot.ts")).autopilotCommand,

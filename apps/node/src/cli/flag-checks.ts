@@ -14,10 +14,11 @@ export function checkFlags(program: Command, start: Command): void {
   for (const command of others) checkValues(command, overridable);
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
-    if (command === start && misplaced !== undefined) {
+    const name = command.name();
+    if ((command === start || name === "dev") && misplaced !== undefined) {
       usageError(
         command,
-        `${misplaced.long} has no effect before the word "start"; server flags go after it: quorate start [flags]`,
+        `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`,
       );
     }
   });

@@ -46,10 +46,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   const failpoint = readFailpoint(environment, failpoints);
   requireBootstrapModeIfEmpty(options);
   const log = createLogger(options.name, options.logLevel, options.logFormat);
-  process.on("uncaughtException", (error) => {
-    if (!affectsOneRequest(error)) exitOnError(error, log);
-    log.error({ err: error }, "failed to send a response; the node keeps running");
-  });
+  handleUncaughtErrors(log);
   if (options.insecure) {
     // A separate logger, so that --log-level cannot hide this warning.
     createLogger(options.name, "warn", options.logFormat).warn(
@@ -86,19 +83,32 @@ export async function start(commandLine: CommandLine, environment: Environment):
       if (!waitsForOthers) printReady(node, parts);
     });
   } catch (error) {
-    // A signal arrived during startup, and its handler exits the process.
-    if (error instanceof DOMException && error.name === "AbortError") return;
-    // Flush the log so that the error below is the last output.
-    await logSettled();
-    if (error instanceof UsageError) {
-      // Exit here: the listeners are open by now and would keep the process alive.
-      process.stderr.write(`error: ${error.message}\n`);
-      process.exit(ExitCode.usage);
-    }
-    if (!(error instanceof StartRefusal)) exitOnError(error, log);
-    process.stderr.write(`quorate start: ${error.reason}: ${error.message}\n`);
-    process.exit(error.exitCode);
+    await exitAfterStartError("start", error, log);
   }
+}
+
+/** Exits the process after an uncaught error, unless the error affects only one request. */
+export function handleUncaughtErrors(log: ProcessLogger): void {
+  process.on("uncaughtException", (error) => {
+    if (!affectsOneRequest(error)) exitOnError(error, log);
+    log.error({ err: error }, "failed to send a response; the node keeps running");
+  });
+}
+
+/** Reports why the subcommand could not start its node, and exits the process. */
+export async function exitAfterStartError(subcommand: string, error: unknown, log: ProcessLogger): Promise<void> {
+  // A signal arrived during startup, and its handler exits the process.
+  if (error instanceof DOMException && error.name === "AbortError") return;
+  // Flush the log so that the error below is the last output.
+  await logSettled();
+  if (error instanceof UsageError) {
+    // Exit here: the listeners are open by now and would keep the process alive.
+    process.stderr.write(`error: ${error.message}\n`);
+    process.exit(ExitCode.usage);
+  }
+  if (!(error instanceof StartRefusal)) exitOnError(error, log);
+  process.stderr.write(`quorate ${subcommand}: ${error.reason}: ${error.message}\n`);
+  process.exit(error.exitCode);
 }
 
 function mustJoin({ replica, options }: RunningNode): boolean {

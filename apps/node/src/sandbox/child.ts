@@ -12,17 +12,10 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
+import { stampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
-import {
-  type Checked,
-  type Done,
-  type Job,
-  Sources,
-  type Step,
-  checkedText,
-  factsOf,
-  momentOf,
-} from "@quorate/services/runner";
+import { ModuleRecord } from "./module-record.ts";
+import { type Checked, type Done, type Job, type Step, checkedText, factsOf, momentOf } from "@quorate/services/runner";
 import { type Request, type Response, packed } from "./messages.ts";
 
 // The child process that runs machine code. If that code loops, leaks or crashes, the node replaces the process.
@@ -63,9 +56,9 @@ process.on("message", (request: Request) => {
 
 async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
   try {
-    const read = new Sources(sources);
+    const read = new ModuleRecord(sources, (path) => answer({ kind: "dependency", path, stamp: stampOf(path) }));
     machines = await loadMachines(files, timeoutMs, read);
-    answer({ kind: "loaded", machines: [...machines.values()].map(factsOf), sources: read.texts() }, () => {
+    answer({ kind: "loaded", machines: [...machines.values()].map(factsOf), sources: read.snapshot() }, () => {
       isWorking = false;
       runQueuedJobs();
     });

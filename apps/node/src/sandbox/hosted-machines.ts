@@ -24,7 +24,8 @@ export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): P
   }
 }
 
-function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
+/** A machine whose code runs in the processes of `runner`. */
+export function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
   const { name: machine, transitions, version, fingerprint } = facts;
   const subjectOf = (id: string, isForwarded: boolean): Subject => ({
     machine,

@@ -78,6 +78,14 @@ export class JobQueue {
     });
   }
 
+  /** Kills the process if it has no jobs. The next job starts another. Returns whether the queue was idle. */
+  releaseIfIdle(): boolean {
+    if (this.#sent.length > 0 || this.#waiting.length > 0) return false;
+    this.#child?.end();
+    this.#child = undefined;
+    return true;
+  }
+
   /** Swaps its own process, if idle, for a busy one and its jobs. */
   trade(child: MachineProcess, sent: Task[][]): MachineProcess | undefined {
     const idle = this.#idle();

@@ -2,9 +2,15 @@ import { Socket } from "node:net";
 import { workerData } from "node:worker_threads";
 
 // A worker thread that kills this process when the node dies, which closes the pipe; machine code in an endless loop
-// would otherwise outlive the node. Any data on the pipe asks which job is running.
+// would otherwise outlive the node. The node sends "?" to ask which job is running, and "!" to ask where a load is stuck.
 const progress = workerData as Int32Array;
 const pipe = new Socket({ fd: 4 });
 pipe.on("error", () => undefined);
 pipe.on("close", () => process.kill(process.pid, "SIGKILL"));
-pipe.on("data", () => pipe.write(`${Atomics.load(progress, 0)}\n`));
+pipe.on("data", (question: Buffer) => {
+  if (!question.includes("!")) return void pipe.write(`${Atomics.load(progress, 0)}\n`);
+  // Node.js can be built without the inspector. The node then stops waiting for the answer.
+  import("./main-thread-position.ts")
+    .then(({ locateMainThread }) => locateMainThread((place = "") => pipe.write(`${place}\n`)))
+    .catch(() => undefined);
+});

@@ -1,11 +1,13 @@
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import { ExitCode } from "../base/exit-code.ts";
-import { Sources, rememberSource } from "@quorate/services/runner";
+import { rememberSource } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
+import { describeLoadError } from "./load-error.ts";
 import { hookLoading } from "./module-hooks.ts";
+import { ModuleRecord } from "./module-record.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 
 /** How long a file may take to load, top-level awaits included. */
@@ -15,14 +17,14 @@ export const loadMs = 10_000;
 export async function loadMachines(
   files: readonly string[],
   timeoutMs: number = loadMs,
-  sources: Sources = new Sources(),
+  modules: ModuleRecord = new ModuleRecord(),
 ): Promise<ReadonlyMap<string, AnyMachine>> {
   const machines = new Map<string, AnyMachine>();
   if (files.length === 0) return machines;
-  const hooks = hookLoading(sources);
+  const hooks = hookLoading(modules);
   try {
     for (const file of new Set(files)) {
-      for (const machine of await machinesIn(file, timeoutMs)) {
+      for (const machine of await machinesIn(file, timeoutMs, modules)) {
         if (machines.has(machine.name)) {
           throw refusal(
             `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
@@ -30,7 +32,7 @@ export async function loadMachines(
         }
         machines.set(machine.name, machine);
         // Node identifies a module by its real path.
-        rememberSource(machine, sources.of(pathToFileURL(realpathSync(file)).href));
+        rememberSource(machine, modules.sources.of(import.meta.resolve(pathToFileURL(file).href)));
       }
     }
   } finally {
@@ -39,13 +41,14 @@ export async function loadMachines(
   return machines;
 }
 
-async function machinesIn(file: string, timeoutMs: number): Promise<readonly AnyMachine[]> {
-  if (!existsSync(file)) throw refusal(`--machines ${file}: no such file`);
+async function machinesIn(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
+  modules.dependOn(file);
+  if (!modules.isReplay && !existsSync(file)) throw refusal(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {
     exported = await importWithin(file, timeoutMs);
   } catch (error) {
-    throw refusal(`--machines ${file}: cannot be loaded: ${reasonOf(error)}`, { cause: error });
+    throw refusal(`--machines ${file}: cannot be loaded: ${describeLoadError(error, modules)}`, { cause: error });
   }
   const machines = new Set(Object.values(exported).filter(isMachineDefinition));
   if (machines.size === 0) {
@@ -71,18 +74,6 @@ async function importWithin(file: string, timeoutMs: number): Promise<Record<str
     timeout.abort();
   }
 }
-
-/** The message of a load error, with the location of a syntax error if known. */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const [, place] = (error instanceof SyntaxError && /^((?:file:\/\/)?\/.*:\d+)$/m.exec(error.stack ?? "")) || [];
-  const hint = commonJsSigns.test(error.message)
-    ? '; a .js file needs "type": "module" in its package.json, or the extension .mjs'
-    : "";
-  return `${error.message}${place === undefined ? "" : ` at ${place}`}${hint}`;
-}
-
-const commonJsSigns = /outside a module|Unexpected token 'export'/;
 
 function refusal(message: string, options?: ErrorOptions): StartRefusal {
   return new StartRefusal(ExitCode.error, "INVALID_MACHINES", message, options);

@@ -5,7 +5,9 @@ import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Logger } from "../base/log.ts";
-import type { Done, Job, MachineFacts, SourceTexts } from "@quorate/services/runner";
+import type { Done, Job, MachineFacts } from "@quorate/services/runner";
+import { formatDurationMs } from "@quorate/services/values";
+import type { ModuleSnapshot } from "./module-record.ts";
 import { type Request, type Response, unpacked } from "./messages.ts";
 
 /** The memory limit of one process. */
@@ -24,11 +26,15 @@ const ticksPerSecond = 100;
 const pageBytes = 4096;
 /** The timeout for asking which job is running; the lifeline thread may be dead too. */
 const busyMs = 1_000;
+/** The timeout for asking where a load is stuck, which starts a debugger. */
+const locateMs = 3_000;
+/** How often a loading process is checked against its limits. */
+const loadCheckMs = 250;
 
-/** The machines and their sources as of the node's start. */
+/** The machines and their sources as of the first load. */
 export interface Loaded {
   readonly machines: readonly MachineFacts[];
-  readonly sources: SourceTexts;
+  readonly sources: ModuleSnapshot;
 }
 
 /** The callbacks of a {@link MachineProcess}. */
@@ -49,8 +55,19 @@ export interface Usage {
 export interface LoadOptions {
   readonly files: readonly string[];
   readonly timeoutMs: number;
-  readonly sources: SourceTexts;
+  readonly sources: ModuleSnapshot;
   readonly log: Logger;
+  readonly supervisor?: LoadSupervisor | undefined;
+}
+
+/** Follows and limits a load, for a caller that reloads the files when they change. */
+export interface LoadSupervisor {
+  /** Kills the process, unless it has finished loading. */
+  readonly signal: AbortSignal;
+  /** The load fails when it has used this much CPU time. */
+  readonly cpuMsMax: number;
+  /** Called with each path that affects the result of the load, and its stamp at that time. */
+  readonly onDependency: (path: string, stamp: string) => void;
 }
 
 /** All child processes that are still running. */
@@ -82,6 +99,7 @@ export class MachineProcess {
   readonly #process: ChildProcess;
   readonly #log: Logger;
   #isOver = false;
+  #isStuck = false;
   /** The number of completed jobs. */
   #answered = 0;
 
@@ -106,18 +124,24 @@ export class MachineProcess {
 
   /** The index of the running job among the pending ones; undefined if it is unknown. */
   async busyWith(): Promise<number | undefined> {
-    const pipe = this.#lifeline;
     const asked = this.#answered;
-    if (!this.isLoaded || pipe === undefined) return undefined;
-    const number = await new Promise<number>((resolve) => {
-      const late = setTimeout(() => resolve(0), busyMs);
+    if (!this.isLoaded) return undefined;
+    const number = Number.parseInt(await this.#askLifeline("?", busyMs), 10);
+    return number > asked && asked === this.#answered ? number - asked - 1 : undefined;
+  }
+
+  /** Resolves with an empty string if the thread does not answer in time. */
+  #askLifeline(question: "?" | "!", timeoutMs: number): Promise<string> {
+    const pipe = this.#lifeline;
+    return new Promise((resolve) => {
+      if (pipe === undefined) return resolve("");
+      const late = setTimeout(() => resolve(""), timeoutMs);
       pipe.once("data", (text: Buffer) => {
         clearTimeout(late);
-        resolve(Number.parseInt(text.toString(), 10));
+        resolve(text.toString().trim());
       });
-      pipe.write("?");
+      pipe.write(question);
     });
-    return number > asked && asked === this.#answered ? number - asked - 1 : undefined;
   }
 
   get #lifeline(): Socket | undefined {
@@ -146,10 +170,10 @@ export class MachineProcess {
     }
   }
 
-  #load({ files, timeoutMs, sources }: LoadOptions): Promise<Loaded> {
+  #load({ files, timeoutMs, sources, supervisor }: LoadOptions): Promise<Loaded> {
     return new Promise((resolve, reject) => {
       const fail = (message: string, signal?: NodeJS.Signals | null): void => {
-        clearTimeout(late);
+        stopChecking();
         if (this.#isOver) return;
         const wasLoaded = this.isLoaded;
         this.end();
@@ -160,14 +184,14 @@ export class MachineProcess {
         // During the node's startup, the caller reports the error.
         if (!wasLoaded && this.events !== undefined) this.#log.error(`cannot run state machines: ${message}`);
       };
-      // The child enforces `timeoutMs` itself, unless its thread is blocked or the host is overloaded.
-      const lateMs = 6 * timeoutMs;
-      const late = setTimeout(() => fail(`loading the machine files timed out after ${lateMs} ms`), lateMs);
+      const stopChecking = this.#checkLoad(timeoutMs, supervisor, fail);
       this.#process.on("error", (error) => fail(`cannot start the machine process: ${error.message}`));
       this.#process.on("exit", (_code, signal) => fail("the machine process exited unexpectedly", signal));
       this.#process.on("message", (response: Response) => {
-        clearTimeout(late);
-        if (response.kind === "loaded") {
+        if (response.kind === "dependency") return supervisor?.onDependency(response.path, response.stamp);
+        // A process that was asked for its position is paused by the debugger, even if it has just finished loading.
+        if (response.kind === "loaded" && !this.#isStuck) {
+          stopChecking();
           this.isLoaded = true;
           resolve(response);
         }
@@ -176,6 +200,33 @@ export class MachineProcess {
       });
       this.#post({ kind: "load", files, timeoutMs, sources });
     });
+  }
+
+  /** Fails a load that is stuck or cancelled. Returns a function that stops the checks. */
+  #checkLoad(timeoutMs: number, supervisor: LoadSupervisor | undefined, fail: (message: string) => void): () => void {
+    const stuck = async (problem: string): Promise<void> => {
+      clearInterval(checks);
+      this.#isStuck = true;
+      const place = await this.#askLifeline("!", locateMs);
+      fail(`loading the machine files ${problem}${place === "" ? "" : `; check for an endless loop at ${place}`}`);
+    };
+    // The child enforces `timeoutMs` itself, unless its thread is blocked or the host is overloaded.
+    const lateMs = 6 * timeoutMs;
+    const cpuMsMax = supervisor?.cpuMsMax ?? Number.POSITIVE_INFINITY;
+    const startedAt = performance.now();
+    const checks = setInterval(() => {
+      const elapsedMs = performance.now() - startedAt;
+      if (elapsedMs >= lateMs) void stuck(`timed out after ${formatDurationMs(lateMs)}`);
+      else if (elapsedMs >= cpuMsMax && (this.usage()?.cpuMs ?? elapsedMs) >= cpuMsMax) {
+        void stuck(`exceeded the CPU time limit of ${formatDurationMs(cpuMsMax)}`);
+      }
+    }, loadCheckMs);
+    const cancel = (): void => fail("loading the machine files was cancelled");
+    supervisor?.signal.addEventListener("abort", cancel);
+    return () => {
+      clearInterval(checks);
+      supervisor?.signal.removeEventListener("abort", cancel);
+    };
   }
 
   #hear(response: Response): void {

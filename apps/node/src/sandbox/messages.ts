@@ -1,5 +1,6 @@
 import type { AlarmChanges, TransitionRun } from "@quorate/machine";
-import type { Done, Job, MachineFacts, SourceTexts } from "@quorate/services/runner";
+import type { Done, Job, MachineFacts } from "@quorate/services/runner";
+import type { ModuleSnapshot } from "./module-record.ts";
 
 /** A message to the machine process. */
 export type Request =
@@ -8,13 +9,15 @@ export type Request =
       readonly files: readonly string[];
       readonly timeoutMs: number;
       /** Overrides the current contents of those files. */
-      readonly sources: SourceTexts;
+      readonly sources: ModuleSnapshot;
     }
   | { readonly kind: "work"; readonly jobs: readonly Job[] };
 
 /** A message from the machine process. Jobs complete in order. */
 export type Response =
-  | { readonly kind: "loaded"; readonly machines: readonly MachineFacts[]; readonly sources: SourceTexts }
+  | { readonly kind: "loaded"; readonly machines: readonly MachineFacts[]; readonly sources: ModuleSnapshot }
+  /** A path that the load is about to access. It is sent immediately, because the load may never finish. */
+  | { readonly kind: "dependency"; readonly path: string; readonly stamp: string }
   | { readonly kind: "refused"; readonly message: string }
   | { readonly kind: "done"; readonly done: readonly PackedDone[] }
   /** An uncaught error in machine code after its transition returned. */

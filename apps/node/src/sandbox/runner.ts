@@ -3,7 +3,8 @@ import { formatDurationMs } from "@quorate/services/values";
 import type { FailureLog, RunnerRejection, RunnerResult, Start } from "@quorate/services/internal";
 import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/runner";
 import { InputChecks } from "./input-checks.ts";
-import { MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
+import { noModules } from "./module-record.ts";
+import { type LoadSupervisor, MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import { JobQueue, type Stopped } from "./job-queue.ts";
 import { Quarantine, type Try } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
@@ -56,8 +57,8 @@ export class Runner {
   });
 
   /** Loads the files. Rejects with the reason why they cannot be used. */
-  static async open(options: RunnerOptions): Promise<Runner> {
-    const first = start(options, {});
+  static async open(options: RunnerOptions, supervisor?: LoadSupervisor): Promise<Runner> {
+    const first = start(options, noModules, supervisor);
     return new Runner(options, first, await first.loaded);
   }
 
@@ -93,6 +94,11 @@ export class Runner {
       },
       first,
     );
+  }
+
+  /** Kills the processes that have no jobs, and returns whether all were idle. A later job starts a new process. */
+  releaseIfIdle(): boolean {
+    return [this.#shared.releaseIfIdle(), this.#apart.releaseIfIdle()].every(Boolean);
   }
 
   /** Whether this transition was killed recently. */
@@ -209,8 +215,12 @@ function tryOf(job: Job, step: Step): Try {
   return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
 }
 
-function start({ files, timeoutMs, log }: RunnerOptions, sources: Loaded["sources"]): MachineProcess {
-  return new MachineProcess({ files, timeoutMs, sources, log });
+function start(
+  { files, timeoutMs, log }: RunnerOptions,
+  sources: Loaded["sources"],
+  supervisor?: LoadSupervisor,
+): MachineProcess {
+  return new MachineProcess({ files, timeoutMs, sources, log, supervisor });
 }
 
 const whyStopped: Readonly<Record<Failure, string>> = {

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Tsconfig from "get-tsconfig";
+import { inAncestors } from "./module-record.ts";
 
 // Node only strips types: it rejects enums and namespaces, keeps imports of types, and needs exact file names in imports.
 
@@ -34,12 +35,26 @@ export function compile(source: string, url: string): string {
   }
 }
 
-/** Finds the file that TypeScript means by an import that Node cannot resolve, and returns its URL. */
-export function findImport(specifier: string, parentUrl: string): string | undefined {
+/**
+ * Finds the file that TypeScript means by an import that Node cannot resolve, and returns its URL. Calls `dependOn` with
+ * each path whose creation or change could alter the result.
+ */
+export function findImport(specifier: string, parentUrl: string, dependOn: (path: string) => void): string | undefined {
   const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);
+  if (!isPath) for (const path of packageFilesOf(specifier, parentUrl)) dependOn(path);
   const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : aliasesOf(specifier, parentUrl);
-  const found = paths.flatMap(candidatesOf).find(isFile);
+  const found = paths.flatMap(candidatesOf).find((path) => {
+    dependOn(path);
+    return isFile(path);
+  });
   return found === undefined ? undefined : pathToFileURL(realpathSync(found)).href;
+}
+
+/** The files that can define a bare specifier: an installed package, `imports` in package.json, or an alias. */
+function packageFilesOf(specifier: string, parentUrl: string): readonly string[] {
+  const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
+  const names = [join("node_modules", name, "package.json"), "package.json", "tsconfig.json"];
+  return names.flatMap((each) => inAncestors(fileURLToPath(parentUrl), each));
 }
 
 /** Applies `paths` and `baseUrl` of the nearest tsconfig.json. */

@@ -54,7 +54,7 @@ export interface Parts {
 }
 
 /** The dependencies that are created before the components. */
-export interface Given extends Pick<ServicesOptions, "machines" | "failureLog" | "clock" | "tracing"> {
+export interface Given extends Pick<ServicesOptions, "machines" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
   readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;

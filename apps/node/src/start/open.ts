@@ -3,7 +3,7 @@ import type { Clock, Failpoint, Replica } from "@quorate/replica";
 import { TlsError } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../base/exit-code.ts";
-import { FailureLog, type Tracing, inlineMachines } from "@quorate/services/internal";
+import { FailureLog, type Machines, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl } from "@quorate/services/values";
 import { openMachines } from "../sandbox/hosted-machines.ts";
 import { listenProblem } from "../net/listen-error.ts";
@@ -30,6 +30,8 @@ export interface Surroundings {
   readonly clock: Clock;
   /** Machines that run in this process, in addition to those loaded from files. */
   readonly definitions: readonly AnyMachine[];
+  /** Machines that the caller loads and replaces itself, instead of the above. The node must be its cluster's only one. */
+  readonly reloadable?: { readonly machines: Machines; readonly failureLog: FailureLog };
   readonly tracing?: Tracing | undefined;
 }
 
@@ -48,16 +50,26 @@ export interface RunningNode {
 }
 
 /** Loads the machines and assembles a node. Throws a {@link StartRefusal} if a file exports no machine. */
-export async function assemble(options: StartOptions, { definitions, ...others }: Surroundings): Promise<Parts> {
+export async function assemble(
+  options: StartOptions,
+  { definitions, reloadable, ...others }: Surroundings,
+): Promise<Parts> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  const failureLog = new FailureLog(others.clock, log);
-  const fromFiles = await openMachines({ files, operationMs, log, failureLog });
-  const machines = new Map([...fromFiles, ...inlineMachines(definitions)]);
+  const failureLog = reloadable?.failureLog ?? new FailureLog(others.clock, log);
+  const machines =
+    reloadable?.machines ??
+    new Map([...(await openMachines({ files, operationMs, log, failureLog })), ...inlineMachines(definitions)]);
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const parts = compose(options, { ...others, machines, failureLog, certificates });
+  const parts = compose(options, {
+    ...others,
+    machines,
+    isSoleCode: reloadable !== undefined,
+    failureLog,
+    certificates,
+  });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
     log.info(

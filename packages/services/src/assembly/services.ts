@@ -59,6 +59,8 @@ export interface ServicesOptions {
   readonly log: Logger;
   /** The state machines that this node runs. Default: none. */
   readonly machines?: Machines;
+  /** No other node has different machine code, so nothing waits for a rollout. */
+  readonly isSoleCode?: boolean | undefined;
   /** Pass it if the machine runner reports to the same log. */
   readonly failureLog?: FailureLog;
   /** The failure domain of this node. */
@@ -157,6 +159,7 @@ export function createServices(options: ServicesOptions): Services {
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
     valueBytesMax,
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
+    isSoleCode: options.isSoleCode,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     failureIndex,
     workCounters: new WorkCounters(),

@@ -31,6 +31,12 @@ export class FailureLog {
     this.#log = log;
   }
 
+  /** Forgets what was logged, so that the failures of reloaded code are logged again. */
+  reset(): void {
+    this.#loggedAt.clear();
+    this.#throwing.clear();
+  }
+
   /** A deliberate rejection is not logged. */
   report(place: Place, { message, code, isMistake, stack }: Rejection): void {
     if (code !== undefined) return;

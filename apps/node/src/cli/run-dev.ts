@@ -1,0 +1,129 @@
+import { randomUUID } from "node:crypto";
+import { mkdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, sep } from "node:path";
+import { FailureLog, type Services } from "@quorate/services/internal";
+import { isLoopback, parseListenUrl } from "@quorate/services/values";
+import { systemClock } from "@quorate/transport-grpc/system";
+import { ExitCode } from "../base/exit-code.ts";
+import { type ProcessLogger, createLogger } from "../base/log.ts";
+import { ReloadableMachines } from "../dev/reloadable-machines.ts";
+import { type LoadResult, keepLoaded } from "../dev/reloader.ts";
+import { absent, stampOf } from "../sandbox/file-stamp.ts";
+import { stopOnSignals } from "../start/daemon.ts";
+import { live } from "../start/live.ts";
+import { letYoungGrow } from "../start/memory/heap.ts";
+import { watchMemory } from "../start/memory/watch-memory.ts";
+import { assemble, openNode } from "../start/open.ts";
+import { type StartOptions, readOptions } from "../start/settings/options.ts";
+import { type CommandLine, UsageError, gather } from "../start/settings/sources.ts";
+import { exitAfterStartError, handleUncaughtErrors } from "./run-node.ts";
+
+// The bundled CLI has its own copy of this class, which `dev` does not throw.
+export { UsageError };
+
+/** Runs a development node until it stops, then exits the process. Throws a {@link UsageError} before opening anything. */
+export async function dev(files: readonly string[], commandLine: CommandLine): Promise<void> {
+  const options = optionsOf(files, commandLine);
+  const isTemporary = commandLine["data-dir"] === undefined;
+  const log = createLogger(options.name, options.logLevel, options.logFormat);
+  handleUncaughtErrors(log);
+  // A terminal that closes sends SIGHUP, which also ends in `process.exit`.
+  if (isTemporary)
+    process.on("exit", () => rmSync(options.dataDirectory, { recursive: true, force: true, maxRetries: 3 }));
+  try {
+    if (isTemporary) mkdirSync(options.dataDirectory, { mode: 0o700 });
+    await serve(options, isTemporary, log);
+  } catch (error) {
+    await exitAfterStartError("dev", error, log);
+  }
+}
+
+function optionsOf(files: readonly string[], commandLine: CommandLine): StartOptions {
+  const missing = files.find((file) => stampOf(file) === absent);
+  if (missing !== undefined) throw new UsageError(`${missing}: no such file`);
+  for (const flag of ["listen-url", "listen-http-url"]) {
+    const url = commandLine[flag];
+    if (typeof url === "string" && isExposed(url)) {
+      throw new UsageError(
+        `--${flag} must be a loopback address, got ${url}; use \`quorate start\` to serve other hosts`,
+      );
+    }
+  }
+  const flags = {
+    ...commandLine,
+    name: "dev",
+    form: true,
+    machines: files,
+    "data-dir": commandLine["data-dir"] ?? join(tmpdir(), `quorate-dev-${randomUUID()}`),
+    "log-level": commandLine["log-level"] ?? "warn",
+    "log-format": "console",
+  };
+  return readOptions(gather(flags, {}));
+}
+
+function isExposed(url: string): boolean {
+  try {
+    return !isLoopback(parseListenUrl(url));
+  } catch {
+    // `readOptions` reports a malformed URL.
+    return false;
+  }
+}
+
+async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLogger): Promise<void> {
+  watchMemory(options, log);
+  const failureLog = new FailureLog(systemClock, log);
+  const code = new ReloadableMachines({
+    files: options.machineFiles,
+    operationMs: options.requestTimeoutMs,
+    log,
+    failureLog,
+  });
+  const parts = await assemble(options, {
+    host: {
+      failed: () => process.exit(ExitCode.error),
+      ended: (error) => process.exit(error === undefined ? ExitCode.ok : ExitCode.error),
+    },
+    log,
+    clock: systemClock,
+    definitions: [],
+    reloadable: { machines: code.machines, failureLog },
+  });
+  stopOnSignals(parts.exits, systemClock, log);
+  await keepLoaded(code, parts.exits.stopping, (result) => {
+    if (result.kind === "loaded") afterReload(parts.node);
+    printResult(result);
+  });
+  const node = await openNode(parts, options, () => Promise.resolve());
+  letYoungGrow(true);
+  await live(node, parts, log, () => {
+    const lines = [
+      `gRPC:  ${node.address}`,
+      `REST:  ${node.httpUrl}`,
+      `Live:  ${node.httpUrl}/ui/#live`,
+      `Data:  ${options.dataDirectory}${isTemporary ? " (deleted on exit; use --data-dir to keep the data)" : ""}`,
+      "Watching for changes. Press Ctrl-C to stop.",
+    ];
+    process.stdout.write(`${lines.join("\n")}\n`);
+  });
+}
+
+/** Retries the work that waits for code, which would otherwise take several seconds. */
+function afterReload({ failureLog, alarms }: Services): void {
+  alarms.retryNow();
+  failureLog.reset();
+}
+
+function printResult(result: LoadResult): void {
+  const time = new Date().toTimeString().slice(0, 8);
+  if (result.kind === "loaded") {
+    for (const warning of result.warnings) process.stderr.write(`${time} warning: ${warning}\n`);
+    process.stdout.write(`${time} loaded ${result.names.join(", ")}\n`);
+    return;
+  }
+  // The messages of the loader are written for `quorate start --machines`, and have absolute paths.
+  const message = ` ${result.message.replace(/^--machines /, "")}`.replaceAll(` ${process.cwd()}${sep}`, " ").trim();
+  const state = result.names.length === 0 ? "no state machines are loaded yet" : "the previous code keeps running";
+  process.stderr.write(`${time} error: ${message}\n${" ".repeat(time.length)} ${state}; save a file to try again\n`);
+}
