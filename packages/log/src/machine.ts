@@ -93,18 +93,19 @@ const look: Command = { step: undefined, events: 0, bytes: 0 };
 
 function commandOf(definition: AnyMachine, transition: string, input: unknown): Command {
   const { name } = definition;
+  const known = Object.keys(definition.transitions).filter((key) => definition.transitions[key]?.internal !== true);
+  const unknown = (problem: string): Error =>
+    failure("UNKNOWN_TRANSITION", problem, { metadata: { known: known.join() } });
+  if (Object.hasOwn(definition.transitions, transition) && !known.includes(transition)) {
+    throw unknown(`transition ${JSON.stringify(transition)} of state machine ${name} is internal`);
+  }
   const checked = checkTransition(definition, transition, input);
   switch (checked.kind) {
     case "unknown-transition":
-      throw failure("UNKNOWN_TRANSITION", `state machine ${name} has no transition ${JSON.stringify(transition)}`, {
-        metadata: { known: checked.known.join() },
-      });
+      throw unknown(`state machine ${name} has no transition ${JSON.stringify(transition)}`);
     case "invalid-input":
       throw failure("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
     case "ok": {
-      if (definition.transitions[transition]?.internal === true) {
-        throw failure("PERMISSION_DENIED", `${name}.${transition} is internal and cannot be called by clients`);
-      }
       const step = checked.input === undefined ? { transition } : { transition, input: checked.input };
       return { step, events: 1, bytes: Buffer.byteLength(JSON.stringify(step)) };
     }

@@ -1,7 +1,7 @@
 import { checkExactFields, isRecord, resembles, shown } from "./fields.ts";
 import { type Json, jsonText } from "./json.ts";
-import { type AnyMachine, findTransition } from "./machine.ts";
-import { checkName } from "./names.ts";
+import { type Named, checkName, checkTransitionName } from "./names.ts";
+import type { StandardSchema } from "./schema.ts";
 
 /** Work with side effects, which a worker runs at least once after the transition is committed. */
 export interface Effect {
@@ -75,6 +75,21 @@ export interface EffectError {
   readonly data?: Json;
 }
 
+/** The input schema for an `onError` transition. */
+export const effectError: StandardSchema<EffectError> = {
+  "~standard": {
+    version: 1,
+    vendor: "quorate",
+    validate: (value) =>
+      isRecord(value) &&
+      typeof value["message"] === "string" &&
+      typeof value["attempts"] === "number" &&
+      (value["code"] === undefined || typeof value["code"] === "string")
+        ? { value: value as unknown as EffectError }
+        : { issues: [{ message: "an effect's error must have the form { message, attempts, code?, data? }" }] },
+  },
+};
+
 const effectFields = ["type", "input", "onDone", "onError", "timeoutMs", "retry", "queue", "meta"];
 const retryFields = ["attempts", "delayMs", "maxDelayMs"];
 const nameLengthMax = 512;
@@ -87,7 +102,7 @@ export function resemblesEffects(value: unknown): boolean {
   if (namesResult(value)) return true;
   if (Array.isArray(value)) return value.some(namesResult);
   const entries = Object.values(value);
-  return entries.some((entry) => namesResult(entry) || hasOnlyEffectFields(entry));
+  return entries.some((entry) => namesResult(entry) || resemblesEffect(entry));
 }
 
 /** Whether a value consists of cancellations only, which may be none. */
@@ -100,18 +115,20 @@ function namesResult(value: unknown): boolean {
   return isRecord(value) && (typeof value["onDone"] === "string" || typeof value["onError"] === "string");
 }
 
-function hasOnlyEffectFields(value: unknown): boolean {
+/** `{ type: "mail", to }` is not an effect, but `{ type: "mail", timeout }` is an invalid one. */
+function resemblesEffect(value: unknown): boolean {
   if (!isRecord(value) || Array.isArray(value)) return false;
   const fields = Object.keys(value);
+  const likely = [...effectFields, ...retryFields, "timeout", "retries"];
   return (
     fields.some((field) => resembles(field, "type")) &&
     (["input", "timeoutMs", "retry"].some((field) => field in value) ||
-      fields.every((field) => effectFields.some((known) => resembles(field, known))))
+      fields.every((field) => likely.some((known) => resembles(field, known))))
   );
 }
 
 /** Validates and encodes the `effects` in a result of `machine`. Throws a TypeError if they are invalid. */
-export function effectChanges(effects: unknown, machine: AnyMachine): EffectChanges {
+export function effectChanges(effects: unknown, machine: Named): EffectChanges {
   if (!isRecord(effects) || Array.isArray(effects) || namesResult(effects)) {
     throw new TypeError("effects must be an object that maps names to effects: effects: { NAME: { type, input } }");
   }
@@ -125,7 +142,7 @@ export function effectChanges(effects: unknown, machine: AnyMachine): EffectChan
   return Object.fromEntries(changes);
 }
 
-function startedEffect(effect: unknown, where: string, machine: AnyMachine): StartedEffect {
+function startedEffect(effect: unknown, where: string, machine: Named): StartedEffect {
   if (!isRecord(effect) || Array.isArray(effect)) {
     throw new TypeError(`${where} must be an object or null, got ${shown(effect)}`);
   }
@@ -134,8 +151,8 @@ function startedEffect(effect: unknown, where: string, machine: AnyMachine): Sta
   return {
     type: checkName(`${where}.type`, type),
     ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
-    ...(onDone === undefined ? {} : { onDone: transitionName(`${where}.onDone`, onDone, machine) }),
-    ...(onError === undefined ? {} : { onError: transitionName(`${where}.onError`, onError, machine) }),
+    ...(onDone === undefined ? {} : { onDone: checkTransitionName(`${where}.onDone`, onDone, machine) }),
+    ...(onError === undefined ? {} : { onError: checkTransitionName(`${where}.onError`, onError, machine) }),
     timeoutMs: duration(`${where}.timeoutMs`, timeoutMs, 1),
     ...retryPolicy(retry, `${where}.retry`),
     ...(queue === undefined ? {} : { queue: label(`${where}.queue`, queue) }),
@@ -171,9 +188,4 @@ function duration(what: string, value: unknown, min: number): number {
 function label(what: string, value: unknown): string {
   if (typeof value === "string" && value !== "" && value.length <= nameLengthMax) return value;
   throw new TypeError(`${what} must be a string of 1 to ${nameLengthMax} characters, got ${shown(value)}`);
-}
-
-function transitionName(what: string, value: unknown, machine: AnyMachine): string {
-  if (typeof value === "string" && findTransition(machine, value) !== undefined) return value;
-  throw new TypeError(`${what} must name a transition of ${machine.name}, got ${shown(value)}`);
 }

@@ -19,6 +19,8 @@ export type AddedFields = Readonly<
       readonly form: string;
       /** Whether a value under the exact name is meant for this field. */
       readonly accepts: (value: unknown) => boolean;
+      /** Unrelated names that users are likely to try. */
+      readonly synonyms?: readonly string[];
       /** Whether a value under the similar name `field` is meant for this field. */
       readonly isMisspelt: (value: unknown, field: string) => boolean;
     }
@@ -42,14 +44,17 @@ export function checkFields(
     if (known.includes(field) || fields[field] === undefined) continue;
     const exact = Object.hasOwn(added, field) ? added[field] : undefined;
     if (exact !== undefined) {
-      if (!exact.accepts(fields[field])) warnOnce(`"${field}" in ${where()} is ignored; it must be ${exact.form}`);
+      if (fields[field] !== null && !exact.accepts(fields[field]))
+        warnOnce(`"${field}" in ${where()} is ignored; it must be ${exact.form}`);
       continue;
     }
     const problem = bounded(`unknown field ${JSON.stringify(field)} in ${where()}`);
     const names = [...known, ...Object.keys(added)];
     const meant = names.find(
       (name) =>
-        fields[name] === undefined && resembles(field, name) && (added[name]?.isMisspelt(fields[field], field) ?? true),
+        fields[name] === undefined &&
+        [name, ...(added[name]?.synonyms ?? [])].some((known) => resembles(field, known)) &&
+        (added[name]?.isMisspelt(fields[field], field) ?? true),
     );
     if (meant !== undefined) return `${problem}; did you mean "${meant}"?`;
     warnOnce(`${problem} is ignored; the fields are ${names.join(", ")}`);

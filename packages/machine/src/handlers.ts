@@ -1,8 +1,5 @@
-import type { AnyMachine } from "./machine.ts";
-
 declare global {
   // Merges with the host's AbortSignal, because this package compiles without the types of any host.
-  // oxlint-disable-next-line typescript/no-empty-interface, typescript/no-empty-object-type -- the host declares the members
   interface AbortSignal {}
 }
 
@@ -30,6 +27,3 @@ export type EffectHandler<Input = any, Output = unknown> = (
 
 /** Handlers by effect type, with any inputs and outputs. */
 export type AnyHandlers = Readonly<Record<string, EffectHandler>>;
-
-/** The handlers for the effects of a machine, by effect type. */
-export type EffectHandlers<Machine extends AnyMachine> = Machine extends AnyMachine ? AnyHandlers : never;

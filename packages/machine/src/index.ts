@@ -2,9 +2,12 @@ export { inexactNumber } from "./exact-number.ts";
 export type { Alarm, AlarmChanges, Alarms, SetAlarm } from "./alarms.ts";
 export type { FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";
 export type { Change, Current, Decision } from "./change.ts";
+export { effectError } from "./effects.ts";
 export type { Effect, EffectChanges, EffectError, EffectRetry, Effects, StartedEffect } from "./effects.ts";
-export type { AnyHandlers, EffectContext, EffectHandler, EffectHandlers } from "./handlers.ts";
-export { type Message, type SentMessage, message } from "./messages.ts";
+export type { AnyHandlers, EffectContext, EffectHandler } from "./handlers.ts";
+export type { EffectHandlers } from "./inferred-handlers.ts";
+export { message } from "./message.ts";
+export type { Message, SentMessage } from "./send.ts";
 export { type TransitionRun, type TransitionWork, actorWorkIn } from "./result.ts";
 export { checkOptions } from "./fields.ts";
 export { encodeJson } from "./json.ts";
@@ -16,6 +19,8 @@ export type {
   AnyMachine,
   AnyTransition,
   AnyTransitions,
+  DeclaredTransitionName,
+  Defined,
   DeletingStep,
   InputOf,
   MachineDefinition,

@@ -1,10 +1,11 @@
 import type { Alarms } from "./alarms.ts";
-import type { InstanceContext } from "./context.ts";
-import type { Effects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord } from "./fields.ts";
+import type { Checked, NoKeys } from "./checks.ts";
+import type { InstanceContext, TransitionContext } from "./context.ts";
+import type { Effect, Effects } from "./effects.ts";
+import { type AddedFields, checkFields, isRecord, shown } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
 import { encodeJson } from "./json.ts";
-import type { Message } from "./messages.ts";
+import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
 
@@ -26,9 +27,14 @@ export interface TransitionStep<State = unknown> {
 
 /** The result of a transition that deletes its instance, and therefore needs no state. */
 export interface DeletingStep extends Omit<TransitionStep, "state" | "delete"> {
+  /** Omitted. A result with a state is a {@link TransitionStep}. */
+  readonly state?: undefined;
   /** Deletes the instance and cancels its alarms and effects. Its messages are still delivered. */
   readonly delete: true;
 }
+
+/** Leaves `send`, `effects` and `delete` to {@link Checked}, because older programs may use these names for other data. */
+type AnyStep<State = unknown> = Pick<TransitionStep<State>, "state" | "output" | "alarms"> | DeletingStep;
 
 /** A transition with any state, input and output types. */
 export interface AnyTransition {
@@ -40,7 +46,7 @@ export interface AnyTransition {
    * Computes the next state. The third argument is an {@link InstanceContext}; code that calls `apply` directly may
    * omit it.
    */
-  readonly apply: (state: never, input: never, ...context: readonly never[]) => TransitionStep | DeletingStep;
+  readonly apply: (state: never, input: never, ...context: readonly never[]) => AnyStep;
 }
 
 /** Transitions by name. */
@@ -79,19 +85,29 @@ export type AnyMachine = MachineDefinition;
 /** The state type of a machine. */
 export type StateOf<Machine extends AnyMachine> = Machine extends MachineDefinition<infer State> ? State : never;
 
-/** The names of a machine's transitions. */
-export type TransitionName<Machine extends AnyMachine> = keyof Machine["transitions"] & string;
+/** The names of all transitions of a machine, including the internal ones. */
+export type DeclaredTransitionName<Machine extends AnyMachine> = keyof Machine["transitions"] & string;
+
+/** The names of the transitions that clients may call: all that are not `internal`. */
+export type TransitionName<Machine extends AnyMachine> = Exclude<
+  DeclaredTransitionName<Machine>,
+  InternalName<Machine["transitions"]>
+>;
+
+type InternalName<Transitions> = {
+  [Name in keyof Transitions]: Transitions[Name] extends { readonly internal: true } ? Name : never;
+}[keyof Transitions];
 
 /** The input type of a transition: its schema's input type, or undefined if it has no schema. */
 export type InputOf<
   Machine extends AnyMachine,
-  Name extends TransitionName<Machine>,
+  Name extends DeclaredTransitionName<Machine>,
 > = Machine["transitions"][Name] extends { readonly input: StandardSchema<infer Input, infer _Output> }
   ? Input
   : undefined;
 
 /** The output type of a transition, or null if it returns no output. */
-export type OutputOf<Machine extends AnyMachine, Name extends TransitionName<Machine>> =
+export type OutputOf<Machine extends AnyMachine, Name extends DeclaredTransitionName<Machine>> =
   ReturnType<Machine["transitions"][Name]["apply"]> extends infer Step
     ? Step extends { readonly output: infer Output }
       ? Output
@@ -111,6 +127,36 @@ declare const impossible: unique symbol;
 
 /** Accepts the same values as `State`: the second member has none, and only guides inference. */
 type KeepingLiterals<State> = State | (State & Literal & { readonly [impossible]: never });
+
+/** Equivalent to `string` and `unknown`, but a literal that is inferred against them is not widened. */
+type AnyName = "" | (string & NonNullable<unknown>);
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- every value except null and undefined
+type AnyInput = Literal | NonNullable<unknown> | null | undefined;
+
+type EffectHints = Readonly<Record<"type" | "onDone" | "onError", AnyName> & { input: AnyInput }>;
+
+/** Has no values. It makes editors complete the fields of a result, and keeps the literals that {@link Checked} needs. */
+interface ResultHints extends Omit<TransitionStep<never>, "state" | "output" | "alarms" | "effects"> {
+  readonly [impossible]: never;
+  readonly alarms: Readonly<Record<string, { readonly transition: AnyName; readonly input: AnyInput }>>;
+  readonly effects: Readonly<Record<string, Omit<Effect, keyof EffectHints> & EffectHints>>;
+}
+
+/**
+ * The transitions of a defined machine. Code that calls `apply` directly, such as a unit test, needs to provide only
+ * `now` and `random`.
+ */
+export type Defined<Transitions> = {
+  [Name in keyof Transitions]: {
+    [Key in keyof Transitions[Name]]: Key extends "apply" ? Relaxed<Transitions[Name][Key]> : Transitions[Name][Key];
+  };
+};
+
+type Relaxed<Apply> = Apply extends (state: infer State, input: infer Input, context: infer Context) => infer Result
+  ? [Context] extends [InstanceContext]
+    ? (state: State, input: Input, context: TransitionContext & Partial<Context>) => Result
+    : Apply
+  : Apply;
 
 /** Options for {@link defineMachine}. `Schemas` and `Transitions` are both inferred from the `transitions` object. */
 export interface MachineOptions<State, Schemas, Transitions> {
@@ -142,7 +188,7 @@ export interface MachineOptions<State, Schemas, Transitions> {
         state: NoInfer<State>,
         input: Validated<Schemas[Name]>,
         context: InstanceContext,
-      ) => TransitionStep<KeepingLiterals<NoInfer<State>>> | DeletingStep;
+      ) => AnyStep<KeepingLiterals<NoInfer<State>>> | ResultHints;
     };
   } & Transitions;
 }
@@ -152,8 +198,8 @@ const isBoolean = (value: unknown): boolean => typeof value === "boolean";
 const addedOptions: AddedFields = {
   handlers: {
     form: "an object of functions",
-    accepts: areHandlers,
-    isMisspelt: (value) => areHandlers(value) && Object.keys(value).length > 0,
+    accepts: (value) => resemblesHandlers(value) || isEmpty(value),
+    isMisspelt: resemblesHandlers,
   },
 };
 const addedTransitionOptions: AddedFields = {
@@ -164,9 +210,9 @@ const addedTransitionOptions: AddedFields = {
  * Defines a state machine. Throws a TypeError for an invalid name, an initial state that is not JSON, a malformed
  * transition or a misspelt option. Logs a warning for any other unknown option.
  */
-export function defineMachine<State, Schemas, Transitions>(
-  options: MachineOptions<State, Schemas, Transitions>,
-): Transitions extends AnyTransitions ? MachineDefinition<State, Transitions> : never {
+export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
+  options: MachineOptions<State, Schemas, Transitions> & NoInfer<Checked<Transitions, Empty>>,
+): Defined<Transitions> extends infer Final extends AnyTransitions ? MachineDefinition<State, Final> : never {
   const given: unknown = options;
   if (!isRecord(given)) throw new TypeError("defineMachine requires an options object: { name, initial, transitions }");
   const name = checkName("a machine name", given["name"]);
@@ -179,7 +225,7 @@ export function defineMachine<State, Schemas, Transitions>(
     initial: frozenCopy(given["initial"], `state machine ${JSON.stringify(name)}`),
     transitions: checkTransitions(given["transitions"], `state machine ${JSON.stringify(name)}`),
     ...checkVersion(given["version"], given["migrate"], `state machine ${JSON.stringify(name)}`),
-    ...(areHandlers(given["handlers"]) ? { handlers: Object.freeze({ ...given["handlers"] }) } : {}),
+    ...checkHandlers(given["handlers"], `state machine ${JSON.stringify(name)}`),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }
@@ -255,8 +301,21 @@ function checkDefinition(fields: object, known: readonly string[], added: AddedF
   if (problem !== undefined) throw new TypeError(problem);
 }
 
-function areHandlers(value: unknown): value is AnyHandlers {
-  return isRecord(value) && !Array.isArray(value) && Object.values(value).every((item) => typeof item === "function");
+function checkHandlers(handlers: unknown, owner: string): Pick<AnyMachine, "handlers"> {
+  if (!resemblesHandlers(handlers)) return {};
+  for (const [type, handler] of Object.entries(handlers)) {
+    if (typeof handler === "function") continue;
+    throw new TypeError(`the handler ${JSON.stringify(type)} of ${owner} must be a function, got ${shown(handler)}`);
+  }
+  return { handlers: Object.freeze({ ...(handlers as AnyHandlers) }) };
+}
+
+function resemblesHandlers(value: unknown): value is object {
+  return isRecord(value) && !Array.isArray(value) && Object.values(value).some((item) => typeof item === "function");
+}
+
+function isEmpty(value: unknown): boolean {
+  return isRecord(value) && Object.keys(value).length === 0;
 }
 
 function frozenCopy(initial: unknown, owner: string): unknown {

@@ -4,7 +4,7 @@ import { type EffectChanges, effectChanges, onlyCancels, resemblesEffects } from
 import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
-import { type SentMessage, resemblesMessages, sentMessages } from "./messages.ts";
+import { type SentMessage, resemblesMessages, sentMessages } from "./send.ts";
 import { type Rejection, mistaken } from "./refusal.ts";
 import { describeThrown } from "./text.ts";
 
@@ -44,6 +44,7 @@ const addedFields: AddedFields = {
   send: {
     form: "an array of messages",
     accepts: (value) => (Array.isArray(value) && value.length === 0) || resemblesMessages(value),
+    synonyms: ["messages"],
     isMisspelt: resemblesMessages,
   },
   effects: {

@@ -1,0 +1,34 @@
+import { defineMachine, message } from "@quorate/machine";
+import { expect, it } from "vitest";
+import { logMachine } from "./machine.ts";
+import { Memory } from "./memory.test-support.ts";
+
+const order = defineMachine({
+  name: "order",
+  initial: "",
+  transitions: {
+    name: { apply: (_state, _, { machine, id }) => ({ state: `${machine}/${id}` }) },
+    send: { apply: () => ({ state: "sent", send: [message("article", "a", "restock")] }) },
+    mail: { apply: () => ({ state: "mailing", effects: { mail: { type: "email" } } }) },
+    forget: { apply: () => ({ delete: true }) },
+    expire: { internal: true, apply: () => ({ state: "expired" }) },
+  },
+});
+
+it("gives a transition its instance's id, also on replay", async () => {
+  const memory = new Memory();
+  await logMachine(memory.client(), order, "a").execute("name");
+  expect((await logMachine(memory.client(), order, "a").get()).state).toBe("order/a");
+});
+
+it.each([
+  ["send", "TRANSITION_FAILED", "it sends a message"],
+  ["mail", "TRANSITION_FAILED", 'it starts the effect "mail"'],
+  ["forget", "TRANSITION_FAILED", "it deletes its instance"],
+  ["expire", "UNKNOWN_TRANSITION", "is internal"],
+])("rejects the transition %s and appends nothing", async (transition, reason, text) => {
+  const machine = logMachine(new Memory().client(), order, "a");
+  const error = { reason, message: expect.stringContaining(text) };
+  await expect(machine.execute(transition as "send")).rejects.toMatchObject(error);
+  expect(await machine.get()).toMatchObject({ state: "", version: 0 });
+});

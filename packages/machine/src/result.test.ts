@@ -1,0 +1,221 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import {
+  type AnyMachine,
+  type InstanceContext,
+  checkTransition,
+  defineMachine,
+  effectError,
+  message,
+  replayTransition,
+  runTransition,
+  transitionChange,
+} from "./index.ts";
+
+const moment = { now: 1_000, seed: 7, id: "o-1" };
+const transitions = { t: { apply: (state: number) => ({ state }) } };
+const article = defineMachine({ name: "article", initial: 0, transitions });
+const send = [message(article, "a", "t")];
+const effects = { mail: { type: "email" } };
+const defaults = { timeoutMs: 30_000, attempts: 5, delayMs: 1_000, maxDelayMs: 60_000 };
+const warnings: unknown[] = [];
+let machines = 0;
+
+beforeEach(() => {
+  warnings.length = 0;
+  vi.spyOn(console, "warn").mockImplementation((warning) => warnings.push(warning));
+});
+afterEach(() => void vi.restoreAllMocks());
+
+/** Each machine has its own name, because a warning is logged only once. */
+function machineOf(make: (context: InstanceContext) => object): AnyMachine {
+  const apply = (_state: number, _input: undefined, context: InstanceContext) => ({ state: 0, ...make(context) });
+  return defineMachine({ name: `result${++machines}`, initial: 0, transitions: { t: { apply } } });
+}
+
+const returning = (fields: object) => machineOf(() => fields);
+const run = (fields: object) => runTransition(returning(fields), "t", "0", undefined, moment);
+const applied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
+const mistake = (text: string) => ({ kind: "rejected", isMistake: true, message: expect.stringContaining(text) });
+
+describe("send", () => {
+  it("is returned in order, with the state even if that is unchanged", () => {
+    expect(run({ send: [...send, message("mailbox", "b", "put", { n: [1] })] })).toStrictEqual(
+      applied({
+        send: [
+          { machine: "article", id: "a", transition: "t" },
+          { machine: "mailbox", id: "b", transition: "put", input: '{"n":[1]}' },
+        ],
+      }),
+    );
+  });
+
+  it.each([
+    [send[0], "send must be an array of messages"],
+    [[...send, false], "send[1] must be a message, got false"],
+    [[send], "send[0] must be a message, got an array"],
+    [[message("a/b", "a", "t")], 'send[0].machine must not contain "/"'],
+    [[message("a", "", "t")], 'send[0].id must be a non-empty string, got ""'],
+    [[{ ...send[0], id: 7 }], "send[0].id must be a non-empty string, got 7"],
+    [[{ machine: "a", id: "a" }], "send[0].transition must be a non-empty string"],
+    [[{ ...send[0], inputs: 1 }], 'unknown field "inputs" in send[0]; did you mean "input"?'],
+    [[message("a", "a", "t", { n: Number.NaN })], "NaN at send[0].input.n is not JSON-serializable"],
+  ])("fails with %j", (given, text) => {
+    expect(run({ send: given })).toEqual(mistake(text));
+  });
+
+  it("fails with a transition that the sender's own machine lacks", () => {
+    const machine = machineOf((context) => ({ send: [message(context.machine, "b", "toString")] }));
+    expect(runTransition(machine, "t", "0", undefined)).toEqual(mistake("send[0] must name a transition of"));
+  });
+
+  it("names a receiver that is undefined, as after a circular import", () => {
+    expect(() => message(undefined as unknown as string, "a", "t")).toThrow("definition or its name, got undefined");
+  });
+});
+
+describe("effects", () => {
+  it("are returned with their defaults", () => {
+    const full = { type: "a", onDone: "t", onError: "t", timeoutMs: 5, queue: "q" };
+    const retry = { attempts: 1, delayMs: 0, maxDelayMs: 2 };
+    const given = { ...effects, ["__proto__"]: { ...full, input: [1], meta: "m", retry }, gone: null, not: undefined };
+    const started = {
+      mail: { type: "email", ...defaults },
+      ["__proto__"]: { ...full, ...retry, input: "[1]", meta: '"m"' },
+      gone: null,
+    };
+    expect(run({ effects: given })).toStrictEqual(applied({ effects: started }));
+  });
+
+  it.each([
+    [{ delayMs: 90_000 }, { delayMs: 90_000, maxDelayMs: 90_000 }],
+    [{ maxDelayMs: 10 }, { delayMs: 10, maxDelayMs: 10 }],
+  ])("adapt the other delay to %j", (retry, delays) => {
+    expect(run({ effects: { e: { type: "a", retry } } })).toMatchObject({ effects: { e: delays } });
+  });
+
+  it.each([
+    [{ type: "" }, 'effects["e"].type must be a non-empty string'],
+    [{ type: undefined, onDone: "t" }, 'effects["e"].type must be a non-empty string'],
+    [{ onDone: "mailed" }, "onDone must name a transition of result"],
+    [{ onError: 1 }, "onError must name a transition"],
+    [{ ondone: "t" }, 'did you mean "onDone"?'],
+    [{ input: 1, timeout: 5 }, 'unknown field "timeout" in effects["e"]'],
+    [{ timeout: 5 }, 'unknown field "timeout" in effects["e"]'],
+    [{ attempts: 5 }, 'unknown field "attempts" in effects["e"]'],
+    [{ timeoutMs: 0 }, "timeoutMs must be between 1 and 86400000 (24h), got 0"],
+    [{ timeoutMs: "5" }, 'got "5"'],
+    [{ retry: 3 }, "retry must be an object { attempts, delayMs, maxDelayMs }, got 3"],
+    [{ retry: { attempt: 3 } }, 'did you mean "attempts"?'],
+    [{ retry: { attempts: Number.POSITIVE_INFINITY } }, "must be an integer between 1 and 1000000, got Infinity"],
+    [{ retry: { delayMs: 5, maxDelayMs: 4 } }, "maxDelayMs must be at least delayMs (5), got 4"],
+    [{ queue: "" }, "queue must be a string of 1 to 512 characters"],
+    [{ input: new Date(0) }, 'an instance of Date at effects["e"].input'],
+  ])("fail with %j", (fields, text) => {
+    expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(mistake(text));
+  });
+
+  it.each([[{ type: "a", onDone: "t" }], [[{ type: "a", onDone: "t" }]]])("fail without names: %j", (given) => {
+    expect(run({ effects: given })).toEqual(mistake("effects must be an object that maps names to effects"));
+  });
+});
+
+describe("delete", () => {
+  it("needs no state, and keeps the output, the messages and cancellations", () => {
+    const result = { state: undefined, delete: true, output: 1, send, effects: { e: null } };
+    expect(run(result)).toStrictEqual(applied({ output: "1", isDeleted: true, send, effects: { e: null } }));
+  });
+
+  it.each([
+    [{ effects }, 'cannot start the effect "mail"'],
+    [{ alarms: { a: { at: 1, transition: "t" } } }, 'cannot set the alarm "a"'],
+  ])("fails together with %j", (fields, text) => {
+    expect(run({ delete: true, ...fields })).toEqual(mistake(text));
+  });
+});
+
+it("writes nothing for a result without work", () => {
+  expect(run({ send: [], effects: {}, delete: false })).toStrictEqual(applied({ state: undefined }));
+  expect(run({ send: null, effects: null })).toStrictEqual(applied({ state: undefined }));
+  expect(warnings).toEqual([]);
+});
+
+describe("a field that resembles a new one", () => {
+  it.each([
+    [{ sent: send }, "send"],
+    [{ sends: send }, "send"],
+    [{ messages: send }, "send"],
+    [{ effect: effects }, "effects"],
+    [{ effect: { type: "email", onDone: "t" } }, "effects"],
+    [{ delte: true }, "delete"],
+  ])("is a misspelling in %j", (fields, meant) => {
+    expect(run(fields)).toEqual(mistake(`did you mean "${meant}"?`));
+  });
+
+  it.each([
+    { sent: true },
+    { sent: [] },
+    { seed: 7 },
+    { deleted: true },
+    { effect: "fade" },
+    { effect: { type: "fade" } },
+    { send: "mail" },
+    { send: [{ to: "a@example.com", id: 1 }] },
+    { effects: [{ type: "log" }] },
+    { effects: { mail: { type: "mail", to: "a@example.com" } } },
+    { effects: { sound: "beep", light: null } },
+    { delete: ["a"] },
+  ])("is ignored with a warning in %j, as in release 0.2.0", (fields) => {
+    expect(run(fields)).toStrictEqual(applied({ state: undefined }));
+    expect(warnings).toEqual([expect.stringContaining(`"${Object.keys(fields).join()}" in the result of`)]);
+  });
+
+  it("is judged by its value in a definition too", () => {
+    const define = (options: object, fields: object = {}) =>
+      defineMachine({ name: "d", initial: 0, transitions: { t: { ...transitions.t, ...fields } }, ...options });
+    const handlers = { email: () => 1 };
+    expect(define({ handlers }).handlers).toEqual(handlers);
+    expect(() => define({ handler: handlers })).toThrow('did you mean "handlers"?');
+    expect(() => define({ handlers: { ...handlers, sms: undefined } })).toThrow('handler "sms" of state machine "d"');
+    expect(() => define({}, { intenal: true })).toThrow('did you mean "internal"?');
+    expect(warnings).toEqual([]);
+    expect(define({ handler: () => 1, handlers: ["a"] }, { interval: 5 }).handlers).toBeUndefined();
+    expect(warnings).toHaveLength(3);
+  });
+});
+
+it.each([
+  [{ send }, "sends a message"],
+  [{ effects }, 'starts the effect "mail"'],
+  [{ delete: true }, "deletes its instance"],
+])("transitionChange rejects %j, and a replay of an accepted event ignores it", (fields, text) => {
+  const machine = returning({ state: 1, ...fields });
+  expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({ kind: "keep", output: mistake(text) });
+  expect(replayTransition(machine, "t", "0", undefined)).toStrictEqual(applied({ state: "1" }));
+});
+
+describe("the context", () => {
+  it("identifies the instance and the finished effect", () => {
+    const machine = machineOf((context) => ({ output: [context.machine, context.id, context.effect] }));
+    const effect = { name: "mail", id: "e-1", meta: "[1]" };
+    const output = JSON.stringify([machine.name, "o-1", { ...effect, meta: [1] }]);
+    expect(runTransition(machine, "t", "0", undefined, { ...moment, effect })).toMatchObject({ output });
+  });
+
+  it("fails only a transition that reads a missing id", () => {
+    const outcome = (make: (context: InstanceContext) => object) =>
+      runTransition(machineOf(make), "t", "0", undefined, { now: 1, seed: 1 });
+    expect(outcome(({ id }) => ({ output: id }))).toMatchObject(mistake("cannot use `id`"));
+    expect(outcome((context) => ({ output: Object.keys({ ...context }) }))).toMatchObject({ kind: "applied" });
+  });
+});
+
+it("effectError accepts only the error of an effect", () => {
+  const machine = defineMachine({
+    name: "e",
+    initial: 0,
+    transitions: { t: { input: effectError, ...transitions.t } },
+  });
+  const error = { message: "down", attempts: 2, code: "DOWN", data: { status: 503 } };
+  expect(checkTransition(machine, "t", error)).toEqual({ kind: "ok", input: error });
+  expect(checkTransition(machine, "t", { message: "down" }).kind).toBe("invalid-input");
+});
