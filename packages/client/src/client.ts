@@ -1,6 +1,6 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import { type Autopilot, autopilotOf } from "./autopilot.ts";
-import { type Backup, type BackupEntry, backup, putState } from "./backup/backup.ts";
+import { type Backup, type BackupEntry, type PutStateOptions, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
 import {
   Cluster,
@@ -219,10 +219,7 @@ export interface Client {
   /** Streams a consistent snapshot of all data in the cluster, as `quorate backup save` does. */
   backup(options?: CallOptions): Promise<Backup>;
   /** Restores the state and alarms of a state machine instance from a backup entry, bypassing its transitions. */
-  putState(
-    entry: Pick<BackupEntry, "key" | "value" | "tag">,
-    options?: CallOptions & { readonly expected?: ExpectedEntry | undefined },
-  ): Promise<Written>;
+  putState(entry: Pick<BackupEntry, "key" | "value" | "tag">, options?: PutStateOptions): Promise<Written>;
   /**
    * Closes all connections. Operations in flight reject with `CLIENT_CLOSED`, and their `outcome` tells whether they
    * may have been applied.

@@ -6,7 +6,7 @@ export type {
   AutopilotSettings,
   AutopilotStatus,
 } from "./autopilot.ts";
-export type { Backup, BackupEntry } from "./backup/backup.ts";
+export type { Backup, BackupEntry, PutStateOptions } from "./backup/backup.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
 export { type Client, connect, type ConnectOptions } from "./client.ts";
 export type {

@@ -5,7 +5,7 @@ export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
 export type { Relay, RelayHandler } from "./api/relay.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
-export type { Watch, WatchEvent, WatchQuery } from "./api/watching.ts";
+export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
 export { type Founded, type FoundingOptions, foundCluster } from "./archive/founding.ts";
 export type { Kept } from "./archive/kept.ts";
 export { mergedRegisters } from "./archive/merging.ts";

@@ -969,7 +969,10 @@ export const schema: Namespace = {
                 "decided": { "type": "string", "id": 11 },
                 "unfinished": { "rule": "repeated", "type": "string", "id": 12 },
                 "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 13 },
-                "collection": { "type": "string", "id": 14 }
+                "collection": { "type": "string", "id": 14 },
+                "messages": { "type": "uint32", "id": 15 },
+                "effects": { "type": "uint32", "id": 16 },
+                "stateless": { "type": "bool", "id": 17 }
               }
             },
             "ExamineRequest": {
@@ -1087,7 +1090,8 @@ export const schema: Namespace = {
                   "options": { "proto3_optional": true }
                 },
                 "revision": { "type": "string", "id": 5 },
-                "absent": { "type": "Absent", "id": 6 }
+                "absent": { "type": "Absent", "id": 6 },
+                "pendingWork": { "type": "string", "id": 7 }
               }
             },
             "PutStateResponse": {

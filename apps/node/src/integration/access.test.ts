@@ -170,6 +170,21 @@ describe("a change of the users", () => {
     expect(setters()).toEqual([undefined, "id-of-ada"]);
   });
 
+  it("lets a user restore a message only to an instance that the user administers, and in that user's name", async () => {
+    const { eve, replica, change, enable } = await setUp();
+    await enable();
+    await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/1") });
+    await change({ kind: "grant", role: "eve", grant: on("execute", "machine/reminder/") });
+    const restore = (id: string) => {
+      const message = { machine: "reminder", id, transition: "ring", key: "k", at: 1, code: "c", by: "id-of-ada" };
+      const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag: JSON.stringify({ outbox: [message] }) };
+      return eve.putState(entry, { pendingWork: "restore" });
+    };
+    await expect(restore("2")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await restore("1");
+    expect(replica.registers.get("machine/reminder/1")?.tag).toContain('"by":"id-of-eve"');
+  });
+
   it("takes nothing from a program that a node runs in: its alarms ring", async () => {
     const { node, url, replica, enable } = await setUp();
     await enable();

@@ -16,6 +16,7 @@ import { status } from "../status.ts";
 export interface BackupEntry {
   /** The key with its namespace prefix: `kv/KEY`, `machine/NAME/ID`, or an internal prefix. */
   readonly key: string;
+  /** Empty for a deleted state machine instance that still has undelivered messages. */
   readonly value: Uint8Array;
   readonly version: number;
   /** For a key, the ID of its lease. For a state machine instance, the metadata stored with its state. */
@@ -41,19 +42,38 @@ export interface Backup {
   readonly entries: AsyncIterableIterator<readonly BackupEntry[]>;
 }
 
+/** The options of `putState`. */
+export interface PutStateOptions extends CallOptions {
+  readonly expected?: ExpectedEntry | undefined;
+  /**
+   * Required if the entry has undelivered messages or pending effects, which may have run since the backup. `restore`
+   * runs them, possibly a second time. `discard` omits them.
+   */
+  readonly pendingWork?: "restore" | "discard" | undefined;
+}
+
 /** Restores the state and alarms of an instance from a backup entry, bypassing its transitions. */
 export async function putState(
   runner: Runner,
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
-  { expected, ...options }: CallOptions & { readonly expected?: ExpectedEntry | undefined } = {},
+  { expected, pendingWork, ...options }: PutStateOptions = {},
 ): Promise<Written> {
-  requireOptions(options, "expected");
+  requireOptions(options, "expected", "pendingWork");
+  if (![undefined, "restore", "discard"].includes(pendingWork)) {
+    throw invalid(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
+  }
   if (expected !== undefined) requireExpected(expected);
   const [room, machine = "", ...id] = key.split("/");
   if (room !== "machine") throw invalid(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
   const wanted = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
   const state = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  const request = { machine, id: id.join("/"), state, ...(tag === undefined ? {} : { tag }) };
+  const request = {
+    machine,
+    id: id.join("/"),
+    state,
+    ...(tag === undefined ? {} : { tag }),
+    ...(pendingWork && { pendingWork }),
+  };
   const method = services.Maintenance.PutState;
   const { revision, version } = await runner.unary(
     { name: "putState", kind: "write", method, request: expected === undefined ? request : { ...request, ...wanted } },

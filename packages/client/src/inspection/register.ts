@@ -43,6 +43,8 @@ export interface StoredRegister {
    */
   readonly note: { readonly transaction: string; readonly registers: readonly string[] } | undefined;
   readonly alarms: readonly Omit<PendingAlarm, "input">[];
+  /** Present if a state machine instance has undelivered messages or pending effects. A `stateless` one is deleted. */
+  readonly pending?: { readonly messages: number; readonly effects: number; readonly stateless: boolean };
   /** The garbage collection state of a tombstone: `unseen`, `waiting` or `trying`. */
   readonly collection: string | undefined;
 }
@@ -102,7 +104,7 @@ export async function inspect(
 
 function registerOf(received: StoredRegisterReceived): StoredRegister {
   const { kind, promised, accepted, bytes, revision, version, value, lease, collection } = received;
-  const { heldBy, home, decided, unfinished, alarms } = received;
+  const { heldBy, home, decided, unfinished, alarms, messages, effects, stateless } = received;
   return {
     kind: kind as StoredRegister["kind"],
     promised,
@@ -115,6 +117,7 @@ function registerOf(received: StoredRegisterReceived): StoredRegister {
     hold: heldBy === "" ? undefined : { transaction: heldBy, home },
     note: decided === "" ? undefined : { transaction: decided, registers: unfinished },
     alarms: alarms.map(({ name, atMs, transition }) => ({ name, at: new Date(Number(atMs)), transition })),
+    ...(messages + effects > 0 && { pending: { messages, effects, stateless } }),
     collection: given(collection),
   };
 }

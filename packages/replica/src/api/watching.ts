@@ -10,6 +10,17 @@ export interface WatchQuery extends KeyRange {
    * a `reset`, followed by the full contents.
    */
   readonly after?: string | undefined;
+  readonly filter?: WatchFilter | undefined;
+}
+
+/** Hides writes that only change an application's own bookkeeping. Its functions must be pure and must not throw. */
+export interface WatchFilter {
+  /** Watches of one range share their work if their filters have the same name. */
+  readonly name: string;
+  /** Whether a key with this content is reported as deleted. */
+  readonly isAbsent: (content: Pick<Current, "payload" | "tag">) => boolean;
+  /** Whether the event for `after` may be omitted for a watcher that has `before`. */
+  readonly isRepeat: (before: Pick<Current, "payload" | "tag">, after: Pick<Current, "payload" | "tag">) => boolean;
 }
 
 /**

@@ -16,6 +16,11 @@ export function encodeText(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
+/** The length of a string in UTF-8. */
+export function textBytes(text: string): number {
+  return /[\u0080-\uffff]/.test(text) ? encoder.encode(text).length : text.length;
+}
+
 /** Decodes UTF-8. Throws on invalid input. */
 export function decodeText(bytes: Uint8Array): string {
   return decoder.decode(bytes);

@@ -14,6 +14,7 @@ import { isSingle } from "./range-index.ts";
 import type { Proposals } from "./proposals.ts";
 import { Staging } from "./staging.ts";
 import type { Streams } from "./streams.ts";
+import type { WatchFilter } from "../api/watching.ts";
 import { type Chosen, View } from "./view.ts";
 
 export interface FollowerOptions {
@@ -27,6 +28,7 @@ export interface FollowerOptions {
   readonly proposals: Pick<Proposals, "get">;
   readonly passes: Gate;
   readonly clock: Clock;
+  readonly filter?: WatchFilter | undefined;
   readonly nextPosition: () => number;
   readonly position: () => number;
   /** Called when there are new events for watchers. */
@@ -62,6 +64,7 @@ type Marks = Map<() => void, () => boolean>;
 /** Learns the chosen values in one range, for all its watchers (R22). */
 export class Follower {
   readonly range: KeyRange;
+  readonly filter: WatchFilter | undefined;
   readonly view: View;
   readonly staging: Staging;
   readonly #options: FollowerOptions;
@@ -77,7 +80,8 @@ export class Follower {
   constructor(options: FollowerOptions) {
     this.#options = options;
     this.range = options.range;
-    this.view = new View(options.nextPosition);
+    this.filter = options.filter;
+    this.view = new View(options.nextPosition, options.filter);
     this.staging = new Staging({ ...options, view: this.view, isBypassed: isSingle(options.range) });
     this.#wakeup = new Wakeup(options.clock);
   }

@@ -3,7 +3,7 @@ import { type Ballot, compareBallots } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { OperationError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
-import type { Watch, WatchQuery } from "../api/watching.ts";
+import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { hasMarks, hasStamp } from "../content/envelope.ts";
 import { contentOf } from "./contents.ts";
@@ -94,7 +94,7 @@ export class Learner {
   }
 
   /** See `Replica.watch`. */
-  watch({ from, end, keysOnly = false, after }: WatchQuery): Watch {
+  watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw new OperationError(
         "INVALID_ARGUMENT",
@@ -102,7 +102,7 @@ export class Learner {
         "the bounds of a key range must be well-formed Unicode",
       );
     }
-    const followed = this.#follow({ from, end });
+    const followed = this.#follow({ from, end }, filter);
     followed.cancelEnd?.();
     followed.cancelEnd = undefined;
     const { process } = this.#options;
@@ -157,14 +157,15 @@ export class Learner {
     this.#lookSoon(true);
   }
 
-  #follow(range: KeyRange): Followed {
-    const name = nameOf(range);
+  #follow(range: KeyRange, filter: WatchFilter | undefined): Followed {
+    const name = nameOf({ range, filter });
     const known = this.#followed.get(name);
     if (known !== undefined) return known;
     this.#hull = this.#hull === undefined ? range : hullOf(this.#hull, range);
     const follower = new Follower({
       ...this.#options,
       range,
+      filter,
       number: this.#streams.follow(this.#hull),
       streams: this.#streams,
       finder: this.#finder,
@@ -197,7 +198,7 @@ export class Learner {
     cancelEnd?.();
     follower.stop();
     this.#changed.delete(followed);
-    if (!this.#followed.delete(nameOf(follower.range))) return;
+    if (!this.#followed.delete(nameOf(follower))) return;
     this.#index.remove(follower.range, follower);
     this.#narrow();
   }
@@ -279,8 +280,9 @@ export class Learner {
 }
 
 /** An unpaired surrogate is a safe separator, because no key contains one. */
-function nameOf({ from, end }: KeyRange): string {
-  return end === undefined ? from : `${from}\ud800${end}`;
+function nameOf({ range: { from, end }, filter }: Pick<Follower, "range" | "filter">): string {
+  const range = end === undefined ? from : `${from}\ud800${end}`;
+  return filter === undefined ? range : `${range}\ud801${filter.name}`;
 }
 
 /** Parses a position. Returns undefined unless this process issued it for this range. */

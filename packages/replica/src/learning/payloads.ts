@@ -42,6 +42,6 @@ export class Payloads {
 }
 
 /** Estimates a payload's memory, including its overhead and the copy sent to watchers. */
-function sizeOf({ payload }: Known["content"]): number {
-  return 200 + 2 * (payload?.length ?? 0);
+function sizeOf({ payload, tag }: Known["content"]): number {
+  return 200 + 2 * (payload?.length ?? 0) + (tag?.length ?? 0);
 }

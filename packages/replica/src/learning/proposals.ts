@@ -20,7 +20,7 @@ export class Proposals {
   add(key: string, locked: Content): void {
     const { marks: _, ...content } = locked;
     const { payload } = content;
-    this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0);
+    this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0) + (content.tag?.length ?? 0);
     // The payload is a view of a whole frame.
     this.#newer.set(nameOf(key, content), { ...content, payload: payload && copyOf(payload) });
     if (2 * this.#bytes < this.#bytesMax) return;

@@ -13,20 +13,23 @@ interface Entry<Value> {
 /** Finds the values of the ranges that contain a key, without scanning all ranges. */
 export class RangeIndex<Value> {
   /** Ranges of one key. */
-  readonly #single = new Map<string, Value>();
+  readonly #single = new Map<string, readonly Value[]>();
   /** All others, in the order of their first keys. */
   readonly #wide: Entry<Value>[] = [];
 
-  /** Adds a range that is not there. */
+  /** Adds a value. Several values may have the same range. */
   add(range: KeyRange, value: Value): void {
-    if (isSingle(range)) return void this.#single.set(range.from, value);
+    if (isSingle(range)) return void this.#single.set(range.from, [...(this.#single.get(range.from) ?? []), value]);
     const index = this.#firstAbove(range.from);
     this.#wide.splice(index, 0, { range, value, reach: undefined });
     this.#reachFrom(index);
   }
 
   remove(range: KeyRange, value: Value): void {
-    if (isSingle(range)) return void this.#single.delete(range.from);
+    if (isSingle(range)) {
+      const others = this.#single.get(range.from)?.filter((each) => each !== value) ?? [];
+      return void (others.length === 0 ? this.#single.delete(range.from) : this.#single.set(range.from, others));
+    }
     const index = this.#wide.findIndex((entry) => entry.value === value);
     if (index < 0) return;
     this.#wide.splice(index, 1);
@@ -36,7 +39,7 @@ export class RangeIndex<Value> {
   of(key: string): readonly Value[] {
     const found: Value[] = [];
     const single = this.#single.get(key);
-    if (single !== undefined) found.push(single);
+    if (single !== undefined) found.push(...single);
     if (this.#wide.length === 0) return found;
     for (let index = this.#firstAbove(key) - 1; index >= 0; index--) {
       const { range, value, reach } = this.#wide[index] as Entry<Value>;

@@ -3,7 +3,15 @@ import { type Content, emptyEnvelope } from "../content/envelope.ts";
 import { type Step, heldBack } from "./closure.ts";
 import type { Payloads } from "./payloads.ts";
 import type { Proposals } from "./proposals.ts";
-import { type Chosen, type Known, type Revision, type View, compareContents, isSameContent } from "./view.ts";
+import {
+  type Chosen,
+  type Known,
+  type Revision,
+  type View,
+  compareContents,
+  isSameContent,
+  learnedAt,
+} from "./view.ts";
 
 export interface StagingOptions {
   readonly view: View;
@@ -15,7 +23,7 @@ export interface StagingOptions {
 }
 
 /** A learned state of a key. */
-type State = Pick<Known, "accepted" | "content" | "isPresent" | "at" | "put">;
+type State = Pick<Known, "accepted" | "content" | "isPresent" | "at" | "repeatedAt" | "put">;
 
 /** A state that is not published yet, with the step that led to it. */
 interface Staged extends State, Step {
@@ -88,11 +96,12 @@ export class Staging {
   learn(key: string, chosen: Chosen, askedAt: number): boolean {
     const { accepted } = chosen;
     // A register that is locked, but has never been written, has no revision.
-    const content = chosen.content && isZeroBallot(chosen.content.ballot) ? undefined : chosen.content;
+    const content =
+      chosen.content && !isZeroBallot(chosen.content.ballot) ? this.#options.view.shown(chosen.content) : undefined;
     const latest = this.latest(key);
     if (latest !== undefined && content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, latest.accepted) < 0) return true;
-      if (latest.at > askedAt && (latest.isPresent || this.#staged.has(key))) return false;
+      if (learnedAt(latest) > askedAt && (latest.isPresent || this.#staged.has(key))) return false;
     }
     const before = latest?.content ?? emptyEnvelope;
     const isNewer = content === undefined ? latest?.isPresent === true : compareContents(content, before) > 0;
@@ -206,7 +215,8 @@ export class Staging {
       chain.unshift({ ...last, transaction, isGap: false });
       if (isZeroBallot(previous.ballot)) return state.mayLackStamp ? undefined : chain;
       if (isSameContent(previous, before)) return chain;
-      const content = this.#options.proposals.get(key, previous);
+      const proposal = this.#options.proposals.get(key, previous);
+      const content = proposal && this.#options.view.shown(proposal);
       if (content === undefined || compareContents(content, before) < 0) return undefined;
       if (content.stamp === undefined) return state.mayLackStamp ? undefined : chain;
       if (content.stamp.transaction === before.stamp?.transaction) return chain;

@@ -1,12 +1,13 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
+import type { WatchFilter } from "../api/watching.ts";
 import { View, wasPresentAt } from "./view.ts";
 
 const at = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" as ProposerId });
 
-function viewOf() {
+function viewOf(filter?: WatchFilter) {
   let position = 0;
-  const view = new View(() => ++position);
+  const view = new View(() => ++position, filter);
   const learn = (key: string, counter: number, payload: Uint8Array | undefined, askedAt = position) =>
     view.learn(
       key,
@@ -51,6 +52,15 @@ describe("the view of a range", () => {
     expect(changes(0)).toEqual(["a"]);
     expect(view.learn("a", nothing, 1)).toBe(true);
     expect(changes(0)).toEqual(["-a"]);
+  });
+
+  it("reports no repeated content, but does not take an earlier answer that the key is absent", () => {
+    const { view, learn, changes } = viewOf({ name: "all", isAbsent: () => false, isRepeat: () => true });
+    learn("a", 1, some);
+    learn("a", 2, some);
+    expect(changes(1)).toEqual([]);
+    expect(view.get("a")?.content.ballot).toEqual(at(2));
+    expect(view.learn("a", { accepted: zeroBallot, content: undefined }, 1)).toBe(false);
   });
 
   it("knows whether a key was there at a position, though it came and went since", () => {

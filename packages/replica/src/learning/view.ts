@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot } from "@quorate/synod";
-import type { WatchEvent } from "../api/watching.ts";
+import type { WatchEvent, WatchFilter } from "../api/watching.ts";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
 import { firstPlace } from "../content/search.ts";
 
@@ -22,12 +22,19 @@ export interface Known {
   isPresent: boolean;
   /** The position of its last change; 0 if it was never there. */
   at: number;
+  /** The position of the last write that caused no event, because it repeated the content. */
+  repeatedAt?: number;
   /** The position of its last change that included a transaction's write, or 0. */
   transactionAt: number;
   /** The most recent positions at which the key was alternately created and deleted. */
   turns: readonly number[];
   /** The cached event for the content, built for the first watcher and evicted with the payload. */
   put: Extract<WatchEvent, { readonly kind: "put" }> | undefined;
+}
+
+/** The position at which the latest content of a key was learned. */
+export function learnedAt({ at, repeatedAt = 0 }: Pick<Known, "at" | "repeatedAt">): number {
+  return Math.max(at, repeatedAt);
 }
 
 /** The limit on `turns` for a key that is repeatedly created and deleted. Must be even. */
@@ -67,6 +74,7 @@ export function isLast({ at, known }: Place): boolean {
  */
 export class View {
   readonly #nextPosition: () => number;
+  readonly #filter: WatchFilter | undefined;
   readonly #known = new Map<string, Known>();
   /** Those that are deleted, in the order in which they were. */
   readonly #deleted = new Map<string, Known>();
@@ -75,8 +83,9 @@ export class View {
   #forgotten = 0;
   #hasTransactions = false;
 
-  constructor(nextPosition: () => number) {
+  constructor(nextPosition: () => number, filter?: WatchFilter) {
     this.#nextPosition = nextPosition;
+    this.#filter = filter;
   }
 
   /** The position of the last change. */
@@ -92,6 +101,13 @@ export class View {
   /** Whether any change has included a transaction's write. */
   get hasTransactions(): boolean {
     return this.#hasTransactions;
+  }
+
+  /** The content, or a tombstone with its revision if the filter hides it. */
+  shown(content: Content): Content {
+    const { payload, tag } = content;
+    const isHidden = payload !== undefined && this.#filter?.isAbsent({ payload, tag }) === true;
+    return isHidden ? { ...content, payload: undefined, tag: undefined } : content;
   }
 
   get(key: string): Known | undefined {
@@ -119,7 +135,7 @@ export class View {
     // Nothing has no revision by which it could be compared.
     if (content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
-      if (known.isPresent && known.at > askedAt) return false;
+      if (known.isPresent && learnedAt(known) > askedAt) return false;
       known.accepted = maxBallot(known.accepted, accepted);
       if (known.isPresent) this.#change(known, { ...known.content, payload: undefined }, false);
       return true;
@@ -168,10 +184,15 @@ export class View {
 
   #change(known: Known, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
+    const isRepeat = wasPresent && this.#isRepeat(known.content, content);
     known.content = content;
     known.put = undefined;
     known.isPresent = isPresent;
     if (!isPresent && !wasPresent) return;
+    if (isRepeat) {
+      known.repeatedAt = this.#nextPosition();
+      return;
+    }
     known.at = this.#nextPosition();
     this.#last = known.at;
     if (isPresent !== wasPresent) {
@@ -183,6 +204,14 @@ export class View {
     this.#log.push({ at: known.at, known });
     if (!isPresent) this.#bury(known);
     if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLast);
+  }
+
+  #isRepeat(before: Content, after: Content): boolean {
+    if (this.#filter === undefined || before.payload === undefined || after.payload === undefined) return false;
+    return this.#filter.isRepeat(
+      { payload: before.payload, tag: before.tag },
+      { payload: after.payload, tag: after.tag },
+    );
   }
 
   #bury(known: Known): void {

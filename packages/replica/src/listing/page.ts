@@ -60,7 +60,7 @@ function withoutPayload({ revision, version }: Current): Current {
   return { payload: nothing, revision, version };
 }
 
-/** About what an entry takes in an answer. */
+/** The approximate size of an entry. Its tag can be larger than its payload. */
 export function bytesOf(key: string, current: Current | undefined): number {
-  return entryBytes + key.length + (current?.payload.length ?? 0);
+  return entryBytes + key.length + (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
 }

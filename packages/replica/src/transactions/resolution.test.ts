@@ -7,6 +7,16 @@ const frameBytesMax = 4 * mebibyte;
 const payloadBytesMax = 2 * mebibyte;
 
 describe("what a transaction writes", () => {
+  it("counts a tag by its bytes in UTF-8", () => {
+    const bounds = { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true };
+    const check = (tag: string) => () => {
+      const resolution = { writes: new Map([["k", new Uint8Array(40)]]), tags: new Map([["k", tag]]), output: 0 };
+      checked(resolution, ["k"], { bounds, frameBytesMax });
+    };
+    expect(check("a".repeat(60))).not.toThrow();
+    expect(check("€".repeat(21))).toThrow("got 103");
+  });
+
   it.each([
     ["of few keys", 2],
     ["beside many long keys that it only reads", 380],

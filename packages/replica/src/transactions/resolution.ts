@@ -1,5 +1,6 @@
 import { OperationError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
+import { textBytes } from "../content/text.ts";
 import { type Bounds, checkPayload } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
@@ -16,7 +17,7 @@ const writeBytes = 16;
 
 /** The size of a write in a commit record. */
 export function writeBytesOf(key: string, payload: Uint8Array | undefined, tag: string | undefined): number {
-  return writeBytes + 3 * key.length + (payload?.length ?? 0) + 3 * (tag?.length ?? 0);
+  return writeBytes + 3 * key.length + (payload?.length ?? 0) + textBytes(tag ?? "");
 }
 
 /** The size limit for the writes of one commit, if its commit record has `otherBytes` of other content. */
@@ -41,7 +42,7 @@ export function checked<Output>(
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
     if (payload !== undefined) checkPayload(payload);
-    const length = (payload?.length ?? 0) + 3 * (resolution.tags?.get(key)?.length ?? 0);
+    const length = (payload?.length ?? 0) + textBytes(resolution.tags?.get(key) ?? "");
     if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
     bytes += writeBytesOf(key, payload, resolution.tags?.get(key));
   }

@@ -38,6 +38,7 @@ import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.t
 import { LockMaintenance } from "../leases/lock-maintenance.ts";
 import { LockWaiters } from "../leases/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
+import { deleteStateCommands } from "../machines/delete-state.ts";
 import type { Connect } from "../relay/port.ts";
 import { Relay } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
@@ -271,7 +272,7 @@ function membershipServices(
 
 /** Executes the commands that other nodes forward, and declines unknown kinds. */
 export function commandsOf(machines: Machines, host?: TransitionHost): Commands {
-  const handlers = { ...kvCommands, ...lockCommands, ...transitionCommands(machines, host) };
+  const handlers = { ...kvCommands, ...lockCommands, ...deleteStateCommands, ...transitionCommands(machines, host) };
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 

@@ -16,6 +16,8 @@ export const commandKind = {
   transitionAfterAlarms: 9,
   /** A put or compare-and-set with a TTL. It is sent only from format level 4. */
   withTtl: 10,
+  /** Deletes an instance but keeps its undelivered messages, which kind 2 would drop. */
+  deleteState: 11,
 } as const;
 
 /** By command kind: turns the content of a received command into its change, or declines it with undefined. */

@@ -2,7 +2,7 @@ import type { Member, StoredRegister as WireRegister } from "@quorate/protos/cod
 import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
-import { alarmsIn } from "../transitions/tag.ts";
+import { parseTag } from "../transitions/tag.ts";
 import { wireMembers, knownMembership } from "./header.ts";
 import { invalid } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
@@ -77,7 +77,7 @@ function registerNamed({ key, machine, id }: Subject): string {
 
 function registerShown(register: StoredRegister, isMachine: boolean, withValue: boolean): WireRegister {
   const { promised, accepted, bytes, content, payload, tag, hold, note } = register;
-  const alarms = isMachine ? Object.entries(alarmsIn(tag)) : [];
+  const { alarms = {}, outbox = [], effects = [] } = parseTag(isMachine ? tag : undefined);
   return {
     kind: content.kind,
     promised: formatBallot(promised),
@@ -89,7 +89,9 @@ function registerShown(register: StoredRegister, isMachine: boolean, withValue: 
     ...(!isMachine && tag !== undefined && { lease: tag }),
     ...(hold && { heldBy: hold.transaction, home: hold.home }),
     ...(note && { decided: note.transaction, unfinished: [...note.keys] }),
-    alarms: alarms.map(([name, { at, transition, input = "" }]) => {
+    ...(outbox.length > 0 && { messages: outbox.length, stateless: payload?.length === 0 }),
+    ...(effects.length > 0 && { effects: effects.length }),
+    alarms: Object.entries(alarms).map(([name, { at, transition, input = "" }]) => {
       return { name, atMs: at, transition, inputJson: withValue ? input : "" };
     }),
   };

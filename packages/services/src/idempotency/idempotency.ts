@@ -1,10 +1,12 @@
 import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
+import type { Current } from "@quorate/replica";
 import { system } from "../auth/caller.ts";
 import { invalid } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
+import { visibleContent } from "../transitions/tag.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
@@ -68,13 +70,14 @@ function nameOf(step: TxnStep): string {
 /** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
 function conditional({ success }: Plan, condition: Condition): Plan {
   const [{ register }] = success as readonly [Operation];
+  const revisionOf = (current: Current | undefined) => visibleContent(register, current)?.revision;
   const revisionOnly: Operation = {
     register,
     mayChange: false,
-    make: (current) => ({ answer: { kind: "get", value: undefined, revision: current?.revision ?? "", version: 0 } }),
+    make: (current) => ({ answer: { kind: "get", value: undefined, revision: revisionOf(current) ?? "", version: 0 } }),
   };
   return {
-    compare: [{ register, holds: (current) => condition.holds(current?.revision) }],
+    compare: [{ register, holds: (current) => condition.holds(revisionOf(current)) }],
     success,
     failure: [revisionOnly],
   };

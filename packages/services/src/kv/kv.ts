@@ -95,17 +95,13 @@ export async function putKeyIf(
 export type DeleteCondition = string | Condition | undefined;
 
 /** Deletes a key if the condition holds. Resolves with 1 if the key existed. */
-export function deleteKey(node: KvContext, key: string, expected: DeleteCondition, deadline: number): Promise<0 | 1> {
-  return deleteRegister(node, { register: registerOfKey(key), name: nameOfKey(key) }, expected, deadline);
-}
-
-/** Like {@link deleteKey}, for any register. `name` identifies it in error messages. */
-export async function deleteRegister(
+export async function deleteKey(
   node: KvContext,
-  { register, name }: { readonly register: string; readonly name: string },
+  key: string,
   expected: DeleteCondition,
   deadline: number,
 ): Promise<0 | 1> {
+  const [register, name] = [registerOfKey(key), nameOfKey(key)];
   if (typeof expected !== "object") {
     const command = deleteCommand(expected);
     const { output } = await node.replica().change(register, deleteChange(expected), deadline, command);

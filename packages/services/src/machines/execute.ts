@@ -12,7 +12,7 @@ import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { lossyPart } from "../base/json-text.ts";
-import { type DeleteCondition, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
+import { checkSize, checkText, readRegister, shown } from "../kv/kv.ts";
 import { momentAt } from "../base/agreed-time.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -183,18 +183,6 @@ export async function presentPayload(
   const { reason, message, metadata } = rejected(node, place, ruling);
   // The instance may be one of many in a listing, so the error names it.
   throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
-}
-
-/** Deletes the state of an instance if the condition holds. Resolves with 1 if it had a stored state. */
-export function deleteState(
-  node: MachineContext,
-  name: string,
-  id: string,
-  expected: DeleteCondition,
-  deadline: number,
-): Promise<0 | 1> {
-  const register = registerOf(machineNamed(node, name), id);
-  return deleteRegister(node, { register, name: `${name} ${shown(id)}` }, expected, deadline);
 }
 
 /** Parses the JSON input of a transition; the empty string means none. Throws INVALID_ARGUMENT or VALUE_TOO_LARGE. */

@@ -2,6 +2,7 @@ import { decodeState } from "@quorate/machine";
 import { type Page, type PageQuery, listPage } from "../kv/list.ts";
 import { machineNamed, presentPayload } from "./execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { isStateless } from "../transitions/tag.ts";
 
 export interface StateEntry {
   readonly id: string;
@@ -20,11 +21,18 @@ export function listStates(
   const room = `machine/${name}/`;
   return listPage(node, { ...query, keysOnly: false, room }, deadline, (entries) =>
     Promise.all(
-      entries.map(async ({ key, current }) => {
-        const id = key.slice(room.length);
-        const { revision, version } = current;
-        return { id, state: decodeState(machine, await presentPayload(node, machine, id, current)), revision, version };
-      }),
+      entries
+        .filter(({ current }) => !isStateless(current))
+        .map(async ({ key, current }) => {
+          const id = key.slice(room.length);
+          const { revision, version } = current;
+          return {
+            id,
+            state: decodeState(machine, await presentPayload(node, machine, id, current)),
+            revision,
+            version,
+          };
+        }),
     ),
   );
 }

@@ -1,50 +1,110 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
-import { alarmsIn, setBy } from "../transitions/tag.ts";
+import { allow } from "../auth/context.ts";
+import { keyBytesMax } from "../base/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { checkText, checkedValue } from "../kv/kv.ts";
-import { parseJson } from "./execute.ts";
-import { keyBytesMax } from "../base/context.ts";
+import { allowsWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { type Tag, attributedTo, parseTag, retagged, withState } from "../transitions/tag.ts";
+import { levelTooLow } from "../transitions/transition-result.ts";
+import { alarmExcess, hasWork, instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
+import { parseBackupTag } from "./backup-tag.ts";
+import { parseJson } from "./execute.ts";
+
+type Outcome =
+  | { readonly kind: "written" }
+  | { readonly kind: "mismatch"; readonly revision: string | undefined }
+  | { readonly kind: "full"; readonly excess: string };
 
 /**
- * Restores the state of an instance from a backup, including its alarms. Overdue alarms then fire. This node need not
- * run the machine.
+ * Restores an instance from a backup entry. This node need not run the machine. The entry replaces the state, alarms and
+ * effects, but the instance's undelivered messages are kept. An empty state is that of a deleted instance.
  */
 export async function putState(
   node: MachineContext,
-  { machine, id, state, tag, revision, absent }: PutStateRequestReceived,
+  request: PutStateRequestReceived,
   deadline: number,
 ): Promise<{ readonly revision: string; readonly version: number }> {
+  const { machine, id, state, revision, absent } = request;
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
-  parseJson("state", Buffer.from(state).toString());
-  if (tag !== undefined) checkTag(tag);
-  // Unless the caller is an administrator, the alarms run with the caller's permissions (R27).
-  const { actor, rights } = node.caller;
-  const kept = tag === undefined || actor === undefined || rights?.isAdministrator === true ? tag : setBy(tag, actor);
-  const payload = checkedValue(node, state);
-  const change: Change<string | undefined> = (current) => {
+  const given = request.tag === undefined ? {} : parseBackupTag(request.tag);
+  if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
+  const entry = { payload: checkedValue(node, state) };
+  const restored = restoredTag(node, given, request.pendingWork);
+  const permanent = alarmExcess(restored) ?? excessOf(node, entry, restored);
+  if (permanent !== undefined) throw invalid("tag", `the instance would have ${permanent}`);
+
+  const change: Change<Outcome> = (stored) => {
+    const current = withState(stored);
     const isWanted = absent ? current === undefined : revision === undefined || revision === current?.revision;
-    if (!isWanted) return { kind: "keep", output: current?.revision ?? "" };
-    return { kind: "write", payload, tag: kept, output: undefined };
+    if (!isWanted) return { kind: "keep", output: { kind: "mismatch", revision: current?.revision } };
+    const tag = merged(parseTag(stored?.tag), restored);
+    const excess = excessOf(node, entry, tag);
+    if (excess !== undefined) return { kind: "keep", output: { kind: "full", excess } };
+    return { ...retagged(entry, tag), output: { kind: "written" } };
   };
-  const applied = await node.replica().change(`machine/${machine}/${id}`, change, deadline);
-  if (applied.output !== undefined) {
-    const facts = applied.output === "" ? {} : { revision: applied.output };
+  const { output, ...applied } = await node.replica().change(`machine/${machine}/${id}`, change, deadline);
+  if (output.kind === "full") {
+    throw new ServiceError(
+      "OVERLOADED",
+      `the instance would have ${output.excess}; retry after its messages are delivered`,
+    );
+  }
+  if (output.kind === "mismatch") {
+    const facts = output.revision === undefined ? {} : { revision: output.revision };
     if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", facts);
     throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", facts);
   }
-  return { revision: applied.revision ?? "", version: applied.version };
+  return state.length === 0
+    ? { revision: "", version: 0 }
+    : { revision: applied.revision ?? "", version: applied.version };
 }
 
-function checkTag(tag: string): void {
-  try {
-    alarmsIn(tag);
-  } catch {
+/** The cluster may or may not have finished the entry's work since the backup. Only the caller can know. */
+function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
+  if (choice !== "" && choice !== "restore" && choice !== "discard") {
     throw invalid(
-      "tag",
-      "`tag` is not valid state machine metadata (version and alarms, as JSON); pass the backup entry's `tag` unchanged",
+      "pendingWork",
+      `pendingWork must be "restore" or "discard", got ${JSON.stringify(choice.slice(0, 64))}`,
     );
   }
+  const tag = choice === "discard" ? { ...given, outbox: [], effects: [] } : given;
+  if (hasWork(tag) && choice === "") {
+    const counts = `${tag.outbox?.length ?? 0} undelivered messages and ${tag.effects?.length ?? 0} pending effects`;
+    const advice = `set pendingWork (--pending-work) to "restore" to run them, possibly a second time, or to "discard"`;
+    throw invalid("pendingWork", `the backup entry has ${counts}; ${advice}`);
+  }
+  if (hasWork(tag) && !allowsWork(node)) throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
+  // Unless the caller is an administrator, the restored work runs with the caller's permissions (R27).
+  const { actor, rights } = node.caller;
+  if (actor === undefined || rights?.isAdministrator === true) return tag;
+  // The caller could otherwise forge a message that calls an internal transition of any instance that it may execute.
+  const wanted = (tag.outbox ?? []).map(
+    ({ machine, id }) => ({ right: "admin", on: `machine/${machine}/${id}` }) as const,
+  );
+  if (wanted.length > 0) allow(node, "putState", { kind: "each", wanted });
+  return attributedTo(tag, actor);
+}
+
+/** Work that is both in the backup and still pending stays as it is, so it runs once. */
+function merged({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
+  const keys = new Set(outbox.map(({ key }) => key));
+  return {
+    ...restored,
+    // The messages of the backup were sent first.
+    outbox: [...(restored.outbox ?? []).filter(({ key }) => !keys.has(key)), ...outbox],
+    effects: (restored.effects ?? []).map((effect) => effects.find(({ id }) => id === effect.id) ?? effect),
+  };
+}
+
+function excessOf(
+  { valueBytesMax }: MachineContext,
+  entry: { readonly payload: Uint8Array },
+  tag: Tag,
+): string | undefined {
+  if (!hasWork(tag)) return undefined;
+  const write = retagged(entry, tag);
+  return workExcess(tag, valueBytesMax) ?? sizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax);
 }

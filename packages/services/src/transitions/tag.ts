@@ -96,6 +96,11 @@ export function withState<Stored extends Pick<Current, "payload">>(current: Stor
   return isStateless(current) ? undefined : current;
 }
 
+/** Like {@link withState}, for a register that may also be a key, whose value can be empty. */
+export function visibleContent(register: string, current: Current | undefined): Current | undefined {
+  return register.startsWith("machine/") ? withState(current) : current;
+}
+
 /** A decision for the register of an instance, without its output. */
 export type InstanceWrite =
   | { readonly kind: "write"; readonly payload: Uint8Array; readonly tag: string | undefined }
@@ -123,14 +128,13 @@ export function versionIn(tag: string | undefined): number {
 }
 
 /** The tag with all of its alarms, messages and effects attributed to this user. */
-export function setBy(text: string, by: string): string | undefined {
-  const { alarms = none, outbox = [], effects = [], ...others } = parseTag(text);
-  return encodeTag({
+export function attributedTo({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
+  return {
     ...others,
     alarms: Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, by }])),
     outbox: outbox.map((message) => ({ ...message, by })),
     effects: effects.map((effect) => ({ ...effect, by })),
-  });
+  };
 }
 
 /**

@@ -3,6 +3,7 @@ import type { Contents, Current, Resolution, Transform } from "@quorate/replica"
 import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { ServiceError } from "../base/error.ts";
+import { visibleContent } from "../transitions/tag.ts";
 import { type Operation, type Plan, type Refusal, type TxnContext, planOf, registersOf } from "./plan.ts";
 import type { RecordName, RelayHeader } from "./relay-messages.ts";
 import { leasePrefix } from "../leases/content.ts";
@@ -191,8 +192,7 @@ async function resolve(
       tags.delete(register);
       if (made.write.tag !== undefined) tags.set(register, made.write.tag);
     }
-    const isAbsent = register.startsWith("machine/") && made.write?.payload?.length === 0;
-    const after = made.write === undefined || isAbsent ? undefined : written(before, made.write.payload, undefined);
+    const after = made.write && visibleContent(register, written(before, made.write.payload, undefined));
     const answer = after === undefined ? made.answer : { ...made.answer, revision: "", version: after.version };
     results.push(answer);
     bytes += answerBytes(answer);

@@ -8,6 +8,7 @@ import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { LocalRole } from "../directory/local-role.ts";
 import type { Relay } from "../relay/relay.ts";
+import { instanceFilter } from "./instance-filter.ts";
 import type { Watchers } from "./watchers.ts";
 
 /** The dependencies of watches. */
@@ -70,7 +71,8 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
     isOpen = false;
   };
   try {
-    const watch = node.replica().watch({ ...range, keysOnly, after: after === "" ? undefined : after });
+    const filter = machine === undefined ? undefined : instanceFilter;
+    const watch = node.replica().watch({ ...range, keysOnly, filter, after: after === "" ? undefined : after });
     return {
       next: async () => {
         const events = await watch.next();

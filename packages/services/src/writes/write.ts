@@ -4,7 +4,8 @@ import { type Precondition, runStep, transactOnce } from "../idempotency/idempot
 import { type Written, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
 import { type Expiry, ttlForTag } from "../leases/attach.ts";
 import { putWithLease } from "../leases/put.ts";
-import { type Executed, type Execution, deleteState, execute } from "../machines/execute.ts";
+import { deleteState } from "../machines/delete-state.ts";
+import { type Executed, type Execution, execute } from "../machines/execute.ts";
 import { type Answer, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/plan.ts";
 

@@ -65,6 +65,8 @@ export class Tally {
       this.#rooms.keys++;
       this.#prefixes.add(key.slice("kv/".length, key.indexOf("/", "kv/".length) + 1), bytes);
     } else if (key.startsWith("machine/")) {
+      // An empty entry only holds the undelivered messages of a deleted instance.
+      if (payload.length === 0) return;
       this.#rooms.machines++;
       this.#instances.add(key.slice("machine/".length, key.indexOf("/", "machine/".length)), bytes);
     } else if (key.startsWith("time/lease/")) {

@@ -143,7 +143,7 @@ function silences(seen: readonly Judged[]): readonly string[] {
 /** Describes a register's metadata: lease, transaction state, alarms and garbage collection. */
 function carried(register: StoredRegister | undefined, nameOf: (register: string) => string): readonly string[] {
   if (register === undefined) return [];
-  const { lease, hold, note, alarms, collection } = register;
+  const { lease, hold, note, alarms, pending, collection } = register;
   return [
     ...(lease === undefined ? [] : [describeLease(lease)]),
     ...(hold === undefined
@@ -155,6 +155,10 @@ function carried(register: StoredRegister | undefined, nameOf: (register: string
           `transaction ${note.transaction} has committed, and may not have updated ${note.registers.map(nameOf).join(", ")} yet`,
         ]),
     ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
+    ...(pending === undefined
+      ? []
+      : [`undelivered messages: ${pending.messages}, pending effects: ${pending.effects}`]),
+    ...(pending?.stateless === true ? ["deleted; the register remains until its messages are delivered"] : []),
     ...(collection === undefined
       ? []
       : [`deleted; the tombstone is garbage-collected once every member has responded (state: ${collection})`]),

@@ -9,6 +9,7 @@ export interface PutStateRequest {
   'tag'?: (string);
   'revision'?: (string);
   'absent'?: (_quorate_v1_Absent | null);
+  'pendingWork'?: (string);
   '_tag'?: "tag";
   'expected'?: "revision"|"absent";
 }
@@ -20,6 +21,7 @@ export interface PutStateRequest__Output {
   'tag'?: (string);
   'revision'?: (string);
   'absent'?: (_quorate_v1_Absent__Output | null);
+  'pendingWork': (string);
   '_tag'?: "tag";
   'expected'?: "revision"|"absent";
 }

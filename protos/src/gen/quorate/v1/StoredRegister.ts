@@ -18,6 +18,9 @@ export interface StoredRegister {
   'unfinished'?: (string)[];
   'alarms'?: (_quorate_v1_PendingAlarm)[];
   'collection'?: (string);
+  'messages'?: (number);
+  'effects'?: (number);
+  'stateless'?: (boolean);
   '_value'?: "value";
 }
 
@@ -36,5 +39,8 @@ export interface StoredRegister__Output {
   'unfinished': (string)[];
   'alarms': (_quorate_v1_PendingAlarm__Output)[];
   'collection': (string);
+  'messages': (number);
+  'effects': (number);
+  'stateless': (boolean);
   '_value'?: "value";
 }

@@ -19,6 +19,7 @@ interface PutFlags extends WhichFlags {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly ttl?: number;
+  readonly pendingWork?: "restore" | "discard";
 }
 
 function withWhich(command: Command): Command {
@@ -42,7 +43,7 @@ export function getCommand(shell: Shell): Command {
   return command.action(async (file: string, key: string, flags: WhichFlags & { readonly printValueOnly?: true }) => {
     await offline(command, shell, `${key} in ${file}`, async (writeOut) => {
       const found = await find(file, key, flags);
-      if (found?.payload === undefined) {
+      if (found?.payload === undefined || isDeletedInstance(found)) {
         shell.exitCode = ExitCode.preconditionFailed;
         return;
       }
@@ -73,16 +74,24 @@ export function putCommand(shell: Shell): Command {
       new Option("--ttl <duration>", "delete the key after this TTL; the TTL or lease in the backup is not restored")
         .argParser(durationArgument)
         .conflicts("machine"),
+    )
+    .addOption(
+      new Option(
+        "--pending-work <choice>",
+        "required if the instance had undelivered messages or pending effects: run them, possibly a second time, or omit them",
+      ).choices(["restore", "discard"]),
     );
   return command.action(async (file: string, key: string, flags: PutFlags) => {
-    const { ifRevision, ifAbsent, ttl } = flags;
+    const { ifRevision, ifAbsent, ttl, pendingWork } = flags;
+    if (pendingWork !== undefined && flags.machine === undefined)
+      usageError(command, "--pending-work requires --machine");
     if (ifRevision !== undefined && ifAbsent === true) {
       usageError(command, "--if-revision and --if-absent cannot be used together");
     }
     const expected = expectedBy(flags);
     await run(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const found = await find(file, key, flags);
-      if (found?.payload === undefined) {
+      if (found?.payload === undefined || (isDeletedInstance(found) && pendingWork === "discard")) {
         throw new InvalidInput(
           `the backup does not contain ${key}`,
           "run `quorate backup inspect FILE` for a summary of its contents",
@@ -90,7 +99,8 @@ export function putCommand(shell: Shell): Command {
       }
       const { key: register, payload: value, tag } = found;
       const put = (): Promise<Written> => {
-        if (flags.machine !== undefined) return client.putState({ key: register, value, tag }, { timeoutMs, expected });
+        if (flags.machine !== undefined)
+          return client.putState({ key: register, value, tag }, { timeoutMs, expected, pendingWork });
         const options = ttl === undefined ? [] : [{ ttlMs: ttl }];
         if (expected === undefined) return client.put(key, value, ...options);
         return client.compareAndSet(key, expected, value, ...options);
@@ -106,6 +116,11 @@ export function putCommand(shell: Shell): Command {
       writeReport(shell.stdout, writeOut, { revision, version }, `OK ${revision}\n`);
     });
   });
+}
+
+/** The entry only holds the undelivered messages of an instance that was deleted. */
+function isDeletedInstance({ key, payload }: Entry): boolean {
+  return key.startsWith("machine/") && payload?.length === 0;
 }
 
 function expectedBy({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | undefined {

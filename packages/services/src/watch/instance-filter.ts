@@ -1,0 +1,15 @@
+import type { WatchFilter } from "@quorate/replica";
+import { isStateless, parseTag } from "../transitions/tag.ts";
+import { hasWork } from "../transitions/work-limits.ts";
+
+/** Hides the bookkeeping of messages and effects from the watchers of instances. */
+export const instanceFilter: WatchFilter = {
+  name: "instances",
+  isAbsent: isStateless,
+  isRepeat(before, after) {
+    if (before.tag === after.tag || Buffer.compare(before.payload, after.payload) !== 0) return false;
+    const [earlier, later] = [parseTag(before.tag), parseTag(after.tag)];
+    // The same bytes are another state under another version. An instance without work reports every write.
+    return earlier.version === later.version && (hasWork(earlier) || hasWork(later));
+  },
+};
