@@ -178,3 +178,11 @@ groups:
         annotations:
           summary: "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateupgradeincomplete
+      - alert: QuorateUnresolvedFailures
+        expr: max without (instance, pod) (quorate_machine_failures_stored) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded."
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateunresolvedfailures

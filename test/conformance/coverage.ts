@@ -24,6 +24,17 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "Autopilot/Disable",
     "GET /v1/autopilot",
   ],
+  // They need background work that has failed or is still pending.
+  "apps/node/src/integration/failures.test.ts": [
+    "Machine/Pending",
+    "Failure/List",
+    "Failure/Retry",
+    "Failure/Discard",
+    "GET /v1/machines/:machine/:id/pending",
+    "GET /v1/failures",
+    "POST /v1/failures/:failureId/retry",
+    "DELETE /v1/failures/:failureId",
+  ],
   "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
   // They stream their responses.

@@ -193,6 +193,13 @@ export const alerts: readonly Alert[] = [
     summary:
       "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster.",
   },
+  {
+    name: "QuorateUnresolvedFailures",
+    severity: "warning",
+    expr: `${perCluster} (quorate_machine_failures_stored) > 0`,
+    for: "5m",
+    summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded.",
+  },
 ];
 
 const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";

@@ -91,6 +91,17 @@ const chosen: readonly Row[] = [
     ],
   ],
   [
+    "Messages, effects and failures",
+    [
+      perSecond("quorate_machine_messages_delivered_total", "Messages delivered"),
+      plain("quorate_machine_messages_pending", "Undelivered messages"),
+      perSecond("quorate_machine_effect_attempts_total", "Effect attempts", "{{outcome}}"),
+      plain("quorate_machine_effects_pending", "Pending effects"),
+      perSecond("quorate_machine_failures_total", "New failures", "{{kind}}"),
+      plain("quorate_machine_failures_stored", "Unresolved failures", "{{kind}}"),
+    ],
+  ],
+  [
     "Disk and network",
     [
       quantiles("quorate_disk_batch_fsync_duration_seconds", "Fsync latency"),

@@ -13,6 +13,7 @@ import {
 } from "./cluster.ts";
 import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
+import { type Failures, failuresOf } from "./failures.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/examine.ts";
 import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
@@ -33,6 +34,7 @@ import {
 import { alarmsOf, untypedMachine, type PendingAlarm, type TypedMachine, type UntypedMachine } from "./machines.ts";
 import { Nodes, type NodeStatus } from "./nodes.ts";
 import type { OnceOptions } from "./operations/idempotency.ts";
+import { type PendingWork, pendingOf } from "./pending.ts";
 import type { Transaction } from "./transactions/run.ts";
 import { transaction } from "./transactions/transaction.ts";
 import { type TxnRequest, type TxnResponse, transact } from "./transactions/txn.ts";
@@ -145,6 +147,10 @@ export interface Client {
   machine(name: string, id: string): UntypedMachine;
   /** Lists the pending alarms (scheduled transitions) of a state machine instance, ordered by due time. */
   alarms(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<readonly PendingAlarm[]>;
+  /** Atomically reads the pending alarms, undelivered messages and unfinished effects of a state machine instance. */
+  pending(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<PendingWork>;
+  /** Lists, retries and discards failed alarms, messages and effects. */
+  readonly failures: Failures;
   /**
    * Runs a function as an atomic transaction over keys and state machines. If data that the function read changes
    * before the commit, the function runs again. If it throws, or a transition is rejected, nothing is changed.
@@ -276,6 +282,9 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     machine,
     alarms: (definition, id, options) =>
       alarmsOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
+    pending: (definition, id, options) =>
+      pendingOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
+    failures: failuresOf(runner),
     transaction: (act, options) => transaction(runner, operator, act, options),
     update: (key, act, options) => update(runner, operator, key, act, options),
     txn: (request, options) => transact(operator, request, options),

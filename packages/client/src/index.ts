@@ -39,6 +39,8 @@ export type {
   TypedMachine,
   UntypedMachine,
 } from "./machines.ts";
+export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";
+export type { PendingEffect, PendingMessage, PendingWork } from "./pending.ts";
 export type { CollectionStatus, MemberStanding, NodeStatus } from "./nodes.ts";
 export type { CallOptions } from "./operations/runner.ts";
 export type { Grouped, KeyEvent, StateEvent } from "./watching/events.ts";

@@ -1,5 +1,6 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
+import type { PendingAlarmReceived } from "@quorate/protos/contract";
 import { decodeJson, encodeInput } from "./input/json.ts";
 import { type DeleteOptions, revisionCondition } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
@@ -87,12 +88,17 @@ export async function alarmsOf(
   const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
   const method = services.Machine.Alarms;
   const { alarms } = await runner.unary({ name: "alarms", kind: "read", method, request }, options);
-  return alarms.map(({ name, atMs, transition, inputJson }) => ({
-    name,
-    at: new Date(Number(atMs)),
-    transition,
-    input: inputJson === "" ? undefined : (decodeJson(inputJson, "not-applied") as Json),
-  }));
+  return alarms.map(alarmOf);
+}
+
+/** Converts an alarm from its wire form. */
+export function alarmOf({ name, atMs, transition, inputJson }: PendingAlarmReceived): PendingAlarm {
+  return { name, at: new Date(Number(atMs)), transition, input: inputOf(inputJson) };
+}
+
+/** Parses a stored input. The empty string means that there is none. */
+export function inputOf(inputJson: string): Json | undefined {
+  return inputJson === "" ? undefined : (decodeJson(inputJson, "not-applied") as Json);
 }
 
 /** The instance `id` of the machine with this name. */

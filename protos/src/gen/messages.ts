@@ -60,6 +60,9 @@ export type { ExamineResponse, ExamineResponse__Output as ExamineResponseReceive
 export type { ExecuteRequest, ExecuteRequest__Output as ExecuteRequestReceived } from "./quorate/v1/ExecuteRequest.ts";
 export type { ExecuteResponse, ExecuteResponse__Output as ExecuteResponseReceived } from "./quorate/v1/ExecuteResponse.ts";
 export type { ExpiringPutRequest, ExpiringPutRequest__Output as ExpiringPutRequestReceived } from "./quorate/v1/ExpiringPutRequest.ts";
+export type { FailureClient, FailureDefinition, FailureHandlers } from "./quorate/v1/Failure.ts";
+export type { FailureRequest, FailureRequest__Output as FailureRequestReceived } from "./quorate/v1/FailureRequest.ts";
+export type { FailureResponse, FailureResponse__Output as FailureResponseReceived } from "./quorate/v1/FailureResponse.ts";
 export type { Fetch, Fetch__Output as FetchReceived } from "./quorate/v1/Fetch.ts";
 export type { Filled, Filled__Output as FilledReceived } from "./quorate/v1/Filled.ts";
 export type { Follow, Follow__Output as FollowReceived } from "./quorate/v1/Follow.ts";
@@ -95,11 +98,14 @@ export type { LeaseTimeToLiveRequest, LeaseTimeToLiveRequest__Output as LeaseTim
 export type { LeaseTimeToLiveResponse, LeaseTimeToLiveResponse__Output as LeaseTimeToLiveResponseReceived } from "./quorate/v1/LeaseTimeToLiveResponse.ts";
 export type { Level, Level__Output as LevelReceived } from "./quorate/v1/Level.ts";
 export type { ListEntry, ListEntry__Output as ListEntryReceived } from "./quorate/v1/ListEntry.ts";
+export type { ListFailuresRequest, ListFailuresRequest__Output as ListFailuresRequestReceived } from "./quorate/v1/ListFailuresRequest.ts";
+export type { ListFailuresResponse, ListFailuresResponse__Output as ListFailuresResponseReceived } from "./quorate/v1/ListFailuresResponse.ts";
 export type { ListKeys, ListKeys__Output as ListKeysReceived } from "./quorate/v1/ListKeys.ts";
 export type { ListRequest, ListRequest__Output as ListRequestReceived } from "./quorate/v1/ListRequest.ts";
 export type { ListResponse, ListResponse__Output as ListResponseReceived } from "./quorate/v1/ListResponse.ts";
 export type { ListStatesRequest, ListStatesRequest__Output as ListStatesRequestReceived } from "./quorate/v1/ListStatesRequest.ts";
 export type { ListStatesResponse, ListStatesResponse__Output as ListStatesResponseReceived } from "./quorate/v1/ListStatesResponse.ts";
+export type { ListedFailure, ListedFailure__Output as ListedFailureReceived } from "./quorate/v1/ListedFailure.ts";
 export type { ListedState, ListedState__Output as ListedStateReceived } from "./quorate/v1/ListedState.ts";
 export type { LockAcquireRequest, LockAcquireRequest__Output as LockAcquireRequestReceived } from "./quorate/v1/LockAcquireRequest.ts";
 export type { LockAcquireResponse, LockAcquireResponse__Output as LockAcquireResponseReceived } from "./quorate/v1/LockAcquireResponse.ts";
@@ -126,6 +132,10 @@ export type { Observed, Observed__Output as ObservedReceived } from "./quorate/v
 export type { PeerClient, PeerDefinition, PeerHandlers } from "./quorate/v1/Peer.ts";
 export type { PeerMessage, PeerMessage__Output as PeerMessageReceived } from "./quorate/v1/PeerMessage.ts";
 export type { PendingAlarm, PendingAlarm__Output as PendingAlarmReceived } from "./quorate/v1/PendingAlarm.ts";
+export type { PendingEffect, PendingEffect__Output as PendingEffectReceived } from "./quorate/v1/PendingEffect.ts";
+export type { PendingMessage, PendingMessage__Output as PendingMessageReceived } from "./quorate/v1/PendingMessage.ts";
+export type { PendingRequest, PendingRequest__Output as PendingRequestReceived } from "./quorate/v1/PendingRequest.ts";
+export type { PendingResponse, PendingResponse__Output as PendingResponseReceived } from "./quorate/v1/PendingResponse.ts";
 export type { Permission, Permission__Output as PermissionReceived } from "./quorate/v1/Permission.ts";
 export type { PermissionOfRole, PermissionOfRole__Output as PermissionOfRoleReceived } from "./quorate/v1/PermissionOfRole.ts";
 export type { Prepare, Prepare__Output as PrepareReceived } from "./quorate/v1/Prepare.ts";

@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -353,6 +353,60 @@ export const schema: Namespace = {
                 "members": { "rule": "repeated", "type": "Member", "id": 2 }
               }
             },
+            "Failure": {
+              "methods": {
+                "List": { "requestType": "ListFailuresRequest", "responseType": "ListFailuresResponse" },
+                "Retry": { "requestType": "FailureRequest", "responseType": "FailureResponse" },
+                "Discard": { "requestType": "FailureRequest", "responseType": "FailureResponse" }
+              }
+            },
+            "ListFailuresRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "kind": { "type": "string", "id": 3 },
+                "after": { "type": "string", "id": 4 },
+                "limit": { "type": "uint32", "id": 5 }
+              }
+            },
+            "ListFailuresResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "failures": { "rule": "repeated", "type": "ListedFailure", "id": 2 },
+                "next": { "type": "string", "id": 3 }
+              }
+            },
+            "ListedFailure": {
+              "fields": {
+                "failureId": { "type": "string", "id": 1 },
+                "kind": { "type": "string", "id": 2 },
+                "machine": { "type": "string", "id": 3 },
+                "id": { "type": "string", "id": 4 },
+                "reason": { "type": "string", "id": 5 },
+                "message": { "type": "string", "id": 6 },
+                "code": { "type": "string", "id": 7 },
+                "failedAtMs": { "type": "uint64", "id": 8 },
+                "count": { "type": "uint64", "id": 9 },
+                "name": { "type": "string", "id": 10 },
+                "transition": { "type": "string", "id": 11 },
+                "inputJson": { "type": "string", "id": 12 },
+                "toMachine": { "type": "string", "id": 13 },
+                "toId": { "type": "string", "id": 14 },
+                "type": { "type": "string", "id": 15 },
+                "effectId": { "type": "string", "id": 16 }
+              }
+            },
+            "FailureRequest": {
+              "fields": {
+                "failureId": { "type": "string", "id": 1 }
+              }
+            },
+            "FailureResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "found": { "type": "bool", "id": 2 }
+              }
+            },
             "KV": {
               "methods": {
                 "Get": { "requestType": "GetRequest", "responseType": "GetResponse" },
@@ -596,7 +650,8 @@ export const schema: Namespace = {
                 "Get": { "requestType": "GetStateRequest", "responseType": "GetStateResponse" },
                 "Delete": { "requestType": "DeleteStateRequest", "responseType": "DeleteStateResponse" },
                 "List": { "requestType": "ListStatesRequest", "responseType": "ListStatesResponse" },
-                "Alarms": { "requestType": "AlarmsRequest", "responseType": "AlarmsResponse" }
+                "Alarms": { "requestType": "AlarmsRequest", "responseType": "AlarmsResponse" },
+                "Pending": { "requestType": "PendingRequest", "responseType": "PendingResponse" }
               }
             },
             "ExecuteRequest": {
@@ -683,6 +738,43 @@ export const schema: Namespace = {
                 "atMs": { "type": "uint64", "id": 2 },
                 "transition": { "type": "string", "id": 3 },
                 "inputJson": { "type": "string", "id": 4 }
+              }
+            },
+            "PendingRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 }
+              }
+            },
+            "PendingResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 2 },
+                "messages": { "rule": "repeated", "type": "PendingMessage", "id": 3 },
+                "effects": { "rule": "repeated", "type": "PendingEffect", "id": 4 }
+              }
+            },
+            "PendingMessage": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "transition": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "sentAtMs": { "type": "uint64", "id": 5 }
+              }
+            },
+            "PendingEffect": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "effectId": { "type": "string", "id": 2 },
+                "type": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "running": { "type": "bool", "id": 5 },
+                "attempt": { "type": "uint32", "id": 6 },
+                "attempts": { "type": "uint32", "id": 7 },
+                "atMs": { "type": "uint64", "id": 8 },
+                "queue": { "type": "string", "id": 9 },
+                "error": { "type": "string", "id": 10 }
               }
             },
             "ListStatesRequest": {

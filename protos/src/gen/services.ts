@@ -6,6 +6,7 @@ export interface Definitions {
   readonly Auth: types.AuthDefinition;
   readonly Autopilot: types.AutopilotDefinition;
   readonly Cluster: types.ClusterDefinition;
+  readonly Failure: types.FailureDefinition;
   readonly KV: types.KVDefinition;
   readonly Machine: types.MachineDefinition;
   readonly Lease: types.LeaseDefinition;
@@ -21,6 +22,7 @@ export interface ClientInstances {
   readonly Auth: types.AuthClient;
   readonly Autopilot: types.AutopilotClient;
   readonly Cluster: types.ClusterClient;
+  readonly Failure: types.FailureClient;
   readonly KV: types.KVClient;
   readonly Machine: types.MachineClient;
   readonly Lease: types.LeaseClient;
@@ -32,4 +34,4 @@ export interface ClientInstances {
   readonly Watch: types.WatchClient;
 }
 
-export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];
+export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","Failure","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];

@@ -21,6 +21,7 @@ const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
   lease: async () => (await import("./commands/lease.ts")).leaseCommand,
   execute: async () => (await import("./commands/execute.ts")).executeCommand,
   state: async () => (await import("./commands/state.ts")).stateCommand,
+  failures: async () => (await import("./commands/failures.ts")).failuresCommand,
   endpoint: async () => (await import("./commands/endpoint.ts")).endpointCommand,
   explain: async () => (await import("./commands/explain.ts")).explainCommand,
   export: async () => (await import("./commands/transfer/export.ts")).exportCommand,

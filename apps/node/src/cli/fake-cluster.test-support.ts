@@ -51,7 +51,8 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
     (method: string) =>
     async (...args: unknown[]) => {
       calls.push({ method, args });
-      const found = given.answers?.[method] ?? (method === "alarms" ? [] : undefined);
+      const found =
+        given.answers?.[method] ?? (method === "pending" ? { alarms: [], messages: [], effects: [] } : undefined);
       if (found instanceof Error) throw found;
       return typeof found === "function" ? (found as (...args: unknown[]) => unknown)(...args) : found;
     };

@@ -42,6 +42,7 @@ const clientServices = [
   "Maintenance",
   "Auth",
   "Autopilot",
+  "Failure",
 ].map((name) => `quorate.v1.${name}`);
 
 /** How long a rejected client may keep its connection. */

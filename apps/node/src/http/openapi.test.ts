@@ -1,4 +1,5 @@
 import { Validator } from "@seriousme/openapi-schema-validator";
+import { encodeFailure } from "@quorate/services/failures/content";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { problemSchema } from "./problem.ts";
@@ -75,13 +76,17 @@ describe("the OpenAPI document", () => {
   });
 
   it("describes the real response of every route, to its example and to a request that fails", async () => {
-    const { ask, options, operations } = await setUp();
+    const { ask, options, operations, replica } = await setUp();
     const routes = new Map(allRoutes(options).map((route) => [route.id, route]));
     await ask("PUT", "/v1/kv/a", { payload: "1" });
     await ask("POST", "/v1/machines/icbm/a/execute", { payload: '{"transition":"sign"}' });
     const { lease } = JSON.parse((await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
       lease: string;
     };
+    const message = { machine: "icbm", id: "b", transition: "sign", key: "k", at: 0, code: "" };
+    const cause = { reason: "UNKNOWN_TRANSITION", message: "" };
+    const failure = encodeFailure({ work: { kind: "message", message }, cause, at: 0, count: 1, nonce: "0" });
+    for (const slot of ["post", "delete"]) await replica.write(`failure/icbm/a/message-${slot}`, failure);
     // A watch never ends. Deletes come last, so that the other routes find their subject.
     const finite = operations.filter(({ operationId }) => operationId !== "watch");
     const ordered = finite.toSorted(
@@ -94,6 +99,7 @@ describe("the OpenAPI document", () => {
       for (const { method, path, operationId, requestBody, responses } of ordered) {
         const url = path
           .replace("{machine}", names.machine)
+          .replace("{failureId}", `${names.machine}%2Fa%2Fmessage-${method.toLowerCase()}.0`)
           .replace("{name}", names.name)
           .replaceAll(/\{\w+\}/g, "a");
         const example = requestBody?.content["application/json"]?.example;

@@ -15,6 +15,7 @@ export const pathParameters = {
   key: "The key, percent-encoded. It may contain slashes.",
   machine: "The name of a state machine.",
   id: "The id of an instance of the machine.",
+  failureId: "The `failureId` of a listed failure, percent-encoded.",
   name: "The id of the lease, or the name of the lock.",
 } as const;
 

@@ -26,7 +26,7 @@ import { rejectUnsupported } from "./request-validation.ts";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 
 /** Fits the longest name or id with every byte percent-encoded. */
-const pathParameterMax = 4 * 1024;
+const pathParameterMax = 5 * 1024;
 
 /** The longest that a request may take to arrive. Its body may be piped from a slow program. */
 const requestMsMax = 60 * 60_000;

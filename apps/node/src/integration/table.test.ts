@@ -39,6 +39,7 @@ const sample: Readonly<Record<string, unknown>> = {
   lease: "l",
   ttlMs: "5000",
   by: "me",
+  failureId: "counter/1/alarm-0.0",
 };
 
 /** Where a request says nothing without more. */
@@ -166,7 +167,12 @@ function sampleOf({ requestDeserialize, requestSerialize }: ServiceDefinition[st
 
 async function request(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
   const [method = "", pattern = ""] = route.split(" ");
-  const url = pattern.replace(":machine", "counter").replace(":id", "1").replace(":name", "a%2F1").replace("*", "a/1");
+  const url = pattern
+    .replace(":machine", "counter")
+    .replace(":failureId", "counter%2F1%2Falarm-0.0")
+    .replace(":id", "1")
+    .replace(":name", "a%2F1")
+    .replace("*", "a/1");
   const headers = caller === "nobody" ? {} : { authorization: `Bearer ${tokenOf(caller)}` };
   const answer = await http.inject({
     method: method as "GET",

@@ -152,6 +152,7 @@ function metricsOf(node: Services, options: StartOptions, { peers, status, certi
   // The first role change is the opening of the store, which gives the watch its baseline.
   node.role.onChange(onAdopted);
   return createMetrics({
+    work: node,
     roles: { ...node, failovers: () => watch.failovers, unreached: () => node.host.unreached() },
     onAdopted,
     version: node.version,

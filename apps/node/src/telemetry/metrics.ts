@@ -9,6 +9,7 @@ import { authoritiesInUse } from "../net/tls/chain.ts";
 import { MetricRegistry, type Sample } from "./registry.ts";
 import { RequestMetrics } from "./request-metrics.ts";
 import { type RoleSources, addRoleMetrics } from "./role-metrics.ts";
+import { type WorkSources, addWorkMetrics } from "./work-metrics.ts";
 
 /** A node's metrics in Prometheus format. */
 export interface Metrics {
@@ -40,6 +41,7 @@ export interface MetricsSources {
   /** The number of transactions that another node ran for this one. */
   readonly forwardedTransactions?: () => number;
   readonly roles?: RoleSources;
+  readonly work?: WorkSources;
   /** Called after the replica has adopted a configuration. */
   readonly onAdopted?: () => void;
   /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
@@ -71,6 +73,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   addNodeMetrics(registry, sources);
   addMemberMetrics(registry, sources);
   addRoleMetrics(registry, sources.status, sources.roles);
+  addWorkMetrics(registry, sources.work);
   addWatchMetrics(registry, sources);
   addDiskMetrics(registry, sources);
   addCertificateMetrics(registry, sources);

@@ -6,6 +6,9 @@ import { type WorkKind, workKinds } from "../base/work-counters.ts";
 /** The prefix of the registers that hold failures. */
 export const failurePrefix = "failure/";
 
+/** Fits the longest machine name and instance id, and is within the size limit of a register's name. */
+export const failureIdBytesMax = 1_700;
+
 /** What the name of a failure's register tells. */
 export interface FailurePlace {
   readonly machine: string;

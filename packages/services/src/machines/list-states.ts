@@ -9,6 +9,7 @@ export interface StateEntry {
   readonly state: unknown;
   readonly revision: string;
   readonly version: number;
+  readonly tag: string | undefined;
 }
 
 /** Lists the instances of a machine that hold a state. */
@@ -25,12 +26,13 @@ export function listStates(
         .filter(({ current }) => !isStateless(current))
         .map(async ({ key, current }) => {
           const id = key.slice(room.length);
-          const { revision, version } = current;
+          const { revision, version, tag } = current;
           return {
             id,
             state: decodeState(machine, await presentPayload(node, machine, id, current)),
             revision,
             version,
+            tag,
           };
         }),
     ),

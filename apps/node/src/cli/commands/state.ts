@@ -1,7 +1,7 @@
-import type { Client, PendingAlarm } from "@quorate/client";
+import type { Client, PendingWork } from "@quorate/client";
 import type { Command } from "commander";
 import { countArgument, orderArgument } from "../arguments.ts";
-import { writeJson, writeRows } from "../output.ts";
+import { cellOf, writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
@@ -72,31 +72,46 @@ export function stateCommand(shell: Shell): Command {
 
 async function show({ client, shell, writeOut }: Session, machine: string, id: string): Promise<void> {
   const { state, revision, version } = await client.machine(machine, id).get();
-  const alarms = revision === undefined ? [] : await alarmsOf(client, machine, id);
+  // A deleted instance may still have undelivered messages.
+  const work = await pendingOf(client, machine, id);
   if (writeOut === "json") {
-    const pending = alarms.length === 0 ? {} : { alarms };
+    const pending = Object.fromEntries(Object.entries(work).filter(([, all]) => all.length > 0));
     return writeJson(shell.stdout, { state, revision: revision ?? null, version, ...pending });
   }
   if (writeOut !== "table") {
     writeJson(shell.stdout, state);
-    // Alarms go to stderr, because scripts parse the state on stdout.
-    for (const { name, at, transition } of alarms) {
-      shell.stderr.write(`alarm ${name}: ${transition} at ${at.toISOString()}\n`);
-    }
+    // Pending work goes to stderr, because scripts parse the state on stdout.
+    for (const line of linesOf(work)) shell.stderr.write(`${cellOf(line)}\n`);
     return;
   }
   const row = [JSON.stringify(state), revision ?? "", String(version)];
   writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] });
 }
 
-/** Returns no alarms for a node whose release does not support them. */
-async function alarmsOf(client: Client, machine: string, id: string): Promise<readonly PendingAlarm[]> {
-  try {
-    return await client.alarms(machine, id);
-  } catch (error) {
-    if (isQuorateError(error) && error.reason === "UNIMPLEMENTED") return [];
-    throw error;
-  }
+function linesOf({ alarms, messages, effects }: PendingWork): readonly string[] {
+  return [
+    ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
+    ...messages.map(
+      ({ machine, id, transition, sentAt }) =>
+        `message to ${machine} ${id}: ${transition}, sent at ${sentAt.toISOString()}`,
+    ),
+    ...effects.map(({ name, type, status, attempt, attempts, error }) => {
+      const cause = error === undefined ? "" : `, last error: ${error}`;
+      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${cause}`;
+    }),
+  ];
+}
+
+/** A node of release 0.2.0 has only alarms, and one of 0.1.0 has no pending work at all. */
+async function pendingOf(client: Client, machine: string, id: string): Promise<PendingWork> {
+  const work = await client.pending(machine, id).catch(unlessUnimplemented);
+  return (
+    work ?? { alarms: (await client.alarms(machine, id).catch(unlessUnimplemented)) ?? [], messages: [], effects: [] }
+  );
+}
+
+function unlessUnimplemented(error: unknown): undefined {
+  if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
 }
 
 async function remove(

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { type Route, route } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
+import { failureRoutes } from "./failures.ts";
 import { kvRoutes } from "./kv.ts";
 import { leaseRoutes } from "./leases.ts";
 import { machineRoutes } from "./machines.ts";
@@ -28,7 +29,7 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
       return reply.type("application/json").send(document);
     },
   });
-  const data = [...kvRoutes, watchRoute, ...machineRoutes, txnRoute, ...leaseRoutes];
+  const data = [...kvRoutes, watchRoute, ...machineRoutes, ...failureRoutes, txnRoute, ...leaseRoutes];
   const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, autopilotRoute, ...data, openApi];
   return routes;
 }

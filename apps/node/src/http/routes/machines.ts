@@ -2,13 +2,36 @@ import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
 import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
+import { flag } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, described, revision, string, version } from "../schemas.ts";
+import { arrayOf, described, integer, revision, string, version } from "../schemas.ts";
 import { pageFields, pageOf, pageParameters, pageQueryOf } from "./pages.ts";
 
 const state = described(v.unknown(), "The state of the instance, any JSON value.");
 const input = v.optional(described(v.unknown(), "The input of the transition, any JSON value."));
+
+const alarm = v.object({ name: string(), at: string("The due time in ISO 8601."), transition: string(), input });
+const message = v.object({
+  machine: string(),
+  id: string("The receiver."),
+  transition: string(),
+  input,
+  sentAt: string("A time in ISO 8601."),
+});
+const effect = v.object({
+  name: string(),
+  effectId: string(),
+  type: string(),
+  input: v.optional(described(v.unknown(), "The input of the handler, any JSON value.")),
+  status: v.picklist(["waiting", "running"]),
+  attempt: integer("The number of attempts that have started."),
+  attempts: integer("The maximum number of attempts."),
+  at: string("The deadline of the running attempt, or the earliest start of the next, in ISO 8601."),
+  queue: v.optional(string()),
+  error: v.optional(string("The error of the previous attempt.")),
+});
+const pending = v.optional(v.object({ alarms: integer(), messages: integer(), effects: integer() }));
 
 /** The routes for state machines. */
 export const machineRoutes: readonly Route[] = [
@@ -17,18 +40,25 @@ export const machineRoutes: readonly Route[] = [
     summary: "List the instances of a machine that have a stored state",
     method: "GET",
     path: "/v1/machines/:machine",
-    query: pageParameters,
+    query: {
+      ...pageParameters,
+      pending: flag("Also count the pending alarms, messages and effects of each instance."),
+    },
     statuses: { 200: "One page of instances." },
-    result: v.object({ machines: arrayOf(v.object({ id: string(), state, revision, version })), ...pageFields }),
+    result: v.object({
+      machines: arrayOf(v.object({ id: string(), state, revision, version, pending })),
+      ...pageFields,
+    }),
     errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "RANGE_CHANGED"],
-    operation: machineOperations.listStates,
-    input: ({ params: { machine }, query }) => ({ machine, ...pageQueryOf(query) }),
+    operation: machineOperations.listStatesWithWork,
+    input: ({ params: { machine }, query }) => ({ machine, ...pageQueryOf(query), pending: query.pending ?? false }),
     output: (page) => ({
-      machines: page.states.map(({ id, stateJson, revision, version }) => ({
+      machines: page.states.map(({ id, stateJson, revision, version, pending }) => ({
         id,
         state: parse(stateJson),
         revision,
         version,
+        pending,
       })),
       ...pageOf(page),
     }),
@@ -66,18 +96,33 @@ export const machineRoutes: readonly Route[] = [
     method: "GET",
     path: "/v1/machines/:machine/:id/alarms",
     statuses: { 200: "The alarms, earliest first." },
-    result: v.object({
-      alarms: arrayOf(
-        v.object({ name: string(), at: string("The due time in ISO 8601."), transition: string(), input }),
-      ),
-    }),
+    result: v.object({ alarms: arrayOf(alarm) }),
     errors: ["UNKNOWN_MACHINE"],
     operation: machineOperations.listAlarms,
     input: ({ params }) => params,
-    output: ({ alarms }) => ({
-      alarms: alarms.map(({ name, atMs, transition, inputJson }) => {
-        return { name, at: new Date(atMs).toISOString(), transition, input: parse(inputJson) };
+    output: ({ alarms }) => ({ alarms: alarms.map(timed) }),
+  }),
+  route({
+    id: "listPending",
+    summary: "List the pending alarms, undelivered messages and unfinished effects of an instance",
+    method: "GET",
+    path: "/v1/machines/:machine/:id/pending",
+    statuses: { 200: "The alarms, earliest first, and the messages and effects in the order of their creation." },
+    result: v.object({ alarms: arrayOf(alarm), messages: arrayOf(message), effects: arrayOf(effect) }),
+    errors: ["UNKNOWN_MACHINE"],
+    operation: machineOperations.listPending,
+    input: ({ params }) => params,
+    output: ({ alarms, messages, effects }) => ({
+      alarms: alarms.map(timed),
+      messages: messages.map(({ inputJson, sentAtMs, ...others }) => {
+        return { ...others, input: parse(inputJson), sentAt: new Date(sentAtMs).toISOString() };
       }),
+      effects: effects.map(({ running, queue, error, ...others }) => ({
+        ...timed(others),
+        status: running ? ("running" as const) : ("waiting" as const),
+        queue: queue || undefined,
+        error: error || undefined,
+      })),
     }),
   }),
   route({
@@ -111,6 +156,10 @@ export const machineRoutes: readonly Route[] = [
     output: (executed, reply) => ({ output: parse(executed.outputJson), ...tagged(reply, executed) }),
   }),
 ];
+
+function timed<Work extends { atMs: number; inputJson: string }>({ atMs, inputJson, ...others }: Work) {
+  return { ...others, at: new Date(atMs).toISOString(), input: parse(inputJson) };
+}
 
 function parse(json: string): unknown {
   return json === "" ? undefined : JSON.parse(json);

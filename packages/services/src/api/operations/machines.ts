@@ -1,13 +1,19 @@
-import type { NamedAlarm } from "../../transitions/tag.ts";
+import { type NamedAlarm, parseTag } from "../../transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import * as machines from "../../machines/execute.ts";
-import { listStates as listInstances } from "../../machines/list-states.ts";
+import { type StateEntry, listStates as listInstances } from "../../machines/list-states.ts";
+import { pendingWork } from "../../machines/pending-work.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type AnswerOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 
 type Instance = InputOf<"readState">;
 type Alarm = { name: string; atMs: number; transition: string; inputJson: string };
+type Message = Instance & { transition: string; inputJson: string; sentAtMs: number };
+type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "error", string> &
+  Record<"attempt" | "attempts" | "atMs", number> & { running: boolean };
+type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
+type Counts = Record<"alarms" | "messages" | "effects", number>;
 
 export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, AnswerOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
@@ -40,8 +46,20 @@ export const listStates: Operation<InputOf<"listStates">, AnswerOf<"listStates">
   permission: ({ machine, prefix }) => rangePermission(machine, prefix),
   async run(context, query, { deadline }) {
     const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
-    const states = entries.map(({ state, ...entry }) => ({ ...entry, stateJson: JSON.stringify(state) }));
-    return { kind: "listStates", states, next, mark };
+    return { kind: "listStates", states: entries.map(wireState), next, mark };
+  },
+};
+
+/** Like {@link listStates}. With `pending` it also counts the pending work of each instance, at no further read. */
+export const listStatesWithWork: Operation<
+  InputOf<"listStates"> & { pending: boolean },
+  { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string }
+> = {
+  permission: listStates.permission,
+  async run(context, { pending, ...query }, { deadline }) {
+    const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
+    const states = entries.map((entry) => ({ ...wireState(entry), pending: pending ? countsOf(entry) : undefined }));
+    return { states, next, mark };
   },
 };
 
@@ -53,13 +71,55 @@ export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   },
 };
 
+export const listPending: Operation<
+  Instance,
+  { alarms: readonly Alarm[]; messages: readonly Message[]; effects: readonly Effect[] }
+> = {
+  permission: ({ machine, id }) => machinePermission("read", machine, id),
+  async run(context, instance, { deadline }) {
+    const { alarms, messages, effects } = await pendingWork(context, instance.machine, instance.id, deadline);
+    return {
+      alarms: alarms.map(wireAlarm),
+      messages: messages.map(({ machine, id, transition, input = "", at }) => {
+        return { machine, id, transition, inputJson: input, sentAtMs: at };
+      }),
+      effects: effects.map(
+        ({ name, id, type, input = "", isRunning, attempt, attempts, at, queue = "", error = "" }) => {
+          return {
+            name,
+            effectId: id,
+            type,
+            inputJson: input,
+            running: isRunning,
+            attempt,
+            attempts,
+            atMs: at,
+            queue,
+            error,
+          };
+        },
+      ),
+    };
+  },
+};
+
 export const Machine: Service<"Machine"> = {
   Execute: execute,
   Get: readState,
   Delete: deleteState,
   List: listStates,
   Alarms: listAlarms,
+  Pending: listPending,
 };
+
+function wireState({ id, state, revision, version }: StateEntry): WireState {
+  return { id, stateJson: JSON.stringify(state), revision, version };
+}
+
+function countsOf({ tag }: StateEntry): Counts {
+  const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
+  return { alarms: Object.keys(alarms).length, messages: outbox.length, effects: effects.length };
+}
 
 function wireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
   return { name, atMs: at, transition, inputJson: input };

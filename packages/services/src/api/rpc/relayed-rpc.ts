@@ -20,11 +20,12 @@ interface Codecs {
   responseDeserialize(bytes: Buffer): unknown;
 }
 
-const { KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
+const { Failure, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
 
 const reads: ReadonlySet<string> = new Set(
   [
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
+    [Machine.Pending, Failure.List],
     [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
   ]
     .flat()

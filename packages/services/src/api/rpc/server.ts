@@ -16,6 +16,7 @@ import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../op
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
 import { Cluster } from "../operations/cluster.ts";
+import { Failure } from "../operations/failures.ts";
 import { KV } from "../operations/kv.ts";
 import { Lease } from "../operations/leases.ts";
 import { Lock } from "../operations/locks.ts";
@@ -71,7 +72,19 @@ export class RpcServer {
       permission: () => anyUser,
       serve: (context, _, stream) => new WatchStream(context, stream).ended,
     };
-    const table = { KV, Machine, Watch: { Watch }, Lease, Lock, Cluster, Maintenance, Auth, Autopilot, Standby };
+    const table = {
+      KV,
+      Machine,
+      Watch: { Watch },
+      Lease,
+      Lock,
+      Cluster,
+      Maintenance,
+      Auth,
+      Autopilot,
+      Failure,
+      Standby,
+    };
     const methods = Object.entries(table).flatMap(([service, operations]) =>
       Object.entries(lenient(definitions[service as keyof typeof table] as Record<string, Definition>)).map(
         ([name, definition]) => ({ ...definition, operation: (operations as Record<string, unknown>)[name] }),

@@ -12,6 +12,8 @@ import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__O
 import type { GetStateResponse as _quorate_v1_GetStateResponse, GetStateResponse__Output as _quorate_v1_GetStateResponse__Output } from '../../quorate/v1/GetStateResponse.ts';
 import type { ListStatesRequest as _quorate_v1_ListStatesRequest, ListStatesRequest__Output as _quorate_v1_ListStatesRequest__Output } from '../../quorate/v1/ListStatesRequest.ts';
 import type { ListStatesResponse as _quorate_v1_ListStatesResponse, ListStatesResponse__Output as _quorate_v1_ListStatesResponse__Output } from '../../quorate/v1/ListStatesResponse.ts';
+import type { PendingRequest as _quorate_v1_PendingRequest, PendingRequest__Output as _quorate_v1_PendingRequest__Output } from '../../quorate/v1/PendingRequest.ts';
+import type { PendingResponse as _quorate_v1_PendingResponse, PendingResponse__Output as _quorate_v1_PendingResponse__Output } from '../../quorate/v1/PendingResponse.ts';
 
 export interface MachineClient extends grpc.Client {
   Alarms(argument: _quorate_v1_AlarmsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_AlarmsResponse__Output>): grpc.ClientUnaryCall;
@@ -59,6 +61,15 @@ export interface MachineClient extends grpc.Client {
   list(argument: _quorate_v1_ListStatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ListStatesResponse__Output>): grpc.ClientUnaryCall;
   list(argument: _quorate_v1_ListStatesRequest, callback: grpc.requestCallback<_quorate_v1_ListStatesResponse__Output>): grpc.ClientUnaryCall;
   
+  Pending(argument: _quorate_v1_PendingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  Pending(argument: _quorate_v1_PendingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  Pending(argument: _quorate_v1_PendingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  Pending(argument: _quorate_v1_PendingRequest, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  pending(argument: _quorate_v1_PendingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  pending(argument: _quorate_v1_PendingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  pending(argument: _quorate_v1_PendingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  pending(argument: _quorate_v1_PendingRequest, callback: grpc.requestCallback<_quorate_v1_PendingResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface MachineHandlers extends grpc.UntypedServiceImplementation {
@@ -72,6 +83,8 @@ export interface MachineHandlers extends grpc.UntypedServiceImplementation {
   
   List: grpc.handleUnaryCall<_quorate_v1_ListStatesRequest__Output, _quorate_v1_ListStatesResponse>;
   
+  Pending: grpc.handleUnaryCall<_quorate_v1_PendingRequest__Output, _quorate_v1_PendingResponse>;
+  
 }
 
 export interface MachineDefinition extends grpc.ServiceDefinition {
@@ -80,4 +93,5 @@ export interface MachineDefinition extends grpc.ServiceDefinition {
   Execute: MethodDefinition<_quorate_v1_ExecuteRequest, _quorate_v1_ExecuteResponse, _quorate_v1_ExecuteRequest__Output, _quorate_v1_ExecuteResponse__Output>
   Get: MethodDefinition<_quorate_v1_GetStateRequest, _quorate_v1_GetStateResponse, _quorate_v1_GetStateRequest__Output, _quorate_v1_GetStateResponse__Output>
   List: MethodDefinition<_quorate_v1_ListStatesRequest, _quorate_v1_ListStatesResponse, _quorate_v1_ListStatesRequest__Output, _quorate_v1_ListStatesResponse__Output>
+  Pending: MethodDefinition<_quorate_v1_PendingRequest, _quorate_v1_PendingResponse, _quorate_v1_PendingRequest__Output, _quorate_v1_PendingResponse__Output>
 }

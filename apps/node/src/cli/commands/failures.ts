@@ -1,0 +1,182 @@
+import type { Failure, ListFailuresOptions } from "@quorate/client";
+import { type Command, Option } from "commander";
+import { ExitCode } from "../../base/exit-code.ts";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
+import { countArgument } from "../arguments.ts";
+import { READ, type Session, WRITE, defineCommand, run, usageError } from "../command.ts";
+import { CommandError } from "../failure.ts";
+import { cellOf, writeReport, writeRows } from "../output.ts";
+import type { Shell } from "../shell.ts";
+
+interface Filter extends Pick<ListFailuresOptions, "id" | "kind" | "limit"> {
+  readonly machine?: string;
+  readonly json?: true;
+}
+
+type Action = "retry" | "discard";
+
+/** The number of instances whose failures are handled concurrently. */
+const concurrency = 16;
+
+/** The errors that concern a single failure. Any other error would recur, so it ends the command. */
+const skippable = new Set(["KEY_NOT_FOUND", "NAME_EXISTS", "PERMISSION_DENIED", "OVERLOADED", "VALUE_TOO_LARGE"]);
+
+/** `quorate failures list|retry|discard`. */
+export function failuresCommand(shell: Shell): Command {
+  const command = defineCommand("failures", "list, retry or discard failed alarms, messages and effects", [
+    "failures list",
+    "failures retry FAILURE_ID",
+    "failures discard --all --machine order",
+  ]);
+  return command
+    .addCommand(list(shell))
+    .addCommand(resolve(shell, "retry", "make failed work pending again, with your permissions"))
+    .addCommand(resolve(shell, "discard", "remove failures without running their work"));
+}
+
+function withFilter(command: Command): Command {
+  return command
+    .option("--machine <name>", "only the failures of this state machine")
+    .option("--id <id>", "only the failures of this instance; requires --machine")
+    .addOption(new Option("--kind <kind>", "only the failures of this kind").choices(["alarm", "message", "effect"]))
+    .addOption(new Option("--json", "the same as -w json").conflicts("writeOut").implies({ writeOut: "json" }));
+}
+
+function filterOf(command: Command, { machine, id, kind, limit }: Filter): ListFailuresOptions {
+  if (id !== undefined && machine === undefined) usageError(command, "--id requires --machine");
+  return { machine, id, kind, limit };
+}
+
+function list(shell: Shell): Command {
+  const command = defineCommand("list", "list the failures of the instances that you may read", [
+    "failures list",
+    "failures list --machine order --kind message --json",
+  ]);
+  return withFilter(command)
+    .option("--limit <count>", "the maximum number of failures", countArgument)
+    .action(async (options: Filter) => {
+      const filter = filterOf(command, options);
+      await run(command, shell, READ, "", async ({ client, writeOut }) => {
+        const failures: Failure[] = [];
+        for await (const failure of client.failures.list(filter)) failures.push(failure);
+        const columns = ["ID", "WORK", "FAILED AT", "COUNT", "REASON", "MESSAGE"];
+        writeRows(shell.stdout, writeOut, { columns, rows: failures.map(rowOf) }, { failures });
+      });
+    });
+}
+
+function rowOf({
+  failureId,
+  kind,
+  name,
+  to,
+  transition,
+  type,
+  failedAt,
+  count,
+  reason,
+  code,
+  message,
+}: Failure): string[] {
+  const subject = to === undefined ? name : `to ${to.machine} ${to.id}`;
+  const work = `${kind} ${subject}: ${transition ?? type}`;
+  const cause = code === undefined ? reason : `${reason} (${code})`;
+  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(cellOf);
+}
+
+function resolve(shell: Shell, action: Action, description: string): Command {
+  const command = defineCommand(action, description, [
+    `failures ${action} FAILURE_ID`,
+    `failures ${action} --all --machine order --kind effect`,
+  ]);
+  return withFilter(command)
+    .argument("[failure-id...]", "IDs from `quorate failures list`")
+    .option("--all", "all failures, or all that match --machine, --id and --kind")
+    .action(async (ids: readonly string[], options: Filter & { readonly all?: true }) => {
+      const filter = filterOf(command, options);
+      if ((options.all === true) === ids.length > 0) usageError(command, "specify either failure IDs or --all");
+      if (ids.length > 0 && Object.values(filter).some((given) => given !== undefined)) {
+        usageError(command, "--machine, --id and --kind require --all");
+      }
+      await run(command, shell, WRITE, "", async (session) => {
+        const groups = ids.length > 0 ? [ids] : await idsByInstance(session, filter);
+        report(session, action, await resolveAll(session, action, groups), ids.length > 0);
+      });
+    });
+}
+
+/** Lists everything first, because retried work that fails again would otherwise be found and retried without end. */
+async function idsByInstance(
+  { client }: Session,
+  filter: ListFailuresOptions,
+): Promise<readonly (readonly string[])[]> {
+  const groups = new Map<string, string[]>();
+  for await (const { machine, id, failureId } of client.failures.list(filter)) {
+    const group = groups.get(`${machine}/${id}`) ?? [];
+    groups.set(`${machine}/${id}`, group);
+    group.push(failureId);
+  }
+  return [...groups.values()];
+}
+
+interface Tally {
+  done: number;
+  readonly missing: string[];
+  readonly errors: { readonly failureId: string; readonly reason: string; readonly message: string }[];
+  /** The error that ended the run early. */
+  fatal?: unknown;
+}
+
+/** Each group is handled in order, so that retried messages keep their order. */
+async function resolveAll({ client }: Session, action: Action, groups: readonly (readonly string[])[]): Promise<Tally> {
+  const tally: Tally = { done: 0, missing: [], errors: [] };
+  const queue = groups.values();
+  const work = async (): Promise<void> => {
+    for (const group of queue) {
+      let full: { readonly reason: string; readonly message: string } | undefined;
+      for (const failureId of group) {
+        if (tally.fatal !== undefined) return;
+        try {
+          // A later message must not overtake the one that did not fit.
+          if (full !== undefined) tally.errors.push({ failureId, ...full });
+          else if (await client.failures[action](failureId)) tally.done++;
+          else tally.missing.push(failureId);
+        } catch (error) {
+          if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error);
+          const cause = { reason: error.reason, message: error.message };
+          tally.errors.push({ failureId, ...cause });
+          if (error.reason === "OVERLOADED") full = cause;
+        }
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  return tally;
+}
+
+/** With --all, a failure that has vanished since the listing is not an error. */
+function report(
+  { shell, writeOut }: Session,
+  action: Action,
+  { done, missing, errors, fatal }: Tally,
+  isNamed: boolean,
+): void {
+  const verb = action === "retry" ? "retried" : "discarded";
+  const notFound = { reason: "NAME_NOT_FOUND", message: "the failure does not exist" };
+  const skipped = [...(isNamed ? missing.map((failureId) => ({ failureId, ...notFound })) : []), ...errors];
+  writeReport(shell.stdout, writeOut, { [verb]: done, skipped }, `${verb} ${done}\n`);
+  if (writeOut !== "json") {
+    for (const { failureId, reason, message } of skipped)
+      shell.stderr.write(`${cellOf(`${failureId}: ${message} [${reason}]`)}\n`);
+  }
+  if (fatal !== undefined) throw fatal;
+  const [first] = skipped;
+  if (first === undefined) return;
+  throw new CommandError(`${skipped.length} of ${skipped.length + done} failures could not be ${verb}`, {
+    exitCode: ExitCode.preconditionFailed,
+    reason: first.reason,
+    outcome: done === 0 ? "not-applied" : "applied",
+    next: "`quorate failures list` shows the remaining failures; discard those that are obsolete",
+    metadata: {},
+  });
+}

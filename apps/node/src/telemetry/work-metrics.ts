@@ -1,0 +1,48 @@
+import type { Services } from "@quorate/services/internal";
+import type { MetricRegistry, Sample } from "./registry.ts";
+
+/** The sources of the metrics about messages, effects and failures. */
+export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
+
+/** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
+export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
+  const from = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
+    sources === undefined ? [] : read(sources);
+  registry.total(
+    "quorate_machine_messages_delivered_total",
+    "Messages between state machine instances that this node delivered",
+    from(({ workCounters }) => workCounters.messagesDelivered),
+  );
+  registry.gauge(
+    "quorate_machine_messages_pending",
+    "Undelivered messages in this node's store",
+    from(({ workCounters }) => workCounters.messagesPending),
+  );
+  registry.total(
+    "quorate_machine_effect_attempts_total",
+    "Attempts of effects whose end this node recorded; the outcome is done, retried or timeout if another attempt follows, or failed",
+    from(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
+    ["outcome"],
+  );
+  registry.gauge(
+    "quorate_machine_effects_pending",
+    "Effects in this node's store that are waiting or running",
+    from(({ workCounters }) => workCounters.effectsPending),
+  );
+  registry.total(
+    "quorate_machine_failures_total",
+    "Failures that this node recorded; the kind is alarm, message or effect",
+    from(({ workCounters }) => samplesOf("kind", workCounters.failures)),
+    ["kind"],
+  );
+  registry.gauge(
+    "quorate_machine_failures_stored",
+    "Failures in this node's store that have been neither retried nor discarded",
+    from(({ failureIndex }) => samplesOf("kind", failureIndex.counts)),
+    ["kind"],
+  );
+}
+
+function samplesOf(label: string, counts: Readonly<Record<string, number>>): readonly Sample[] {
+  return Object.entries(counts).map(([value, count]) => [{ [label]: value }, count]);
+}

@@ -1,0 +1,130 @@
+import type { AnyMachine, Json } from "@quorate/machine";
+import { services } from "@quorate/protos/calls";
+import type { ListedFailureReceived } from "@quorate/protos/contract";
+import { integer } from "./input/integer.ts";
+import { describeValue, invalid, requireOptions, requireText } from "./input/validate.ts";
+import { inputOf } from "./machines.ts";
+import type { CallOptions, Runner } from "./operations/runner.ts";
+
+/** An alarm, message or effect that has failed. It is kept until it is retried or discarded. */
+export interface Failure {
+  /** An opaque ID for `retry` and `discard`. If retried work fails again, the new failure has a new ID. */
+  readonly failureId: string;
+  readonly kind: "alarm" | "message" | "effect";
+  readonly machine: string;
+  /** The instance that set the alarm, sent the message or started the effect. */
+  readonly id: string;
+  /** An error reason such as `REJECTED_BY_TRANSITION`, or `EFFECT_FAILED` or `EFFECT_TIMEOUT`. */
+  readonly reason: string;
+  readonly message: string;
+  /** The code that the transition or handler passed to `reject`. */
+  readonly code?: string;
+  /** The time of the latest occurrence. */
+  readonly failedAt: Date;
+  /** The number of occurrences. Repeated failures of an alarm with the same name share one entry, which shows the latest. */
+  readonly count: number;
+  /** The name of the alarm or effect. */
+  readonly name?: string;
+  /** The transition that failed. An effect has one only if its `onDone` or `onError` transition failed. */
+  readonly transition?: string;
+  /** The input of that transition, or otherwise of the effect. */
+  readonly input?: Json;
+  /** The receiver of the message. */
+  readonly to?: { readonly machine: string; readonly id: string };
+  /** The type of the effect. */
+  readonly type?: string;
+  readonly effectId?: string;
+}
+
+/** Options for {@link Failures.list}. `timeoutMs` applies to each page, not to the whole listing. */
+export interface ListFailuresOptions extends CallOptions {
+  /** Lists only the failures of this state machine. */
+  readonly machine?: AnyMachine | string | undefined;
+  /** Lists only the failures of this instance. Requires `machine`. */
+  readonly id?: string | undefined;
+  readonly kind?: Failure["kind"] | undefined;
+  /** The maximum number of entries. Default: no limit. */
+  readonly limit?: number | undefined;
+}
+
+/** Manages failed alarms, messages and effects. Repeating a `retry` or `discard` is safe: only one call takes effect. */
+export interface Failures {
+  /**
+   * Iterates over the failures of the instances that the caller may read. The failed messages of an instance are in the
+   * order in which they failed.
+   */
+  list(options?: ListFailuresOptions): AsyncIterableIterator<Failure>;
+  /**
+   * Atomically removes a failure and makes its work pending again, with the caller's permissions. Resolves with false
+   * if the failure does not exist. Rejects, and keeps the failure, with `KEY_NOT_FOUND` if the instance of an alarm or
+   * effect was deleted, with `NAME_EXISTS` if an alarm or effect with the same name is pending, and with `OVERLOADED`
+   * if the instance has too much pending work.
+   */
+  retry(failureId: string, options?: CallOptions): Promise<boolean>;
+  /** Removes a failure. Resolves with false if it does not exist. */
+  discard(failureId: string, options?: CallOptions): Promise<boolean>;
+}
+
+const pageMax = 10_000;
+
+export function failuresOf(runner: Runner): Failures {
+  const resolve = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
+    requireOptions(options);
+    // It contains an instance ID, so it may be longer than one.
+    if (typeof failureId !== "string" || !failureId.isWellFormed()) {
+      throw invalid(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
+    }
+    const [name, method] = [`failures.${rpc.toLowerCase()}`, services.Failure[rpc]];
+    return (await runner.unary({ name, kind: "write", method, request: { failureId } }, options)).found;
+  };
+  return {
+    list: (options) => listFailures(runner, options),
+    retry: (failureId, options) => resolve("Retry", failureId, options),
+    discard: (failureId, options) => resolve("Discard", failureId, options),
+  };
+}
+
+async function* listFailures(runner: Runner, options: ListFailuresOptions = {}): AsyncGenerator<Failure, void> {
+  requireOptions(options, "machine", "id", "kind", "limit");
+  const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
+  if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
+    throw invalid(`limit must be a non-negative integer, got ${describeValue(limit)}`);
+  }
+  const optional = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
+  const filter = {
+    machine:
+      machine === undefined ? "" : requireText("machine name", typeof machine === "string" ? machine : machine?.name),
+    id: optional("instance id", id),
+    kind: optional("kind", kind),
+  };
+  for (let left = limit, after = ""; left > 0; ) {
+    const request = { ...filter, after, limit: left < pageMax ? left : 0 };
+    const call = { name: "failures.list", kind: "read", method: services.Failure.List, request } as const;
+    const { failures, next } = await runner.unary(call, options);
+    yield* failures.map(failureOf);
+    if (next === "") return;
+    left -= failures.length;
+    after = next;
+  }
+}
+
+function failureOf(listed: ListedFailureReceived): Failure {
+  const { failureId, machine, id, reason, message, code, name, transition, toMachine, toId, type, effectId } = listed;
+  const input = inputOf(listed.inputJson);
+  return {
+    failureId,
+    kind: listed.kind as Failure["kind"],
+    machine,
+    id,
+    reason,
+    message,
+    ...(code !== "" && { code }),
+    failedAt: new Date(Number(listed.failedAtMs)),
+    count: integer(listed.count),
+    ...(name !== "" && { name }),
+    ...(transition !== "" && { transition }),
+    ...(input !== undefined && { input }),
+    ...(toMachine !== "" && { to: { machine: toMachine, id: toId } }),
+    ...(type !== "" && { type, effectId }),
+  };
+}

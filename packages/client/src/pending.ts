@@ -1,0 +1,71 @@
+import type { Json } from "@quorate/machine";
+import { services } from "@quorate/protos/calls";
+import { requireOptions, requireText } from "./input/validate.ts";
+import { type PendingAlarm, alarmOf, inputOf } from "./machines.ts";
+import type { CallOptions, Runner } from "./operations/runner.ts";
+
+/** A message that has not been delivered yet. `machine` and `id` name its receiver. */
+export interface PendingMessage {
+  readonly machine: string;
+  readonly id: string;
+  readonly transition: string;
+  readonly input: Json | undefined;
+  readonly sentAt: Date;
+}
+
+/** An effect that waits for a worker, or that a worker is running. */
+export interface PendingEffect {
+  readonly name: string;
+  readonly effectId: string;
+  readonly type: string;
+  readonly input: Json | undefined;
+  readonly status: "waiting" | "running";
+  /** The number of attempts that have started. */
+  readonly attempt: number;
+  /** The maximum number of attempts. */
+  readonly attempts: number;
+  /** The deadline of the running attempt, or the earliest start of the next one. */
+  readonly at: Date;
+  readonly queue?: string;
+  /** The error of the previous attempt. */
+  readonly error?: string;
+}
+
+/** The work that a state machine instance has left for later. */
+export interface PendingWork {
+  /** Ordered by due time. */
+  readonly alarms: readonly PendingAlarm[];
+  /** In the order in which they were sent. */
+  readonly messages: readonly PendingMessage[];
+  /** In the order in which they were started. */
+  readonly effects: readonly PendingEffect[];
+}
+
+/** Atomically reads the pending work of an instance. */
+export async function pendingOf(
+  runner: Runner,
+  machine: string,
+  id: string,
+  options: CallOptions = {},
+): Promise<PendingWork> {
+  requireOptions(options);
+  const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
+  const method = services.Machine.Pending;
+  const { alarms, messages, effects } = await runner.unary({ name: "pending", kind: "read", method, request }, options);
+  return {
+    alarms: alarms.map(alarmOf),
+    messages: messages.map(({ inputJson, sentAtMs, ...others }) => ({
+      ...others,
+      input: inputOf(inputJson),
+      sentAt: new Date(Number(sentAtMs)),
+    })),
+    effects: effects.map(({ inputJson, running, atMs, queue, error, ...others }) => ({
+      ...others,
+      input: inputOf(inputJson),
+      status: running ? "running" : "waiting",
+      at: new Date(Number(atMs)),
+      ...(queue !== "" && { queue }),
+      ...(error !== "" && { error }),
+    })),
+  };
+}

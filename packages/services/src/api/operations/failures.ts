@@ -1,0 +1,79 @@
+import { anyUser, machinePermission } from "../../auth/required-permissions.ts";
+import type { RequiredPermission, Right } from "../../auth/rights.ts";
+import type { WorkKind } from "../../base/work-counters.ts";
+import type { FailedWork } from "../../failures/content.ts";
+import { parseFailureId } from "../../failures/failure-id.ts";
+import { type FailureQuery, type ListedFailure, listFailures as list } from "../../failures/list.ts";
+import * as failures from "../../failures/resolve.ts";
+import type { Operation, Service } from "../operation.ts";
+
+/** A failure as it is sent. A field that does not apply to its kind is undefined. */
+export interface WireFailure extends WireWork {
+  readonly failureId: string;
+  readonly kind: WorkKind;
+  readonly machine: string;
+  readonly id: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly code?: string | undefined;
+  readonly failedAtMs: number;
+  readonly count: number;
+}
+
+type WireWork = {
+  readonly [Field in "name" | "transition" | "inputJson" | "toMachine" | "toId" | "type" | "effectId"]?:
+    | string
+    | undefined;
+};
+
+type Resolve = Operation<{ readonly failureId: string }, { readonly found: boolean }>;
+
+export const listFailures: Operation<FailureQuery, { failures: readonly WireFailure[]; next: string }> = {
+  permission: ({ machine, id }) =>
+    machine !== "" && id !== ""
+      ? machinePermission("read", machine, id)
+      : { kind: "some", right: "read", within: machine === "" ? "machine/" : `machine/${machine}/` },
+  async run(context, query, { deadline }) {
+    const { entries, next = "" } = await list(context, query, deadline);
+    return { failures: entries.map(wireFailure), next };
+  },
+};
+
+export const retryFailure: Resolve = {
+  permission: ({ failureId }) => onInstance("execute", failureId),
+  run: async (context, { failureId }, { deadline }) => ({
+    found: await failures.retryFailure(context, failureId, deadline),
+  }),
+};
+
+export const discardFailure: Resolve = {
+  permission: ({ failureId }) => onInstance("write", failureId),
+  run: async (context, { failureId }, { deadline }) => ({
+    found: await failures.discardFailure(context, failureId, deadline),
+  }),
+};
+
+export const Failure: Service<"Failure"> = { List: listFailures, Retry: retryFailure, Discard: discardFailure };
+
+/** The operation rejects a malformed id. */
+function onInstance(right: Right, failureId: string): RequiredPermission {
+  const place = parseFailureId(failureId);
+  return place === undefined ? anyUser : machinePermission(right, place.machine, place.id);
+}
+
+function wireFailure({ failureId, machine, id, work, cause, at, count }: ListedFailure): WireFailure {
+  return { failureId, kind: work.kind, machine, id, ...cause, failedAtMs: at, count, ...wireWork(work) };
+}
+
+function wireWork(work: FailedWork): WireWork {
+  if (work.kind === "alarm") {
+    return { name: work.alarm.name, transition: work.alarm.transition, inputJson: work.alarm.input };
+  }
+  if (work.kind === "message") {
+    const { machine, id, transition, input } = work.message;
+    return { toMachine: machine, toId: id, transition, inputJson: input };
+  }
+  const { effect, result } = work;
+  const { name, type, id } = effect;
+  return { name, type, effectId: id, transition: result?.transition, inputJson: (result ?? effect).input };
+}

@@ -1,0 +1,119 @@
+import { type Change, type Contents, type Current, type Resolution, Unready } from "@quorate/replica";
+import { allow } from "../auth/context.ts";
+import { machinePermission } from "../auth/required-permissions.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import { ServiceError, invalid } from "../base/error.ts";
+import { randomId } from "../base/random.ts";
+import { checkText, readRegister, shown } from "../kv/kv.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { type Origin, type PendingMessage, type Tag, parseTag, retagged, withState } from "../transitions/tag.ts";
+import { alarmExcess, instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
+import { type FailedWork, type StoredFailure, decodeFailure } from "./content.ts";
+import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
+
+/** Deletes a failure. Resolves with false if it does not exist. */
+export async function discardFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
+  const { register, nonce } = checkedId(failureId);
+  const change: Change<boolean> = (current) => {
+    if (current instanceof Unready) return current as Unready<boolean>;
+    return failureIn(current, nonce) === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
+  };
+  return (await node.replica().change(register, change, deadline)).output;
+}
+
+/** What replaces the origin of retried work. `key` is unique. */
+interface Retry {
+  readonly at: number;
+  readonly key: string;
+  readonly origin: (earlier: Origin) => Origin;
+}
+
+/**
+ * Atomically deletes a failure and makes its work pending again (R35). The work then runs with the caller's permissions,
+ * not those of the user who started it. Resolves with false if the failure does not exist.
+ */
+export async function retryFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
+  const { register, instance, machine, nonce } = checkedId(failureId);
+  const work = failureIn(await readRegister(node, register, deadline), nonce)?.work;
+  if (work === undefined) return false;
+  // Delivery checks this too, but the caller would then only find another failure.
+  if (work.kind === "message") {
+    allow(node, "retry of a message", machinePermission("execute", work.message.machine, work.message.id));
+  }
+  const { actor } = node.caller;
+  const retry: Retry = {
+    at: agreedTime(node),
+    key: randomId(node.random, 12),
+    // With the fingerprint of code that has been replaced, the work would wait for a node that still has that code.
+    origin: ({ code }) => ({
+      code: node.machines.get(machine)?.fingerprint ?? code,
+      ...(actor !== undefined && { by: actor }),
+    }),
+  };
+  const transform = (contents: Contents): Resolution<boolean | ServiceError> => {
+    const failure = failureIn(contents.get(register), nonce);
+    if (failure === undefined) return { writes: new Map(), output: false };
+    const current = contents.get(instance);
+    const tag = conflictOf(current, failure.work) ?? withWork(parseTag(current?.tag), failure.work, retry);
+    if (tag instanceof ServiceError) return { writes: new Map(), output: tag };
+    const write = retagged(current ?? { payload: new Uint8Array() }, tag);
+    const excess =
+      failure.work.kind === "alarm"
+        ? alarmExcess(tag)
+        : (workExcess(tag, node.valueBytesMax) ??
+          sizeExcess(instanceBytes(write.payload, write.tag), node.valueBytesMax));
+    if (excess !== undefined) {
+      return {
+        writes: new Map(),
+        output: new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`),
+      };
+    }
+    const writes = new Map([[instance, write.payload]]).set(register, undefined);
+    return { writes, tags: new Map(write.tag === undefined ? [] : [[instance, write.tag]]), output: true };
+  };
+  const output = await node.replica().transact([instance, register], transform, deadline);
+  if (output instanceof ServiceError) throw output;
+  return output;
+}
+
+/** Deletion and a newer alarm or effect with the same name would have cancelled the work. A message outlives its sender. */
+function conflictOf(current: Current | undefined, work: FailedWork): ServiceError | undefined {
+  if (work.kind === "message") return undefined;
+  const { name } = work.kind === "alarm" ? work.alarm : work.effect;
+  const what = `${work.kind} ${shown(name)}`;
+  if (withState(current) === undefined) {
+    return new ServiceError("KEY_NOT_FOUND", `cannot retry ${what}, because its instance was deleted`);
+  }
+  const { alarms = {}, effects = [] } = parseTag(current?.tag);
+  const isInUse = work.kind === "alarm" ? Object.hasOwn(alarms, name) : effects.some((each) => each.name === name);
+  if (!isInUse) return undefined;
+  return new ServiceError("NAME_EXISTS", `cannot retry ${what}, because a newer one with this name is pending`);
+}
+
+function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
+  const sending = ({ by: _, ...message }: PendingMessage): Tag => ({
+    ...tag,
+    outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }],
+  });
+  if (work.kind === "message") return sending(work.message);
+  if (work.kind === "alarm") {
+    const { name, by: _, ...alarm } = work.alarm;
+    return { ...tag, alarms: { ...tag.alarms, [name]: { ...alarm, ...origin(alarm), at, set: key } } };
+  }
+  if (work.result !== undefined) return sending(work.result);
+  const { by: _by, claim: _claim, error: _error, ...effect } = work.effect;
+  return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
+}
+
+/** The failure in a register, unless it is a later one that reuses the slot. */
+function failureIn(current: Current | undefined, nonce: string): StoredFailure | undefined {
+  const failure = current && decodeFailure(current.payload);
+  return failure?.nonce === nonce ? failure : undefined;
+}
+
+function checkedId(failureId: string): NonNullable<ReturnType<typeof parseFailureId>> {
+  checkText("failure_id", failureId, failureIdBytesMax);
+  const parsed = parseFailureId(failureId);
+  if (parsed !== undefined) return parsed;
+  throw invalid("failure_id", `failure_id must be an id from the list of failures, got ${shown(failureId)}`);
+}

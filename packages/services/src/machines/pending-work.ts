@@ -1,0 +1,30 @@
+import { agreedTime } from "../base/agreed-time.ts";
+import { readRegister } from "../kv/kv.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { type NamedAlarm, type PendingEffect, type PendingMessage, parseTag } from "../transitions/tag.ts";
+import { machineNamed, registerOf } from "./execute.ts";
+
+/** The work that an instance has left for later. */
+export interface PendingWork {
+  readonly alarms: readonly NamedAlarm[];
+  readonly messages: readonly PendingMessage[];
+  readonly effects: readonly (PendingEffect & { readonly isRunning: boolean })[];
+}
+
+/** Reads the pending work of an instance. A deleted instance may still have undelivered messages. */
+export async function pendingWork(
+  node: MachineContext,
+  machine: string,
+  id: string,
+  deadline: number,
+): Promise<PendingWork> {
+  const tag = (await readRegister(node, registerOf(machineNamed(node, machine), id), deadline))?.tag;
+  const { outbox = [], effects = [] } = parseTag(tag);
+  const now = agreedTime(node);
+  return {
+    alarms: alarmsInOrder(tag),
+    messages: outbox,
+    effects: effects.map((effect) => ({ ...effect, isRunning: effect.claim !== undefined && now < effect.at })),
+  };
+}

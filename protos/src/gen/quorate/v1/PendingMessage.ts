@@ -1,0 +1,19 @@
+// Original file: quorate/v1/machine.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface PendingMessage {
+  'machine'?: (string);
+  'id'?: (string);
+  'transition'?: (string);
+  'inputJson'?: (string);
+  'sentAtMs'?: (number | string | Long);
+}
+
+export interface PendingMessage__Output {
+  'machine': (string);
+  'id': (string);
+  'transition': (string);
+  'inputJson': (string);
+  'sentAtMs': (string);
+}
