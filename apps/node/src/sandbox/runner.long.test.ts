@@ -83,6 +83,15 @@ describe("a process that runs machines", () => {
     expect(many.map((each) => each.kind === "ok" && each.input)).toEqual(many.map((_, index) => `${2 * index + 2}`));
   });
 
+  it("passes the id, returns messages, and continues from the initial state after a deletion", async () => {
+    const steps = ["add", "leave", "add"].map((name) => [name, null, 1, 1] as const);
+    await expect(runner.run(subjectOf("x7"), { state: "5", version: 1 }, steps)).resolves.toMatchObject([
+      { state: "6" },
+      { isDeleted: true, send: [{ machine: "untidy", id: "after x7", transition: "add" }] },
+      { state: "1" },
+    ]);
+  });
+
   it("asks other nodes only for what has ended here", async () => {
     const mayTravel = (transition: string) => runner.mayTravel(subjectOf("a"), [transition]);
     expect(mayTravel("once")).toBe(false);
@@ -91,7 +100,7 @@ describe("a process that runs machines", () => {
   });
 
   it("keeps a text to itself that would keep the node busy", async () => {
-    const message = `the state, output and alarm inputs must each be at most ${16 * 1024 ** 2} characters, got ${17 * 1024 ** 2 + 2}`;
+    const message = `the state, the output, and the inputs of alarms, messages and effects must each be at most ${16 * 1024 ** 2} characters, got ${17 * 1024 ** 2 + 2}`;
     await expect(run("hugeOutput")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
   });
 

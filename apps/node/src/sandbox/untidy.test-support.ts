@@ -18,6 +18,13 @@ function define() {
       apply: (count: number) => ({ state: count }),
     },
     once: { apply: (count: number) => ({ state: count + 1 }) },
+    leave: {
+      apply: (count: number, _: unknown, { id }: { readonly id: string }) => ({
+        state: count,
+        delete: true as const,
+        send: [{ machine: "untidy", id: `after ${id}`, transition: "add" }],
+      }),
+    },
     promiseInside: { apply: () => ({ state: Promise.reject(new Error("nobody waits for it")) as unknown as number }) },
     throwsLater: {
       apply: (count: number) => {

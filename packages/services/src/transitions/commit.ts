@@ -6,7 +6,7 @@ import { keyBytesMax } from "../base/context.ts";
 import { randomId } from "../base/random.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type Step, authorOf, nameOf } from "./job.ts";
-import { type PendingEffect, type Tag, deleted, encodeTag, isStateless, parseTag } from "./tag.ts";
+import { type InstanceWrite, type PendingEffect, type Tag, deleted, encodeTag, isStateless, parseTag } from "./tag.ts";
 import { type Ran, type RunnerResult, levelTooLow } from "./transition-result.ts";
 import { alarmExcess, hasWork, instanceBytes, sizeExcess, workExcess, workLevel } from "./work-limits.ts";
 
@@ -143,17 +143,18 @@ function changedAlarms(before: Tag, changes: AlarmChanges, { step, machine }: Wr
 
 /** Rejects a result that does not fit: as a mistake if it would not even fit after all earlier work has finished. */
 function overLimit(
-  write: Partial<Stored> | { readonly payload?: undefined; readonly tag?: undefined },
+  write: InstanceWrite,
   current: Stored | undefined,
   tag: Tag,
   added: Tag,
   { valueBytesMax }: TransitionHost,
 ): Ran | undefined {
   const bytes = instanceBytes(write.payload, write.tag);
+  const tagBytes = bytes - (write.payload?.length ?? 0);
   const oversize = sizeExcess(bytes, valueBytesMax);
   // A transition that does not grow the instance must run, or an instance above the limit could not finish its work.
   const growth = oversize !== undefined && bytes > instanceBytes(current?.payload, current?.tag) ? oversize : undefined;
-  const excess = (hasWork(added) ? workExcess(tag, valueBytesMax) : undefined) ?? growth;
+  const excess = (hasWork(added) ? workExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
   if (excess === undefined) return undefined;
   const alone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
   if (hasWork(added) || (write.payload?.length ?? 0) > valueBytesMax) {

@@ -23,12 +23,17 @@ export function alarmExcess({ alarms = {} }: Tag): string | undefined {
   return `alarms of ${length} characters with their inputs; at most ${alarmCharactersMax} are allowed`;
 }
 
-/** Describes the limit that these messages and effects exceed, if any. */
-export function workExcess({ outbox = [], effects = [] }: Tag, valueBytesMax: number): string | undefined {
+/** Describes the limit that these messages and effects exceed, if any. `tagBytes`, if known, saves encoding them. */
+export function workExcess(
+  { outbox = [], effects = [] }: Tag,
+  valueBytesMax: number,
+  tagBytes: number = Number.POSITIVE_INFINITY,
+): string | undefined {
   if (outbox.length > messagesMax) return `${outbox.length} undelivered messages; at most ${messagesMax} are allowed`;
   if (effects.length > effectsMax) return `${effects.length} pending effects; at most ${effectsMax} are allowed`;
-  const bytes = Buffer.byteLength(JSON.stringify([outbox, effects]));
   const bytesMax = Math.min(workBytesMax, Math.floor(valueBytesMax / 2));
+  if (tagBytes <= bytesMax) return undefined;
+  const bytes = Buffer.byteLength(JSON.stringify([outbox, effects]));
   if (bytes <= bytesMax) return undefined;
   return `messages and effects of ${bytes} bytes with their inputs; at most ${bytesMax} are allowed`;
 }
