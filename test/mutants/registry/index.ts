@@ -16,6 +16,7 @@ import { hints } from "./hints.ts";
 import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
+import { lifecycle } from "./lifecycle.ts";
 import { listing } from "./listing.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
@@ -59,6 +60,7 @@ export const mutants: readonly Mutant[] = [
   ...learning,
   ...wholeTransactions,
   ...machines,
+  ...lifecycle,
   ...transactions,
   ...relay,
   ...busyReads,

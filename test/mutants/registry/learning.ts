@@ -112,7 +112,7 @@ export const learning: readonly Mutant[] = [
     name: "created-again-meanwhile",
     rule: "R22",
     breaks: "a key that a pass did not find counts as deleted, though it was created since",
-    rewrites: [{ file: `${room}/view.ts`, from: "known.isPresent && known.at > askedAt", to: "known.at < 0" }],
+    rewrites: [{ file: `${room}/view.ts`, from: "known.isPresent && learnedAt(known) > askedAt", to: "known.at < 0" }],
     killer: scripted(`${room}/view.test.ts`, "wants to know again where nothing was found"),
   },
   {
