@@ -50,13 +50,13 @@ export async function runPlan(plan: Plan, output: RunOutput): Promise<readonly s
         await testbed.close();
         testbed = createTestbed(plan.keys, say);
       }
-      write(plan, output, facts, done);
+      write(plan, output, facts, done, broken);
     }
   } finally {
     await testbed.close();
   }
-  write(plan, output, facts, done);
-  say(`\n${textOf(plan, done)}`);
+  write(plan, output, facts, done, broken);
+  say(`\n${textOf(plan, done, broken)}`);
   say(`wrote the table, samples and chart to ${folder}/${plan.mode}.{txt,json,svg}`);
   return broken;
 }
@@ -76,19 +76,27 @@ async function runCell(cell: Cell, context: Omit<Context, "note">): Promise<Cell
   return { cell: cell.id, samples: await cell.run({ ...context, note }) };
 }
 
-function write(plan: Plan, { folder }: RunOutput, facts: object, done: readonly CellResult[]): void {
+function write(
+  plan: Plan,
+  { folder }: RunOutput,
+  facts: object,
+  done: readonly CellResult[],
+  broken: readonly string[],
+): void {
   const { mode, repetitions, warmUpMs, measureMs } = plan;
   const results = resultsOf(done);
   const verdicts = judge(targets, results).map(({ target, ...verdict }) => ({ ...target, ...verdict }));
   const all = { mode, repetitions, warmUpMs, measureMs, machine: facts, verdicts, cells: done };
   writeResult(folder, `${mode}.json`, `${JSON.stringify(all, null, 2)}\n`);
   writeResult(folder, `${mode}.svg`, chartOf(results));
-  writeResult(folder, `${mode}.txt`, `${textOf(plan, done)}\n`);
+  writeResult(folder, `${mode}.txt`, `${textOf(plan, done, broken)}\n`);
 }
 
-function textOf({ repetitions, jitWarmUpMs }: Plan, done: readonly CellResult[]): string {
+function textOf({ repetitions, jitWarmUpMs }: Plan, done: readonly CellResult[], broken: readonly string[]): string {
   const results = resultsOf(done);
-  const errors = errorText(results);
+  const errors = [errorText(results), ...broken.map((id) => `${id}: the measurement ended with an error`)]
+    .filter((line) => line !== "")
+    .join("\n");
   const cold = jitWarmUpMs === 0 ? " and without JIT warm-up, which halves throughput" : "";
   const once =
     repetitions === 1 ? [`Measured once, in short windows${cold}: treat the results as rough estimates.`] : [];
