@@ -7,6 +7,8 @@ export interface SchedulerOptions {
   readonly rankOf: (register: string) => number | undefined;
   /** Runs the task. It is retried if it rejects. */
   readonly act: (register: string) => Promise<void>;
+  /** The maximum number of concurrent tasks. Default: 128. */
+  readonly concurrency?: number;
 }
 
 /** A member also waits for this multiple of the observed lag before it takes over. */
@@ -27,8 +29,8 @@ const failurePauseMs = 200;
 /** The maximum number of tasks that one timer callback advances. It bounds how long the event loop is blocked. */
 const stepsMax = 1_000;
 
-/** The maximum number of concurrent tasks. Many can be due at once after an outage. */
-const batchMax = 128;
+/** The default limit on concurrent tasks. Many can be due together after an outage. */
+const defaultConcurrency = 128;
 
 /** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
 const tickMs = 200;
@@ -188,7 +190,7 @@ export class Scheduler {
     while (
       options !== undefined &&
       !this.#isStopped &&
-      this.#acting < batchMax &&
+      this.#acting < (options.concurrency ?? defaultConcurrency) &&
       this.#clock.now() >= this.#heldUntil
     ) {
       const task = this.#ready.first;

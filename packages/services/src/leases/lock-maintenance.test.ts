@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
 import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
 import { lockPrefix } from "./content.ts";
@@ -21,4 +21,17 @@ it.each([3, 4])("tracks a bounded number of unused locks, and still pages a long
   const places = Array.from({ length: 64 }, (_, index) => place("live", index + 1));
   maintenance.lockStored(`${lockPrefix}busy`, { fence: 64, places });
   expect(maintenance.size).toBe(11);
+});
+
+it("reclaims a backlog of free locks a few at a time", async () => {
+  const [replica, clock] = [new MemoryReplica(), new MovedClock()];
+  replica.overrides.configuration = { ...stableOf(["n1"]), level: 4 };
+  const node = memoryNode(replica);
+  const read = vi.spyOn(replica, "read").mockReturnValue(new Promise(() => {}));
+  const maintenance = new LockMaintenance(clock, () => false);
+  maintenance.begin(node);
+  onTestFinished(() => maintenance.stop());
+  for (let index = 0; index < 200; index++) maintenance.lockStored(`${lockPrefix}${index}`, { fence: 1, places: [] });
+  await clock.move(6_000);
+  expect(read).toHaveBeenCalledTimes(32);
 });

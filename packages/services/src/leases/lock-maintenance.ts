@@ -15,6 +15,12 @@ const idleMs = 5_000;
 /** No client waits for these tasks. An early takeover from a busy member would only compete with it for the register. */
 const takeoverMs = 5_000;
 
+/**
+ * These tasks follow the clients' requests by `idleMs`, so they keep arriving at the old rate when a node slows down. With more
+ * in flight, they would delay rounds beyond their timeouts, and the retries would keep the cluster overloaded.
+ */
+const concurrency = 32;
+
 /** Release 0.2.0 never deleted a lock, so a store may contain more unused locks than fit in memory. */
 const tasksMaxDefault = 100_000;
 
@@ -56,6 +62,7 @@ export class LockMaintenance {
   begin(node: LeaseContext): void {
     this.#node = node;
     this.#tasks.begin({
+      concurrency,
       rankOf: (register) => rankOf(node, register),
       act: (register) =>
         register.startsWith(pagePrefix) ? this.#tidyPage(node, register) : this.#tidyLock(node, register),
