@@ -1,0 +1,187 @@
+import { type Change, type Contents, type Current, type Decision, type Resolution, Unready } from "@quorate/replica";
+import type { DueBy } from "../alarms/catch-up.ts";
+import { dueAlarmOf } from "../transitions/due-alarm.ts";
+import { type NamedAlarm, type PendingMessage, parseTag } from "../transitions/tag.ts";
+import type { Ran } from "../transitions/transition-result.ts";
+import { InstanceDraft } from "./instance-draft.ts";
+import { receiverOf } from "./routes.ts";
+
+// The body of a delivery transaction (R33). It has no side effects, so it may run any number of times.
+
+/** The messages of one sender to one receiver that are ready to be applied. */
+export interface Delivery {
+  readonly sender: string;
+  readonly receiver: string;
+  /** The transition of each message, by message key. */
+  readonly changes: ReadonlyMap<string, Change<Ran>>;
+  /** Whether the receiver's outbox may exceed its limit, to resolve a deadlock. */
+  readonly mayOverfill: boolean;
+}
+
+/** A message that its transition rejected. */
+export interface Rejected {
+  readonly message: PendingMessage;
+  readonly ran: Exclude<Ran, { readonly kind: "applied" }>;
+}
+
+/** Why the remaining messages of a delivery were not applied. */
+export type Obstacle =
+  /** Consecutive messages that must become failures before a later one is applied. */
+  | { readonly kind: "rejected"; readonly rejected: Rejected[] }
+  | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
+  | { readonly kind: "alarm"; readonly message: PendingMessage; readonly isOutboxFull: boolean; alarm: NamedAlarm }
+  | { readonly kind: "outdated" | "untried" }
+  /** The evaluation continues without locks. Its result is reused if the state is unchanged. */
+  | { readonly kind: "slow"; readonly ready: Promise<void> };
+
+/** The output of a delivery transaction. */
+export interface Applied {
+  /** The keys of the messages that were applied. */
+  readonly delivered: ReadonlySet<string>;
+  readonly obstacles: ReadonlyMap<Delivery, Obstacle>;
+  /** The outbox of every register of the transaction afterwards. */
+  readonly outboxes: ReadonlyMap<string, readonly PendingMessage[]>;
+  /** The receivers whose outbox grew beyond its limit. */
+  readonly overfilled: ReadonlySet<string>;
+}
+
+export interface ApplyOptions {
+  readonly dueBy: DueBy;
+  readonly valueBytesMax: number;
+  /** Whether the time for evaluation has run out. */
+  readonly isLate: () => boolean;
+  /** Resolves with false if the time for evaluation runs out first. */
+  readonly waitFor: (ready: Promise<void>) => Promise<boolean>;
+}
+
+interface Item {
+  readonly delivery: Delivery;
+  readonly message: PendingMessage;
+  readonly change: Change<Ran>;
+}
+
+interface Progress {
+  readonly delivered: Set<string>;
+  readonly obstacles: Map<Delivery, Obstacle>;
+}
+
+/** Applies messages to their receivers and removes them from the outboxes of their senders. */
+export async function applyMessages(
+  deliveries: readonly Delivery[],
+  contents: Contents,
+  options: ApplyOptions,
+): Promise<Resolution<Applied>> {
+  const drafts = new Map([...contents].map(([key, current]) => [key, new InstanceDraft(current, options)]));
+  const progress: Progress = { delivered: new Set(), obstacles: new Map() };
+  const byReceiver = Map.groupBy(itemsOf(deliveries, contents), ({ delivery }) => delivery.receiver);
+  await Promise.all(
+    [...byReceiver].map(([receiver, items]) => receive(drafts.get(receiver) as InstanceDraft, items, progress, options)),
+  );
+  const writes = new Map<string, Uint8Array | undefined>();
+  const tags = new Map<string, string>();
+  const outboxes = new Map<string, readonly PendingMessage[]>();
+  const overfilled = new Set<string>();
+  for (const [register, draft] of drafts) {
+    const { outbox, write } = draft.finish(progress.delivered);
+    outboxes.set(register, outbox);
+    if (write !== undefined) writes.set(register, write.payload);
+    if (write?.tag !== undefined) tags.set(register, write.tag);
+    if (draft.isOverfilled) overfilled.add(register);
+  }
+  return { writes, tags, output: { ...progress, outboxes, overfilled } };
+}
+
+/**
+ * The prepared messages that are next in their outboxes. The locked outbox decides what is delivered and in which order,
+ * because the deliveries were prepared from a copy that may be stale or was never chosen.
+ */
+function itemsOf(deliveries: readonly Delivery[], contents: Contents): Item[] {
+  const items: Item[] = [];
+  for (const [sender, own] of Map.groupBy(deliveries, (delivery) => delivery.sender)) {
+    const open = new Map(own.map((delivery) => [delivery.receiver, delivery]));
+    for (const message of parseTag(contents.get(sender)?.tag).outbox ?? []) {
+      const delivery = open.get(receiverOf(message));
+      if (delivery === undefined) continue;
+      const change = delivery.changes.get(message.key);
+      if (change === undefined) open.delete(delivery.receiver);
+      else items.push({ delivery, message, change });
+    }
+  }
+  return items;
+}
+
+/** Applies the messages of one receiver in order. An obstacle stops only the messages of the same sender. */
+async function receive(
+  draft: InstanceDraft,
+  items: readonly Item[],
+  { delivered, obstacles }: Progress,
+  { dueBy, isLate, waitFor }: ApplyOptions,
+): Promise<void> {
+  const isOpen = ({ delivery }: Item): boolean => (obstacles.get(delivery)?.kind ?? "rejected") === "rejected";
+  const postpone = (from: number, ready: Promise<void>): void => {
+    for (const { delivery } of items.slice(from)) {
+      if (!obstacles.has(delivery)) obstacles.set(delivery, { kind: "slow", ready });
+    }
+  };
+  let wasFull = false;
+  for (const [index, item] of items.entries()) {
+    if (!isOpen(item)) continue;
+    const { delivery, message, change } = item;
+    const earlier = obstacles.get(delivery);
+    if (earlier?.kind === "rejected" && earlier.rejected.at(-1)?.message !== items[index - 1]?.message) continue;
+    // Machines that run in this process evaluate synchronously.
+    if (index > 0 && isLate()) return postpone(index, Promise.resolve());
+    const alarm = dueAlarmOf(draft.current, dueBy(delivery.receiver));
+    if (alarm !== undefined) {
+      obstacles.set(delivery, earlier ?? { kind: "alarm", message, isOutboxFull: draft.isOutboxFull, alarm });
+      continue;
+    }
+    let decision = change(draft.current);
+    while (decision instanceof Unready) {
+      evaluateAhead(items.slice(index + 1).filter(isOpen), wasFull ? { from: draft.current } : decision);
+      if (!(await waitFor(decision.ready))) return postpone(index, decision.ready);
+      decision = change(draft.current);
+    }
+    const ran = decision.output;
+    if (ran.kind === "rejected" && isPermanent(ran)) {
+      if (earlier?.kind === "rejected") earlier.rejected.push({ message, ran });
+      else obstacles.set(delivery, { kind: "rejected", rejected: [{ message, ran }] });
+    } else if (earlier === undefined) {
+      const obstacle = take(draft, item, decision);
+      if (obstacle === undefined) delivered.add(message.key);
+      else obstacles.set(delivery, obstacle);
+      wasFull = obstacle?.kind === "full";
+    }
+  }
+}
+
+/** Adds the decision to the draft, unless the message must wait. */
+function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decision<Ran>): Obstacle | undefined {
+  const ran = decision.output;
+  if ("isOutdated" in ran) return { kind: "outdated" };
+  if ("isUntried" in ran) return { kind: "untried" };
+  if ("isFull" in ran) return { kind: "full", message, isOutboxFull: false };
+  const own = delivery.sender === delivery.receiver ? message : undefined;
+  return draft.apply(decision, own, delivery.mayOverfill) ? undefined : { kind: "full", message, isOutboxFull: true };
+}
+
+function isPermanent(ran: Ran): boolean {
+  return !("isOutdated" in ran || "isFull" in ran || ("isUntried" in ran && ran.isUntried));
+}
+
+/**
+ * Sends the later transitions to the runner in the same batch. Normally each runs on the result of the previous one. A
+ * full receiver discards most results, so each then runs `from` the same state.
+ */
+function evaluateAhead(items: readonly Item[], start: Unready | { readonly from: Current | undefined }): void {
+  let before = start;
+  for (const { change } of items) {
+    if (before instanceof Unready) {
+      const decision = change(before);
+      if (!(decision instanceof Unready)) return;
+      before = decision;
+    } else {
+      change(before.from);
+    }
+  }
+}

@@ -1,0 +1,246 @@
+import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
+import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import { ServiceError } from "../base/error.ts";
+import type { FailureCause } from "../failures/content.ts";
+import { recordFailure } from "../failures/record.ts";
+import { rejected } from "../machines/execute.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
+import { type PendingMessage, parseTag } from "../transitions/tag.ts";
+import type { Ran } from "../transitions/transition-result.ts";
+import { type Applied, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
+import { type Route, type Routes, nextOf, receiverOf } from "./routes.ts";
+
+/** How long a batch waits for the validation of inputs, and how long it holds its locks for evaluation. */
+const validationMs = 50;
+const evaluationMs = 30;
+
+/** How the delivery of a route ended. Messages may have been applied in every case. */
+export type Outcome =
+  /** No obstacle remains. */
+  | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
+  | { readonly kind: "later"; readonly retryMs: number }
+  /** The receiver has no room for the result of `message`, or of an alarm that must fire before it. */
+  | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
+  /** The batch did not fit into one transaction. */
+  | { readonly kind: "too-large" }
+  | { readonly kind: "error"; readonly error: unknown };
+
+export interface DeliveryHooks {
+  readonly routes: Routes;
+  /** Called exactly once for each route. */
+  readonly settle: (route: Route, outcome: Outcome) => void;
+}
+
+interface Prepared extends Delivery {
+  readonly route: Route;
+  readonly first: PendingMessage;
+}
+
+/**
+ * Delivers the next messages of some routes in one transaction (R33). A route that needs more time continues separately,
+ * so that it delays only the routes to the same receiver.
+ */
+export class BatchDelivery {
+  readonly #node: MachineContext;
+  readonly #hooks: DeliveryHooks;
+  readonly #deadline: number;
+
+  constructor(node: MachineContext, hooks: DeliveryHooks) {
+    this.#node = node;
+    this.#hooks = hooks;
+    this.#deadline = node.clock.now() + node.requestTimeoutMs;
+  }
+
+  /** Resolves when the shared transaction has ended. Never rejects. */
+  async run(routes: readonly Route[]): Promise<void> {
+    const finished = new Map<Route, Prepared | undefined>();
+    const preparing = routes.map((route) => ({
+      route,
+      done: this.#prepare(route)
+        .catch((error: unknown) => this.#settle([route], { kind: "error", error }))
+        .then((prepared) => void finished.set(route, prepared)),
+    }));
+    const preparedOf = (some: typeof preparing) => some.flatMap(({ route }) => finished.get(route) ?? []);
+    await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing.map(({ done }) => done))));
+    const late = preparing.filter(({ route }) => !finished.has(route));
+    for (const group of Map.groupBy(late, ({ route }) => route.receiver).values()) {
+      void Promise.all(group.map(({ done }) => done)).then(() => this.#commit(preparedOf(group), 0));
+    }
+    await this.#commit(preparedOf(preparing), 0);
+  }
+
+  /** Checks the permissions and inputs of a route's messages. Resolves with undefined if it has settled the route. */
+  async #prepare(route: Route): Promise<Prepared | undefined> {
+    const all = route.messages ?? (await this.#read(route));
+    const messages = route.isAlone ? all.slice(0, 1) : all;
+    const calls = await Promise.all(
+      messages.map((message) => prepareCall(this.#node, { ...message, from: "a message" }, this.#deadline)),
+    );
+    const [first, call] = [messages[0], calls[0]];
+    if (first === undefined || call === undefined) return this.#settle([route], { kind: "done", hasProgressed: false });
+    if (call.kind === "later") return this.#settle([route], call);
+    const changes = new Map<string, Change<Ran>>();
+    const failures: [PendingMessage, FailureCause][] = [];
+    for (const [index, message] of messages.entries()) {
+      const next = calls[index];
+      if (next?.kind !== call.kind) break;
+      if (next.kind === "ready") changes.set(message.key, next.change);
+      else failures.push([message, next]);
+    }
+    const { sender, receiver, mayOverfill } = route;
+    if (call.kind === "ready") return { route, sender, receiver, changes, mayOverfill, first };
+    void this.#fail(route, failures);
+    return undefined;
+  }
+
+  async #read({ sender, receiver }: Route): Promise<readonly PendingMessage[]> {
+    const { routes } = this.#hooks;
+    const startedAt = routes.mark();
+    const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
+    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: false });
+    return nextOf(outbox.filter((message) => receiverOf(message) === receiver)).messages;
+  }
+
+  /** `stalls` counts the preceding transactions in which these deliveries were too slow to apply any message. */
+  async #commit(deliveries: readonly Prepared[], stalls: number): Promise<void> {
+    if (deliveries.length === 0) return;
+    try {
+      const now = agreedTime(this.#node);
+      this.#follow(deliveries, await this.#transact(deliveries, stalls, () => now), stalls);
+    } catch (error) {
+      this.#threw(deliveries, error);
+    }
+  }
+
+  async #transact(deliveries: readonly Prepared[], stalls: number, dueBy: DueBy): Promise<Applied> {
+    const { clock, replica, valueBytesMax, workCounters } = this.#node;
+    const { routes } = this.#hooks;
+    // The first repetition finds its results ready unless the state has changed. Only then must it keep the locks longer.
+    const budgetMs = evaluationMs * 4 ** Math.max(0, stalls - 1);
+    const transform = (contents: Contents) => {
+      const endMs = clock.now() + budgetMs;
+      const options = { dueBy, valueBytesMax, isLate: () => clock.now() > endMs };
+      return withTimer(clock, budgetMs, (waitFor) => applyMessages(deliveries, contents, { ...options, waitFor }));
+    };
+    const startedAt = routes.mark();
+    const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
+    const applied = await replica().transact(registers, transform, this.#deadline);
+    const { delivered, outboxes } = applied;
+    workCounters.messagesDelivered += delivered.size;
+    for (const [register, outbox] of outboxes) routes.confirmed(register, outbox, { startedAt, delivered, isOwn: true });
+    return applied;
+  }
+
+  /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
+  #follow(deliveries: readonly Prepared[], { obstacles, delivered, overfilled }: Applied, stalls: number): void {
+    const hasProgressed = ({ changes }: Prepared): boolean => changes.keys().some((key) => delivered.has(key));
+    for (const [receiver, group] of Map.groupBy(deliveries, (delivery) => delivery.receiver)) {
+      const [slow, due]: [Prepared[], Prepared[]] = [[], []];
+      let ready = Promise.resolve();
+      for (const delivery of group) {
+        const { route } = delivery;
+        const obstacle = obstacles.get(delivery);
+        if (obstacle === undefined) {
+          const isOverfilled = overfilled.has(receiver);
+          this.#settle([route], { kind: "done", hasProgressed: hasProgressed(delivery), isOverfilled });
+        } else if (obstacle.kind === "slow") {
+          slow.push(delivery);
+          ready = obstacle.ready;
+        } else if (obstacle.kind === "alarm") due.push(delivery);
+        else if (obstacle.kind === "rejected") void this.#fail(route, this.#causesOf(obstacle.rejected));
+        else if (obstacle.kind === "full") this.#settle([route], obstacle);
+        else this.#settle([route], { kind: "later", retryMs: obstacle.kind === "untried" ? untriedMs : elsewhereMs });
+      }
+      if (slow.length > 0) void ready.then(() => this.#commit(slow, group.some(hasProgressed) ? 1 : stalls + 1));
+      if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);
+    }
+  }
+
+  /** The due alarms of a receiver fire before it receives a message (R24). */
+  async #commitAfterAlarms(deliveries: readonly Prepared[], met: Applied["obstacles"], stalls: number): Promise<void> {
+    const alarmIn = (obstacles: Applied["obstacles"], delivery: Prepared) => {
+      const obstacle: Obstacle | undefined = obstacles.get(delivery);
+      return obstacle?.kind === "alarm" ? obstacle : undefined;
+    };
+    let [waiting, obstacles, isFirst] = [deliveries, met, true];
+    try {
+      await afterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+        if (!isFirst) {
+          const applied = await this.#transact(waiting, stalls, dueBy);
+          const others = waiting.filter((delivery) => alarmIn(applied.obstacles, delivery) === undefined);
+          [waiting, obstacles] = [waiting.filter((delivery) => !others.includes(delivery)), applied.obstacles];
+          this.#follow(others, applied, stalls);
+        }
+        isFirst = false;
+        const [next] = waiting;
+        const alarm = next && alarmIn(obstacles, next)?.alarm;
+        if (next !== undefined && alarm !== undefined) throw new AlarmsDue(new Map([[next.receiver, alarm]]));
+      });
+    } catch (error) {
+      if (!(error instanceof ServiceError) || error.reason !== "OVERLOADED") return this.#threw(waiting, error);
+      for (const delivery of waiting) {
+        const { message = delivery.first, isOutboxFull = false } = alarmIn(obstacles, delivery) ?? {};
+        this.#settle([delivery.route], { kind: "full", message, isOutboxFull });
+      }
+    }
+  }
+
+  #threw(deliveries: readonly Prepared[], error: unknown): void {
+    const routes = deliveries.map(({ route }) => route);
+    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") {
+      return this.#settle(routes, { kind: "error", error });
+    }
+    const [only, ...others] = deliveries;
+    if (only === undefined || others.length > 0 || only.changes.size > 1) return this.#settle(routes, { kind: "too-large" });
+    const message = `the sender and the receiver are too large for one transaction: ${error.message}`;
+    void this.#fail(only.route, [[only.first, { reason: error.reason, message }]]);
+  }
+
+  #causesOf(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
+    return all.map(({ message, ran }) => {
+      const { machine, id, transition } = message;
+      const { reason, message: text, metadata } = rejected(this.#node, { machine, id, transition }, ran);
+      const { code } = metadata;
+      return [message, { reason, message: text, ...(code !== undefined && { code }) }];
+    });
+  }
+
+  /** Moves messages from the outbox to the failures (R35), after which the later messages of the route are next. */
+  async #fail(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
+    const node = this.#node;
+    const deadline = node.clock.now() + node.requestTimeoutMs;
+    const results = await Promise.allSettled(
+      failures.map(([message, cause]) => recordFailure(node, route.sender, { kind: "message", message }, cause, deadline)),
+    );
+    this.#hooks.routes.cache(route, []);
+    const failed = results.find((result) => result.status === "rejected");
+    const hasProgressed = results.some((result) => result.status === "fulfilled" && result.value);
+    this.#settle([route], failed === undefined ? { kind: "done", hasProgressed } : { kind: "error", error: failed.reason });
+  }
+
+  #settle(routes: readonly Route[], outcome: Outcome): undefined {
+    for (const route of routes) this.#hooks.settle(route, outcome);
+  }
+}
+
+/** Runs a task whose waits share one timer. A wait resolves with false if the timer fires first. */
+async function withTimer<Result>(
+  clock: Clock,
+  ms: number,
+  task: (waitFor: (promise: Promise<unknown>) => Promise<boolean>) => Promise<Result>,
+): Promise<Result> {
+  const { promise: expired, resolve } = Promise.withResolvers<boolean>();
+  const endMs = clock.now() + ms;
+  let cancel: (() => void) | undefined;
+  try {
+    return await task((promise) => {
+      // After a pause of this process, timers fire before the responses that have arrived meanwhile are read.
+      cancel ??= clock.after(Math.max(0, endMs - clock.now()), () => clock.defer(() => resolve(false)));
+      return Promise.race([promise.then(() => true), expired]);
+    });
+  } finally {
+    cancel?.();
+  }
+}

@@ -1,0 +1,277 @@
+import { type Clock, type Current, OperationError } from "@quorate/replica";
+import { ServiceError } from "../base/error.ts";
+import { Scheduler } from "../base/scheduler.ts";
+import { recordFailure } from "../failures/record.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { parseTag } from "../transitions/tag.ts";
+import { BlockedRoutes } from "./deadlock.ts";
+import { BatchDelivery, type Outcome } from "./deliver.ts";
+import { Handovers, handoverResponse } from "./handover.ts";
+import { type Batch, ReadyQueue } from "./ready-queue.ts";
+import { type Route, Routes } from "./routes.ts";
+
+/** No further batch starts while this many routes are in the transactions of batches. */
+const committingMax = 256;
+/** The same for all routes in delivery, including those that wait for a slow receiver, and for their size. */
+const activeMax = 2_048;
+const activeBytesMax = 32 * 1024 * 1024;
+
+/** The retry delay doubles from the first value to the second. */
+const retryMsMin = 100;
+const retryMsMax = 5_000;
+
+/** Other members start to wait their turn when a message has been undelivered for this long. */
+const overdueMs = 200;
+/** A member that has delivered an overdue message is considered to be working through its backlog for this long. */
+const backlogMs = 1_000;
+
+/** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
+const deadlockMs = 5_000;
+
+/** The routes that this node took over share one flow. */
+const takenOverFlow = -1;
+
+/**
+ * Delivers the messages in the local store (R33). The node that wrote a message delivers it immediately, and the other
+ * voters take over in turn. Instances without undelivered messages cost neither memory nor timers.
+ */
+export class MessageDispatcher {
+  readonly #clock: Clock;
+  readonly #timers: Scheduler;
+  readonly #ready = new ReadyQueue();
+  readonly #blocked = new BlockedRoutes();
+  readonly #handovers = new Handovers();
+  readonly #routes = new Routes({
+    advanced: (route, isOwn) => this.#advanced(route, isOwn),
+    removed: (route) => this.#removed(route),
+  });
+  /** The routes in delivery, by receiver. The messages that a receiver sends meanwhile inherit the flow. */
+  readonly #receiving = new Map<string, Route>();
+  #node: MachineContext | undefined;
+  #isVoter = (): boolean => false;
+  #flows = 0;
+  #committing = 0;
+  #active = 0;
+  #activeBytes = 0;
+  /** Since when the oldest message that another member recently delivered had been waiting, and when that was. */
+  #backlog = { sinceMs: 0, atMs: Number.NEGATIVE_INFINITY };
+  #isDispatchDue = false;
+  #isStopped = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#timers = new Scheduler(clock);
+  }
+
+  /** Starts delivering. `rank` is this node's place among the voters, or undefined while it is not a voter. */
+  begin(node: MachineContext, rank: () => number | undefined): void {
+    this.#node = node;
+    this.#isVoter = () => rank() !== undefined;
+    this.#timers.begin({
+      rankOf: (name) => {
+        const place = rank();
+        return place === undefined ? undefined : this.#routes.named(name)?.isOwn === true ? 0 : place + 1;
+      },
+      act: async (name) => this.#due(this.#routes.named(name)),
+    });
+    this.#dispatchSoon();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timers.stop();
+  }
+
+  /** Must be called when the local store writes an instance. */
+  stored(register: string, current: Current | undefined, isOwn: boolean): void {
+    const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
+    this.#routes.stored(register, parseTag(current?.tag).outbox ?? [], bytes, isOwn);
+    this.#report();
+  }
+
+  /** Ends the retry delay of all messages, for example because the machine code has changed. */
+  retryNow(): void {
+    for (const route of this.#routes.all) if (route.stage === "waiting" && route.isOwn) this.#enqueue(route);
+  }
+
+  /** Serves a request of another node to deliver the messages from and to a contended register. */
+  async serveHandover(request: Uint8Array): Promise<Uint8Array> {
+    if (this.#isStopped || !this.#isVoter() || this.#node?.machines.size === 0) return handoverResponse(false);
+    const nowMs = this.#clock.now();
+    if (this.#handovers.adopt(request, nowMs)) {
+      for (const route of this.#routes.all) {
+        if (route.isOwn || !this.#handovers.isAdopted(route, nowMs)) continue;
+        route.isOwn = true;
+        if (route.stage === "waiting") this.#enqueue(route);
+      }
+    }
+    return handoverResponse(true);
+  }
+
+  #advanced(route: Route, isWrittenHere: boolean): void {
+    const nowMs = this.#clock.now();
+    const isOwn = isWrittenHere || this.#handovers.isAdopted(route, nowMs);
+    if (route.flow === 0) route.flow = this.#receiving.get(route.sender)?.flow ?? ++this.#flows;
+    else if (!isWrittenHere) this.#noteProgress(route);
+    route.sinceMs = nowMs;
+    route.attempts = 0;
+    route.isOwn = isOwn;
+    route.isTakenOver &&= isOwn;
+    if (!isOwn) this.#unblock(route);
+    if (route.stage !== "active") this.#schedule(route);
+  }
+
+  #removed(route: Route): void {
+    if (route.stage === "ready") this.#ready.remove(route);
+    if (route.stage !== "active") this.#noteProgress(route);
+    this.#timers.clear(route.name);
+    this.#unblock(route);
+  }
+
+  #noteProgress({ sinceMs }: Route): void {
+    const atMs = this.#clock.now();
+    if (atMs - sinceMs < overdueMs) return;
+    if (sinceMs <= this.#backlog.sinceMs || atMs - this.#backlog.atMs > overdueMs) this.#backlog = { sinceMs, atMs };
+  }
+
+  #schedule(route: Route): void {
+    if (route.isOwn) this.#enqueue(route);
+    else this.#wait(route, overdueMs);
+  }
+
+  #due(route: Route | undefined): void {
+    if (route?.stage !== "waiting") return;
+    if (!route.isOwn) {
+      // Competing with a member that has not reached this message yet would only slow that member down.
+      const { sinceMs, atMs } = this.#backlog;
+      if (this.#clock.now() - atMs < backlogMs && sinceMs <= route.sinceMs + backlogMs) return this.#wait(route, overdueMs);
+      route.isOwn = true;
+      route.isTakenOver = true;
+      route.flow = takenOverFlow;
+    }
+    this.#enqueue(route);
+  }
+
+  #wait(route: Route, ms: number): void {
+    if (route.stage === "ready") this.#ready.remove(route);
+    route.stage = "waiting";
+    this.#routes.cache(route, []);
+    this.#timers.set(route.name, ms, route.sinceMs);
+  }
+
+  #enqueue(route: Route): void {
+    if (route.stage === "ready") return;
+    if (this.#leave(route)) return;
+    this.#timers.clear(route.name);
+    route.stage = "ready";
+    this.#ready.add(route);
+    this.#dispatchSoon();
+  }
+
+  /** Returns true if the route is now left to the coordinator. */
+  #leave(route: Route): boolean {
+    if (this.#node === undefined || route.isTakenOver || !this.#handovers.isLeft(this.#node, route)) return false;
+    route.isOwn = false;
+    this.#wait(route, overdueMs);
+    return true;
+  }
+
+  /** Routes that become ready in the same tick share a batch. */
+  #dispatchSoon(): void {
+    if (this.#isDispatchDue) return;
+    this.#isDispatchDue = true;
+    this.#clock.defer(() => {
+      this.#isDispatchDue = false;
+      if (this.#node !== undefined) this.#dispatch(this.#node);
+    });
+  }
+
+  #dispatch(node: MachineContext): void {
+    const limits = { bytesMax: node.valueBytesMax / 2, sizeOf: (key: string) => node.replica().sizeAtHand?.(key) };
+    while (!this.#isStopped && this.#committing < committingMax) {
+      if (this.#active >= activeMax || this.#activeBytes >= activeBytesMax) return;
+      const batch = this.#ready.take(limits);
+      if (batch === undefined) return;
+      void this.#deliver(node, batch);
+    }
+  }
+
+  async #deliver(node: MachineContext, batch: Batch): Promise<void> {
+    for (const route of batch.routes) route.stage = "active";
+    const routes = batch.routes.filter((route) => !this.#leave(route));
+    const share = Math.ceil(batch.bytes / batch.routes.length);
+    for (const route of routes) this.#receiving.set(route.receiver, route);
+    this.#committing += routes.length;
+    this.#active += routes.length;
+    this.#activeBytes += routes.length * share;
+    const settle = (route: Route, outcome: Outcome): void => {
+      if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
+      this.#active--;
+      this.#activeBytes -= share;
+      if (route.stage === "active" && !this.#isStopped) this.#settle(node, route, outcome);
+      this.#report();
+      this.#dispatchSoon();
+    };
+    await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
+    this.#committing -= routes.length;
+    this.#ready.release(batch);
+    this.#dispatchSoon();
+  }
+
+  #settle(node: MachineContext, route: Route, outcome: Outcome): void {
+    if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
+    if (!route.isOwn) return this.#wait(route, overdueMs);
+    if (outcome.kind === "full") return this.#waitForRoom(node, route, outcome);
+    if (outcome.kind === "later") return this.#wait(route, outcome.retryMs);
+    if (outcome.kind === "error") return this.#backOff(route);
+    route.isAlone = outcome.kind === "too-large";
+    if (outcome.kind === "too-large") return this.#enqueue(route);
+    if (outcome.isOverfilled !== true) this.#unblock(route);
+    // One attempt without progress is normal, because the messages may have changed since they were prepared.
+    if (outcome.hasProgressed || route.attempts++ === 0) this.#enqueue(route);
+    else this.#backOff(route);
+  }
+
+  #backOff(route: Route): void {
+    this.#wait(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
+  }
+
+  /** Instances that are full and wait for each other first exceed their limit, and as a last resort fail a message. */
+  #waitForRoom(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
+    if (!isOutboxFull) {
+      this.#unblock(route);
+      return this.#backOff(route);
+    }
+    const nowMs = this.#clock.now();
+    route.blockedSinceMs ??= nowMs;
+    this.#blocked.add(route);
+    if (!this.#blocked.isDeadlocked(route)) return this.#backOff(route);
+    if (!route.mayOverfill) {
+      route.mayOverfill = true;
+      return this.#enqueue(route);
+    }
+    if (nowMs - route.blockedSinceMs < deadlockMs) return this.#backOff(route);
+    const cause = { reason: "OVERLOADED", message: "deadlock: the receiver's outbox is full and waits for the sender" };
+    recordFailure(node, route.sender, { kind: "message", message }, cause, nowMs + node.requestTimeoutMs)
+      .catch((error: unknown) => logUnexpected(node, route, error))
+      // The delay limits the rate at which an endless loop produces failures.
+      .finally(() => route.stage === "active" && this.#wait(route, retryMsMin));
+  }
+
+  #unblock(route: Route): void {
+    if (route.blockedSinceMs === undefined) return;
+    route.blockedSinceMs = undefined;
+    route.mayOverfill = false;
+    this.#blocked.delete(route);
+  }
+
+  #report(): void {
+    if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
+  }
+}
+
+/** Timeouts and lost quorums are routine, and reported elsewhere. */
+function logUnexpected({ log }: MachineContext, { sender, receiver }: Route, error: unknown): void {
+  if (error instanceof OperationError || error instanceof ServiceError) return;
+  log.error({ err: error, sender, receiver }, "could not deliver a message; it will be retried");
+}

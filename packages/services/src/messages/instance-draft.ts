@@ -1,0 +1,83 @@
+import type { Current, Decision } from "@quorate/replica";
+import { type InstanceWrite, type PendingMessage, encodeTag, parseTag, retagged } from "../transitions/tag.ts";
+import { instanceBytes, messagesMax, sizeExcess, workBytesLimit } from "../transitions/work-limits.ts";
+
+/** An outbox may grow to this multiple of its limits to resolve a deadlock. */
+const overfillFactor = 2;
+
+const noState = new Uint8Array();
+
+/**
+ * An instance during a delivery transaction. Its outbox is kept apart from the tag that transitions see, so that a batch
+ * of messages encodes the outbox once. This class therefore enforces the limits of the outbox. Pure.
+ */
+export class InstanceDraft {
+  /** The register without its outbox. */
+  current: Current | undefined;
+  /** Whether a transition took the outbox beyond its limits. */
+  isOverfilled = false;
+  readonly #stored: Current | undefined;
+  readonly #valueBytesMax: number;
+  readonly #outbox: PendingMessage[];
+  #count: number;
+  #bytes: number;
+  #isChanged = false;
+
+  constructor(stored: Current | undefined, { valueBytesMax }: { readonly valueBytesMax: number }) {
+    const { outbox = [], ...others } = parseTag(stored?.tag);
+    this.#stored = stored;
+    this.#valueBytesMax = valueBytesMax;
+    this.#outbox = [...outbox];
+    this.#count = outbox.length;
+    this.current = stored === undefined || outbox.length === 0 ? stored : { ...stored, tag: encodeTag(others) };
+    this.#bytes = instanceBytes(undefined, stored?.tag) - instanceBytes(undefined, this.current?.tag);
+  }
+
+  /** Whether the outbox uses enough of its limits to be the reason why a transition does not fit. */
+  get isOutboxFull(): boolean {
+    return 2 * this.#count >= messagesMax || 2 * this.#bytes >= workBytesLimit(this.#valueBytesMax);
+  }
+
+  /**
+   * Applies the decision of a transition. Returns false, and changes nothing, if its result does not fit. `own` is the
+   * message that caused it, if that leaves this outbox.
+   */
+  apply(decision: Decision<unknown>, own: PendingMessage | undefined, mayOverfill: boolean): boolean {
+    if (decision.kind === "keep") return true;
+    const { outbox: sent = [], ...others } = parseTag(decision.kind === "write" ? decision.tag : undefined);
+    const payload = decision.kind === "write" ? decision.payload : noState;
+    const tag = sent.length === 0 && decision.kind === "write" ? decision.tag : encodeTag(others);
+    const count = this.#count + sent.length - (own === undefined ? 0 : 1);
+    const bytes = this.#bytes + bytesOf(sent) - bytesOf(own === undefined ? [] : [own]);
+    const size = instanceBytes(payload, tag) + bytes;
+    const isGrowing = size > instanceBytes(this.current?.payload, this.current?.tag) + this.#bytes;
+    if (count > 0 && isGrowing && sizeExcess(size, this.#valueBytesMax) !== undefined) return false;
+    if (count > this.#count || bytes > this.#bytes) {
+      const workBytes = bytes + bytesOf(others.effects ?? []);
+      const fill = Math.max(count / messagesMax, workBytes / workBytesLimit(this.#valueBytesMax));
+      // A transition whose messages fit into an empty outbox has passed the exact check already.
+      const isOver = fill > 1 && count > sent.length;
+      if (isOver && (!mayOverfill || fill > overfillFactor)) return false;
+      this.isOverfilled ||= isOver;
+    }
+    this.#outbox.push(...sent);
+    [this.#count, this.#bytes, this.#isChanged] = [count, bytes, true];
+    this.current = { payload, tag, revision: "", version: (this.#stored?.version ?? 0) + 1 };
+    return true;
+  }
+
+  /** The outbox without the delivered messages, and the write of the register if it has changed. */
+  finish(delivered: ReadonlySet<string>): { outbox: readonly PendingMessage[]; write: InstanceWrite | undefined } {
+    const outbox = this.#outbox.filter(({ key }) => !delivered.has(key));
+    if (this.current === undefined || (!this.#isChanged && outbox.length === this.#outbox.length)) {
+      return { outbox, write: undefined };
+    }
+    const write = retagged(this.current, { ...parseTag(this.current.tag), outbox });
+    return { outbox, write: write.kind === "delete" && this.#stored === undefined ? undefined : write };
+  }
+}
+
+/** The size of these items in a JSON array. */
+function bytesOf(items: readonly unknown[]): number {
+  return items.length === 0 ? 0 : Buffer.byteLength(JSON.stringify(items)) - 1;
+}

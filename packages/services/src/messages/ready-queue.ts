@@ -1,0 +1,124 @@
+import type { Route } from "./routes.ts";
+
+// Forms the batches of routes that are delivered in one transaction each. Pure.
+
+/** The maximum number of routes in a batch, and the number of messages after which it takes no further route. */
+const routesMax = 64;
+const messagesMax = 256;
+
+/** A route between two busy registers might never find both free, so it stops waiting for that. */
+const skipsMax = 3;
+
+/** Routes that share a register. */
+export interface Batch {
+  readonly routes: readonly Route[];
+  /** The approximate size of their registers and messages. */
+  readonly bytes: number;
+}
+
+export interface BatchLimits {
+  readonly bytesMax: number;
+  /** The size of a register, if it is known. */
+  readonly sizeOf: (register: string) => number | undefined;
+}
+
+/** Sets by key. A key without elements takes no memory. */
+class Index<Key> extends Map<Key, Set<Route>> {
+  add(key: Key, route: Route): void {
+    this.set(key, (this.get(key) ?? new Set()).add(route));
+  }
+
+  remove(key: Key, route: Route): void {
+    const routes = this.get(key);
+    if (routes?.delete(route) === true && routes.size === 0) this.delete(key);
+  }
+
+  first(key: Key): Route | undefined {
+    return this.get(key)?.values().next().value;
+  }
+}
+
+/**
+ * The routes that this node is about to deliver. Flows take turns, so the backlog of a message loop does not delay other
+ * messages. While a batch uses a register, the other routes of that register accumulate for the next batch.
+ */
+export class ReadyQueue {
+  /** The routes that may start a batch, by flow. The first flow is next. */
+  readonly #turns = new Index<number>();
+  readonly #from = new Index<string>();
+  readonly #to = new Index<string>();
+  /** The routes of the running batches, by register. */
+  readonly #busy = new Index<string>();
+
+  add(route: Route): void {
+    route.skips = 0;
+    this.#from.add(route.sender, route);
+    this.#to.add(route.receiver, route);
+    this.#turns.add(route.flow, route);
+  }
+
+  remove(route: Route): void {
+    this.#from.remove(route.sender, route);
+    this.#to.remove(route.receiver, route);
+    this.#turns.remove(route.flow, route);
+  }
+
+  /** Removes the next batch from the queue, and marks its registers as busy until {@link release}. */
+  take(limits: BatchLimits): Batch | undefined {
+    for (const [flow, routes] of this.#turns) {
+      const first = this.#turns.first(flow) as Route;
+      routes.delete(first);
+      this.#turns.delete(flow);
+      // The iteration reaches the flow again after the others.
+      if (routes.size > 0) this.#turns.set(flow, routes);
+      const batch = this.#gather(first, limits);
+      if (batch.routes.length === 0) continue;
+      for (const route of batch.routes) {
+        this.remove(route);
+        this.#busy.add(route.sender, route);
+        this.#busy.add(route.receiver, route);
+      }
+      return batch;
+    }
+    return undefined;
+  }
+
+  release({ routes }: Batch): void {
+    for (const route of routes) {
+      for (const register of [route.sender, route.receiver]) {
+        this.#busy.remove(register, route);
+        if (this.#busy.has(register)) continue;
+        for (const next of [this.#from.first(register), this.#to.first(register)]) {
+          if (next !== undefined) this.#turns.add(next.flow, next);
+        }
+      }
+    }
+  }
+
+  #gather(first: Route, { bytesMax, sizeOf }: BatchLimits): Batch {
+    const routes = new Set<Route>();
+    const registers = new Set<string>();
+    let [bytes, messages] = [0, 0];
+    const isFull = (): boolean => routes.size >= routesMax || messages >= messagesMax;
+    const admit = (route: Route): boolean => {
+      if (routes.has(route)) return true;
+      const { sender, receiver } = route;
+      if ((this.#busy.has(sender) || this.#busy.has(receiver)) && ++route.skips <= skipsMax) return true;
+      const senderBytes = registers.has(sender) ? 0 : route.senderBytes;
+      const added = route.bytes + senderBytes + (registers.has(receiver) ? 0 : (sizeOf(receiver) ?? 0));
+      if (routes.size > 0 && (route.isAlone || bytes + added > bytesMax)) return false;
+      routes.add(route);
+      registers.add(sender).add(receiver);
+      bytes += added;
+      messages += route.isAlone ? messagesMax : route.count;
+      return !isFull();
+    };
+    const free = [...new Set([first.receiver, first.sender])].filter((register) => !this.#busy.has(register));
+    // Outgoing messages go before incoming ones, whose replies would otherwise fill the outbox.
+    const candidates = [[first], ...free.flatMap((register) => [this.#from.get(register), this.#to.get(register)])];
+    for (const list of candidates) {
+      for (const route of list ?? []) if (!admit(route)) return { routes: [...routes], bytes };
+    }
+    return { routes: [...routes], bytes };
+  }
+}
