@@ -29,7 +29,7 @@ export type Obstacle =
   /** Consecutive messages that must become failures before a later one is applied. */
   | { readonly kind: "rejected"; readonly rejected: Rejected[] }
   | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
-  | { readonly kind: "alarm"; readonly message: PendingMessage; readonly isOutboxFull: boolean; alarm: NamedAlarm }
+  | { readonly kind: "alarm"; readonly alarm: NamedAlarm }
   | { readonly kind: "outdated" | "untried" }
   /** The evaluation continues without locks. Its result is reused if the state is unchanged. */
   | { readonly kind: "slow"; readonly ready: Promise<void> };
@@ -123,23 +123,24 @@ async function receive(
       if (!obstacles.has(delivery)) obstacles.set(delivery, { kind: "slow", ready });
     }
   };
-  let wasFull = false;
+  let [wasFull, hasWaited] = [false, false];
   for (const [index, item] of items.entries()) {
     if (!isOpen(item)) continue;
     const { delivery, message, change } = item;
     const earlier = obstacles.get(delivery);
     if (earlier?.kind === "rejected" && earlier.rejected.at(-1)?.message !== items[index - 1]?.message) continue;
     // Machines that run in this process evaluate synchronously.
-    if (index > 0 && isLate()) return postpone(index, Promise.resolve());
+    if (index > 0 && !hasWaited && isLate()) return postpone(index, Promise.resolve());
     const alarm = dueAlarmOf(draft.current, dueBy(delivery.receiver));
     if (alarm !== undefined) {
-      obstacles.set(delivery, earlier ?? { kind: "alarm", message, isOutboxFull: draft.isOutboxFull, alarm });
+      obstacles.set(delivery, earlier ?? { kind: "alarm", alarm });
       continue;
     }
     let decision = change(draft.current);
     while (decision instanceof Unready) {
       evaluateAhead(items.slice(index + 1).filter(isOpen), wasFull ? { from: draft.current } : decision);
       if (!(await waitFor(decision.ready))) return postpone(index, decision.ready);
+      hasWaited = true;
       decision = change(draft.current);
     }
     const ran = decision.output;
@@ -160,7 +161,7 @@ function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decis
   const ran = decision.output;
   if ("isOutdated" in ran) return { kind: "outdated" };
   if ("isUntried" in ran) return { kind: "untried" };
-  if ("isFull" in ran) return { kind: "full", message, isOutboxFull: false };
+  if ("isFull" in ran) return { kind: "full", message, isOutboxFull: draft.isOutboxFull };
   const own = delivery.sender === delivery.receiver ? message : undefined;
   return draft.apply(decision, own, delivery.mayOverfill) ? undefined : { kind: "full", message, isOutboxFull: true };
 }

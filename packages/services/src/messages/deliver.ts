@@ -1,7 +1,6 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
 import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
-import { ServiceError } from "../base/error.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { rejected } from "../machines/execute.ts";
@@ -21,7 +20,7 @@ export type Outcome =
   /** No obstacle remains. */
   | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
   | { readonly kind: "later"; readonly retryMs: number }
-  /** The receiver has no room for the result of `message`, or of an alarm that must fire before it. */
+  /** The receiver has no room for the result of `message`. */
   | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
   /** The batch did not fit into one transaction. */
   | { readonly kind: "too-large" }
@@ -74,6 +73,8 @@ export class BatchDelivery {
   /** Checks the permissions and inputs of a route's messages. Resolves with undefined if it has settled the route. */
   async #prepare(route: Route): Promise<Prepared | undefined> {
     const all = route.messages ?? (await this.#read(route));
+    // The read has shown that another member is delivering.
+    if (!route.isOwn) return this.#settle([route], { kind: "done", hasProgressed: false });
     const messages = route.isAlone ? all.slice(0, 1) : all;
     const calls = await Promise.all(
       messages.map((message) => prepareCall(this.#node, { ...message, from: "a message" }, this.#deadline)),
@@ -95,11 +96,11 @@ export class BatchDelivery {
     return undefined;
   }
 
-  async #read({ sender, receiver }: Route): Promise<readonly PendingMessage[]> {
+  async #read({ sender, receiver, isTakenOver }: Route): Promise<readonly PendingMessage[]> {
     const { routes } = this.#hooks;
     const startedAt = routes.mark();
     const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
-    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: false });
+    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: !isTakenOver });
     return nextOf(outbox.filter((message) => receiverOf(message) === receiver)).messages;
   }
 
@@ -179,11 +180,7 @@ export class BatchDelivery {
         if (next !== undefined && alarm !== undefined) throw new AlarmsDue(new Map([[next.receiver, alarm]]));
       });
     } catch (error) {
-      if (!(error instanceof ServiceError) || error.reason !== "OVERLOADED") return this.#threw(waiting, error);
-      for (const delivery of waiting) {
-        const { message = delivery.first, isOutboxFull = false } = alarmIn(obstacles, delivery) ?? {};
-        this.#settle([delivery.route], { kind: "full", message, isOutboxFull });
-      }
+      this.#threw(waiting, error);
     }
   }
 
