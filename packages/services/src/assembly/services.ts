@@ -39,6 +39,8 @@ import { LockMaintenance } from "../leases/lock-maintenance.ts";
 import { LockWaiters } from "../leases/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../machines/delete-state.ts";
+import { MessageDispatcher } from "../messages/dispatcher.ts";
+import { isHandover } from "../messages/handover.ts";
 import type { Connect } from "../relay/port.ts";
 import { Relay } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
@@ -102,6 +104,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly directory: Directory;
   readonly autopilot: Autopilot;
   readonly failureIndex: FailureIndex;
+  readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -135,7 +138,7 @@ export function createServices(options: ServicesOptions): Services {
   const { role, directory, relay, access } = membershipServices(base, options, () => attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
-  const failureIndex = new FailureIndex();
+  const [failureIndex, messages] = [new FailureIndex(), new MessageDispatcher(clock)];
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -154,6 +157,7 @@ export function createServices(options: ServicesOptions): Services {
     leaseExpiry,
     ...locks,
     alarms,
+    messages,
     health,
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,
@@ -172,10 +176,9 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      attention: attentionOf({ access, autopilot, directory, failureIndex, leaseExpiry, alarms }, locks),
+      attention: attentionOf({ access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages }, locks),
       commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
-      onRelay: (request, origin, deadline) =>
-        isSurvey(request) ? serveSurvey(base, request) : coordinate(services, request, origin, deadline),
+      onRelay: (request, origin, deadline) => serveRelayed(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
@@ -194,6 +197,7 @@ export function createServices(options: ServicesOptions): Services {
       locks.lockWaiters.stop();
       locks.lockMaintenance.stop();
       alarms.stop();
+      messages.stop();
       services.reservations.stop();
     },
   };
@@ -276,6 +280,15 @@ export function commandsOf(machines: Machines, host?: TransitionHost): Commands 
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 
+/** Serves a request that another member relayed. */
+function serveRelayed(
+  services: Services,
+  ...[request, origin, deadline]: Parameters<RelayHandler>
+): Promise<Uint8Array> {
+  if (isHandover(request)) return services.messages.serveHandover(request);
+  return isSurvey(request) ? serveSurvey(services, request) : coordinate(services, request, origin, deadline);
+}
+
 /** Routes the writes of the local store to the services that follow them. */
 function attentionOf(
   {
@@ -285,7 +298,8 @@ function attentionOf(
     failureIndex,
     leaseExpiry,
     alarms,
-  }: Pick<Services, "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms">,
+    messages,
+  }: Pick<Services, "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages">,
   locks: LockFollowers,
 ): Attention {
   return {
@@ -302,21 +316,24 @@ function attentionOf(
       if (key === accessRegister) access.stored(current);
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
       else if (key === autopilotRegister) autopilot.stored(current);
-      else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
-      else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
+      else if (key.startsWith(machinePrefix)) {
+        alarms.stored(key, current, isOwn);
+        messages.stored(key, current, isOwn);
+      } else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);
     },
   };
 }
 
-/** Expires leases and keys, and fires alarms from now on, while this node is a member. */
+/** Expires leases and keys, fires alarms and delivers messages from now on, while this node is a member. */
 function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin({
     rankOf: expiryRanking(node),
     end: (register, renewal) => deleteExpired(node, register, renewal),
   });
   node.lockMaintenance.begin(node);
+  node.messages.begin(node, () => rankOf(node, "messages"));
   node.alarms.begin({
     rankOf: (register) => rankOf(node, register),
     time: () => node.replica().time?.(),

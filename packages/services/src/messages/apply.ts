@@ -75,7 +75,9 @@ export async function applyMessages(
   const progress: Progress = { delivered: new Set(), obstacles: new Map() };
   const byReceiver = Map.groupBy(itemsOf(deliveries, contents), ({ delivery }) => delivery.receiver);
   await Promise.all(
-    [...byReceiver].map(([receiver, items]) => receive(drafts.get(receiver) as InstanceDraft, items, progress, options)),
+    [...byReceiver].map(([receiver, items]) =>
+      receive(drafts.get(receiver) as InstanceDraft, items, progress, options),
+    ),
   );
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();

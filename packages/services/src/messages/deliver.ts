@@ -1,9 +1,8 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
 import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
-import type { FailureCause } from "../failures/content.ts";
+import { type FailureCause, causeOf } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
-import { rejected } from "../machines/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
 import { type PendingMessage, parseTag } from "../transitions/tag.ts";
@@ -62,7 +61,9 @@ export class BatchDelivery {
         .then((prepared) => void finished.set(route, prepared)),
     }));
     const preparedOf = (some: typeof preparing) => some.flatMap(({ route }) => finished.get(route) ?? []);
-    await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing.map(({ done }) => done))));
+    await withTimer(this.#node.clock, validationMs, (waitFor) =>
+      waitFor(Promise.all(preparing.map(({ done }) => done))),
+    );
     const late = preparing.filter(({ route }) => !finished.has(route));
     for (const group of Map.groupBy(late, ({ route }) => route.receiver).values()) {
       void Promise.all(group.map(({ done }) => done)).then(() => this.#commit(preparedOf(group), 0));
@@ -130,7 +131,8 @@ export class BatchDelivery {
     const applied = await replica().transact(registers, transform, this.#deadline);
     const { delivered, outboxes } = applied;
     workCounters.messagesDelivered += delivered.size;
-    for (const [register, outbox] of outboxes) routes.confirmed(register, outbox, { startedAt, delivered, isOwn: true });
+    for (const [register, outbox] of outboxes)
+      routes.confirmed(register, outbox, { startedAt, delivered, isOwn: true });
     return applied;
   }
 
@@ -190,7 +192,8 @@ export class BatchDelivery {
       return this.#settle(routes, { kind: "error", error });
     }
     const [only, ...others] = deliveries;
-    if (only === undefined || others.length > 0 || only.changes.size > 1) return this.#settle(routes, { kind: "too-large" });
+    if (only === undefined || others.length > 0 || only.changes.size > 1)
+      return this.#settle(routes, { kind: "too-large" });
     const message = `the sender and the receiver are too large for one transaction: ${error.message}`;
     void this.#fail(only.route, [[only.first, { reason: error.reason, message }]]);
   }
@@ -198,9 +201,9 @@ export class BatchDelivery {
   #causesOf(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
     return all.map(({ message, ran }) => {
       const { machine, id, transition } = message;
-      const { reason, message: text, metadata } = rejected(this.#node, { machine, id, transition }, ran);
-      const { code } = metadata;
-      return [message, { reason, message: text, ...(code !== undefined && { code }) }];
+      // The runner has already logged a transition that it killed.
+      if (!("isFinal" in ran)) this.#node.failureLog.report({ machine, id, transition }, ran);
+      return [message, causeOf(ran)];
     });
   }
 
@@ -209,12 +212,17 @@ export class BatchDelivery {
     const node = this.#node;
     const deadline = node.clock.now() + node.requestTimeoutMs;
     const results = await Promise.allSettled(
-      failures.map(([message, cause]) => recordFailure(node, route.sender, { kind: "message", message }, cause, deadline)),
+      failures.map(([message, cause]) =>
+        recordFailure(node, route.sender, { kind: "message", message }, cause, deadline),
+      ),
     );
     this.#hooks.routes.cache(route, []);
     const failed = results.find((result) => result.status === "rejected");
     const hasProgressed = results.some((result) => result.status === "fulfilled" && result.value);
-    this.#settle([route], failed === undefined ? { kind: "done", hasProgressed } : { kind: "error", error: failed.reason });
+    this.#settle(
+      [route],
+      failed === undefined ? { kind: "done", hasProgressed } : { kind: "error", error: failed.reason },
+    );
   }
 
   #settle(routes: readonly Route[], outcome: Outcome): undefined {

@@ -144,7 +144,8 @@ export class MessageDispatcher {
     if (!route.isOwn) {
       // Competing with a member that has not reached this message yet would only slow that member down.
       const { sinceMs, atMs } = this.#backlog;
-      if (this.#clock.now() - atMs < backlogMs && sinceMs <= route.sinceMs + backlogMs) return this.#wait(route, overdueMs);
+      if (this.#clock.now() - atMs < backlogMs && sinceMs <= route.sinceMs + backlogMs)
+        return this.#wait(route, overdueMs);
       route.isOwn = true;
       route.isTakenOver = true;
       route.flow = takenOverFlow;

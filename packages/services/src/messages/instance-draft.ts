@@ -29,7 +29,8 @@ export class InstanceDraft {
     this.#valueBytesMax = valueBytesMax;
     this.#outbox = [...outbox];
     this.#count = outbox.length;
-    this.current = stored === undefined || outbox.length === 0 ? stored : { ...stored, tag: encodeTag(others) };
+    const tag = outbox.length === 0 ? stored?.tag : encodeTag(others);
+    this.current = stored && { payload: stored.payload, revision: stored.revision, version: stored.version, tag };
     this.#bytes = instanceBytes(undefined, stored?.tag) - instanceBytes(undefined, this.current?.tag);
   }
 

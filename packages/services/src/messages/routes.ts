@@ -138,7 +138,8 @@ export class Routes {
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
       else this.cache(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
     }
-    for (const [receiver, messages] of groups) this.#update(sender, receiver, messages, isOwn).confirmedAt = this.mark();
+    for (const [receiver, messages] of groups)
+      this.#update(sender, receiver, messages, isOwn).confirmedAt = this.mark();
   }
 
   /** Keeps the next messages of a route that this node delivers, if there is memory for them. */

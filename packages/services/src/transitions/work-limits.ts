@@ -8,7 +8,8 @@ export const workLevel = 4;
 const alarmsMax = 100;
 /** The alarms are sent in every message that carries the state, and must fit in the same frame. */
 const alarmCharactersMax = 64 * 1024;
-const messagesMax = 1_000;
+/** The maximum number of undelivered messages of an instance. */
+export const messagesMax = 1_000;
 const effectsMax = 100;
 const workBytesMax = 256 * 1024;
 /** Leaves room in a transaction for the names of its registers and for the cause of a failure. */
@@ -31,11 +32,16 @@ export function workExcess(
 ): string | undefined {
   if (outbox.length > messagesMax) return `${outbox.length} undelivered messages; at most ${messagesMax} are allowed`;
   if (effects.length > effectsMax) return `${effects.length} pending effects; at most ${effectsMax} are allowed`;
-  const bytesMax = Math.min(workBytesMax, Math.floor(valueBytesMax / 2));
+  const bytesMax = workBytesLimit(valueBytesMax);
   if (tagBytes <= bytesMax) return undefined;
   const bytes = Buffer.byteLength(JSON.stringify([outbox, effects]));
   if (bytes <= bytesMax) return undefined;
   return `messages and effects of ${bytes} bytes with their inputs; at most ${bytesMax} are allowed`;
+}
+
+/** The maximum total size of an instance's messages and effects. */
+export function workBytesLimit(valueBytesMax: number): number {
+  return Math.min(workBytesMax, Math.floor(valueBytesMax / 2));
 }
 
 /** The size of an instance's register. */

@@ -1,0 +1,88 @@
+import { describe, expect, it, vi } from "vitest";
+import { Actors, type Script, sandboxedActor } from "./cluster.test-support.ts";
+
+const notes = (...all: string[]) => all.map((note): [string, Script] => ["r", { note }]);
+
+describe("R33: a message", () => {
+  it("is applied once and in order, and leaves no trace in its sender", async () => {
+    const actors = await Actors.start(["a", "b", "c"]);
+    await actors.run("s", { send: notes("1", "2") });
+    await actors.run("s", { send: notes("3") }, "b");
+    await actors.drained("a", "b", "c");
+    await actors.cluster.sleep(2_000);
+    expect(await actors.notes("r")).toEqual(["1", "2", "3"]);
+    expect((await actors.cluster.node("a").replica().read("machine/actor/s", Infinity))?.tag).toBeUndefined();
+  });
+
+  it("does not wait for a timer, also when an instance sends to itself", async () => {
+    const actors = await Actors.start(["a"]);
+    const startedAt = actors.cluster.now();
+    await actors.run("x", { note: "hop", forward: [10, "ID."] });
+    await actors.run("self", { note: "hop", forward: [10, "ID"] });
+    await actors.received("x..........", 1);
+    expect(await actors.received("self", 11)).toHaveLength(11);
+    expect(actors.cluster.now() - startedAt).toBeLessThan(200);
+  });
+
+  it("outlives its deleted sender, whose register is then removed", async () => {
+    const actors = await Actors.start(["a"]);
+    await actors.run("s", { note: "alive" });
+    await actors.run("t", { send: [["s", { delete: true, send: notes("bye") }]] });
+    expect(await actors.received("r", 1)).toEqual(["bye"]);
+    expect(await actors.cluster.node("a").replica().read("machine/actor/s", Infinity)).toBeUndefined();
+  });
+
+  it("becomes a failure if it is rejected, and the later ones are applied", async () => {
+    const actors = await Actors.start(["a"]);
+    const no = (code: string): [string, Script] => ["r", { reject: code }];
+    await actors.run("s", { send: [...notes("1"), no("A"), no("B"), ...notes("2"), no("C"), ...notes("3")] });
+    await actors.drained("a");
+    expect(await actors.notes("r")).toEqual(["1", "2", "3"]);
+    expect((await actors.failures()).map(({ cause }) => cause.code).toSorted()).toEqual(["A", "B", "C"]);
+    expect(actors.cluster.node("a").workCounters.messagesDelivered).toBe(3);
+  });
+
+  it("is applied after the due alarms of its receiver", async () => {
+    const actors = await Actors.start(["a"]);
+    actors.cluster.node("a").alarms.stop();
+    const setsAlarm: [string, Script] = ["r", { note: "1", alarm: [0, { note: "alarm" }] }];
+    await actors.run("r", { alarm: [100, { note: "earlier alarm" }] });
+    await actors.cluster.sleep(200);
+    await actors.run("s", { send: [setsAlarm] });
+    await actors.drained("a");
+    await actors.run("s", { send: notes("2") });
+    expect(await actors.received("r", 4)).toEqual(["earlier alarm", "1", "alarm", "2"]);
+  });
+
+  it("is delivered by another member if the node that wrote it does not", async () => {
+    const actors = await Actors.start(["a", "b", "c"]);
+    actors.cluster.node("c").messages.stop();
+    await actors.run("s", { send: notes("1") }, "c");
+    await actors.cluster.stop("c");
+    await actors.drained("a", "b");
+    expect(await actors.notes("r")).toEqual(["1"]);
+  });
+
+  it("is found after a restart", async () => {
+    const actors = await Actors.start(["a"]);
+    actors.cluster.node("a").messages.stop();
+    await actors.run("s", { send: notes("1", "2") });
+    await actors.cluster.stop("a");
+    await actors.cluster.start("a");
+    expect(await actors.received("r", 2)).toEqual(["1", "2"]);
+  });
+
+  it("shares its transaction and its evaluation with those of other senders", async () => {
+    const batches: number[] = [];
+    const machines = sandboxedActor((id, inputs) => void (id === "r" && batches.push(inputs.length)));
+    const actors = await Actors.start(["a"], () => ({ machines }));
+    const transact = vi.spyOn(actors.cluster.node("a").replica(), "transact");
+    const order = (id: string) => actors.run(id, { send: [["r", { note: id, send: [[id, { note: "reply" }]] }]] });
+    await Promise.all(Array.from({ length: 200 }, (_, index) => order(`s${index}`)));
+    await actors.drained("a");
+    expect(new Set(await actors.notes("r")).size).toBe(200);
+    expect(await actors.notes("s199")).toEqual(["reply"]);
+    expect(transact.mock.calls.length).toBeLessThan(15);
+    expect(batches.length).toBeLessThan(10);
+  });
+});
