@@ -70,6 +70,7 @@ const invalidWrites: readonly Write[] = [
   { kind: "delete", key: "k".repeat(1_025) },
   { kind: "execute", ...add, machine: "missing" },
   { kind: "execute", ...add, transition: "missing" },
+  { kind: "execute", ...instance, transition: "reset" },
   { kind: "execute", ...instance, transition: "refuse" },
   { kind: "deleteState", ...instance, machine: "missing" },
 ];

@@ -18,6 +18,7 @@ export const counter = defineMachine({
   name: "counter",
   initial: 0,
   transitions: {
+    reset: { internal: true, apply: () => ({ delete: true }) },
     add: {
       input: z.number(),
       apply: (count: number, amount: number) => ({ state: count + amount, output: count + amount }),
