@@ -17,7 +17,7 @@ const grown: Readonly<Record<string, Grown>> = {
     "@quorate/synod": ["Brand"],
     "@quorate/membership": ["ChangeState", "StepName", "Effect", "Refusal"],
     "@quorate/replica": ["Reason", "QuestionBody", "AnswerBody"],
-    "@quorate/machine": ["AnyTransition"],
+    "@quorate/machine": ["AnyTransition", "defineMachine", "TransitionName"],
     "@quorate/store-level": ["StoreErrorCode"],
     "@quorate/protos": [
       "WireReader",
@@ -35,6 +35,10 @@ const grown: Readonly<Record<string, Grown>> = {
     "@quorate/membership": ["newestLevel"],
     "@quorate/replica": ["Settling", "QuestionBody", "AnswerBody"],
     "@quorate/transport-grpc": ["PeerCredentials"],
+    // `defineMachine` maps the types of its transitions, which the compiler cannot compare in general, and `TransitionName`
+    // omits internal transitions. packages/machine/src/checks.test.ts compiles the uses that must keep working.
+    // A transition may delete its instance without returning a state. `StateOf` is unchanged, but is a conditional type.
+    "@quorate/machine": ["defineMachine", "TransitionName", "AnyTransition", "StateOf"],
     // Unchanged, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
     // A transaction gained the step `expiringPut`, and the peer protocol gained the message `relay`.

@@ -84,7 +84,7 @@ function exportedNames(file: string): ReadonlySet<string> {
 /** Lets an old package take a type from today's. */
 function replaceType(name: string, old: string, today: string): void {
   const declaration = new RegExp(
-    `^export (?:(?:type|declare const) ${name}\\b[^]*?;\\n(?![ }])|(?:declare class|interface) ${name}\\b[^]*?\\n\\}\\n)`,
+    `^export (?:(?:type|declare const|declare function) ${name}\\b[^]*?;\\n(?![ }])|(?:declare class|interface) ${name}\\b[^]*?\\n\\}\\n)`,
     "m",
   );
   const find = (folder: string): string => {
