@@ -413,6 +413,22 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
+  examples/shop:
+    dependencies:
+      '@quorate/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@quorate/machine':
+        specifier: workspace:*
+        version: link:../../packages/machine
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+
   packages/client:
     dependencies:
       '@opentelemetry/api':
@@ -528,6 +544,28 @@ importers:
 
   packages/synod: {}
 
+  packages/testing:
+    dependencies:
+      '@quorate/client':
+        specifier: workspace:*
+        version: link:../client
+      '@quorate/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@quorate/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@quorate/services':
+        specifier: workspace:*
+        version: link:../services
+      '@quorate/simulator':
+        specifier: workspace:*
+        version: link:../simulator
+    devDependencies:
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/transport-grpc:
     dependencies:
       '@grpc/grpc-js':
@@ -599,12 +637,18 @@ importers:
       '@quorate/services':
         specifier: workspace:*
         version: link:../packages/services
+      '@quorate/shop':
+        specifier: workspace:*
+        version: link:../examples/shop
       '@quorate/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
       '@quorate/store-level':
         specifier: workspace:*
         version: link:../packages/store-level
+      '@quorate/testing':
+        specifier: workspace:*
+        version: link:../packages/testing
       '@quorate/xstate':
         specifier: workspace:*
         version: link:../packages/xstate

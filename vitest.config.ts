@@ -23,7 +23,7 @@ process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
 const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
 
 /** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
-const longUnit = ["{packages,apps,tools,protos,deploy}/**/*.long.test.ts"];
+const longUnit = ["{packages,apps,examples,tools,protos,deploy}/**/*.long.test.ts"];
 const longCluster = ["test/**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/*.test.ts"];
 const long = [...longUnit, ...longCluster];
 
@@ -69,7 +69,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "unit",
-          include: ["{packages,apps,tools,protos,deploy}/**/*.test.ts"],
+          include: ["{packages,apps,examples,tools,protos,deploy}/**/*.test.ts"],
           exclude: [...long, ...pure],
           ...units,
         },

@@ -124,6 +124,18 @@ const libraries: readonly Folder[] = [
       "testing",
     ],
   },
+  {
+    path: "packages/testing",
+    name: "@quorate/testing",
+    imports: [
+      "@quorate/client",
+      "@quorate/machine",
+      "@quorate/replica",
+      "@quorate/services",
+      "@quorate/simulator",
+      "node:*",
+    ],
+  },
 ];
 
 const applications: readonly Folder[] = [
@@ -193,6 +205,12 @@ const applications: readonly Folder[] = [
     ],
   },
   { path: "apps/demo", name: "@quorate/demo", imports: ["@quorate/client", "@quorate/machine", "zod", "node:*"] },
+  {
+    path: "examples/shop",
+    name: "@quorate/shop",
+    imports: ["@quorate/client", "@quorate/machine", "zod", "node:*"],
+    inTests: ["@quorate/testing"],
+  },
   {
     path: "apps/bench",
     name: "@quorate/bench",

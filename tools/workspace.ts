@@ -32,7 +32,7 @@ export function readManifest(path: string): Manifest {
 
 /** All packages of the workspace except the root, sorted by folder. */
 export function workspacePackages(): readonly WorkspacePackage[] {
-  return globSync("{packages/*,apps/*,protos,deploy,test}", { cwd: root })
+  return globSync("{packages/*,apps/*,examples/*,protos,deploy,test}", { cwd: root })
     .filter((path) => existsSync(join(root, path, "package.json")))
     .toSorted()
     .map((path) => ({ path, manifest: readManifest(path) }));

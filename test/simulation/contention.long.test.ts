@@ -1,9 +1,9 @@
 import type { Client } from "@quorate/client";
 import { Simulation, type Stream } from "@quorate/simulator/services";
+import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { expect, it } from "vitest";
 import { ClientProcess } from "./context.ts";
-import { VirtualGlobals, drainMicrotasks } from "./globals.ts";
-import { ClientNetwork } from "./network.ts";
+import { VirtualGlobals, inProcess } from "./globals.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { planOf } from "./plan.ts";
 
@@ -23,7 +23,7 @@ async function latenciesOf(callers: readonly Work[], forMs: number): Promise<rea
   });
   const { time, stream, cluster } = simulation;
   const nodes = new Nodes(simulation, plan, () => {});
-  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url));
+  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url), inProcess);
   const latencies = callers.map((): number[] => []);
   await new Promise(setImmediate);
   const globals = new VirtualGlobals(time, stream.fork("globals"));

@@ -1,9 +1,9 @@
 import { type CallOptions, type Client, QuorateError } from "@quorate/client";
 import { type Transport, connectWith } from "@quorate/client/local";
 import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
+import type { ClientNetwork } from "@quorate/testing/internal";
 import { inProcess } from "./globals.ts";
 import type { History } from "./history.ts";
-import type { ClientNetwork } from "./network.ts";
 import type { Plan } from "./plan.ts";
 
 /** What the workloads of a run share. */

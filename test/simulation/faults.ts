@@ -1,6 +1,6 @@
 import type { Stream } from "@quorate/simulator/services";
+import type { ClientNetwork, SimulatedConnection } from "@quorate/testing/internal";
 import type { ClientProcess, Context } from "./context.ts";
-import type { ClientNetwork, SimulatedConnection } from "./network.ts";
 import type { FaultKind } from "./plan.ts";
 
 /** Injects the faults that clients meet. The replica simulator adds faults between nodes and on disks. */

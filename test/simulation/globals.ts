@@ -16,11 +16,6 @@ export function inProcess<Result>(process: Owner | undefined, task: () => Result
   return currentProcess.run(process, task);
 }
 
-/** Resolves once the microtask queue is empty, without a turn of the event loop. Must be called from a microtask. */
-export function drainMicrotasks(): Promise<void> {
-  return new Promise((resolve) => process.nextTick(resolve));
-}
-
 /** The part of Node's `Timeout` that the code under test uses. */
 class Timer {
   readonly process = currentProcess.getStore();

@@ -12,9 +12,9 @@ import {
   registerOfKey,
 } from "@quorate/services/internal";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
+import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
-import type { ClientNetwork, Server } from "./network.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { sandboxed } from "./sandbox.ts";
 import { liveAsStandby } from "./standbys.ts";

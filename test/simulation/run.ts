@@ -1,11 +1,11 @@
 import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/services";
+import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
 import { ClientFaults } from "./faults.ts";
-import { VirtualGlobals, drainMicrotasks } from "./globals.ts";
+import { VirtualGlobals, inProcess } from "./globals.ts";
 import { History } from "./history.ts";
 import { absent } from "./model.ts";
-import { ClientNetwork } from "./network.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
@@ -90,7 +90,7 @@ class Run {
     this.#simulation = simulation;
     const count = (event: string): void => void (this.#counts[event] = (this.#counts[event] ?? 0) + 1);
     this.#nodes = new Nodes(simulation, plan, count);
-    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url));
+    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url), inProcess);
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
   }

@@ -28,7 +28,7 @@ export function findMarks(file: string, text: string): readonly string[] {
 
 /** Finds source paths that a documentation page mentions but that do not exist. */
 export function pathProblems(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
-  const named = text.matchAll(/`((?:apps|deploy|packages|protos|test|tools)\/[^`*]+)`/g);
+  const named = text.matchAll(/`((?:apps|deploy|examples|packages|protos|test|tools)\/[^`*]+)`/g);
   return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: ${path} does not exist`]));
 }
 
@@ -83,10 +83,13 @@ function isPresent(path: string): boolean {
 function problems(): readonly string[] {
   const all = workspacePackages();
   const repository = readManifest(".");
-  const texts = globSync("{*,{packages,apps,protos,deploy,docs,test,tools}/**/*}.{ts,tsx,css,cjs,md,proto,yaml}", {
-    cwd: root,
-    exclude: (path) => /(^|\/)(node_modules|dist|gen|pnpm-lock\.yaml)$/.test(path),
-  });
+  const texts = globSync(
+    "{*,{packages,apps,examples,protos,deploy,docs,test,tools}/**/*}.{ts,tsx,css,cjs,md,proto,yaml}",
+    {
+      cwd: root,
+      exclude: (path) => /(^|\/)(node_modules|dist|gen|pnpm-lock\.yaml)$/.test(path),
+    },
+  );
   const sources = new Map(texts.map((file) => [file, readText(file) ?? ""]));
   const pages = [...sources.keys(), ...globSync(".{changeset,github}/**/*.md", { cwd: root })].filter((file) =>
     file.endsWith(".md"),

@@ -17,8 +17,8 @@ function entryPoints(): ReadonlyMap<string, string> {
       .flatMap(({ path, manifest }) =>
         Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
           const source = (target as Partial<Record<string, string>>)["@quorate/source"];
-          // The subpaths of the services serve only @quorate/node.
-          const isInternal = manifest.name === "@quorate/services" && subpath !== ".";
+          // These subpaths serve only other packages of this repository.
+          const isInternal = ["@quorate/services", "@quorate/testing"].includes(manifest.name) && subpath !== ".";
           return source === undefined || isInternal
             ? []
             : [[join(root, path, source), join(manifest.name, subpath)] as const];

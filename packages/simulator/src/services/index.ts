@@ -6,4 +6,6 @@ export { type Service, type Surroundings, runService } from "./run-service.ts";
 export { Simulation, type SimulationOptions } from "./simulation.ts";
 export { type TraceEvent, renderTrace } from "../trace.ts";
 export type { Violation } from "../watching/watch.ts";
-export { Owner, type VirtualTime } from "../world/virtual-time.ts";
+export { noFaults } from "../plan.ts";
+export { Network } from "../world/network.ts";
+export { Owner, VirtualTime } from "../world/virtual-time.ts";

@@ -1,7 +1,19 @@
 import type { Call, CallEvents, Connection, Ended, Transport } from "@quorate/client/local";
 import type { Owner, Simulation, Stream } from "@quorate/simulator/services";
-import { inProcess } from "./globals.ts";
-import type { Plan } from "./plan.ts";
+
+/** The parts of a simulation that the network uses. */
+export type NetworkHost = Pick<Simulation, "time" | "stream"> & Partial<Pick<Simulation, "trace">>;
+
+/** The latency of the network. It is read for each message, so it may change. */
+export interface Latency {
+  /** The maximum one-way latency. */
+  readonly delayMs: number;
+  /** The probability that a response is delayed by up to 400 ms more. */
+  readonly lateResponses: number;
+}
+
+/** Runs a task in the context of a process. */
+export type InProcess = (process: Owner, task: () => void) => void;
 
 /** One process of a node, as clients reach it. */
 export interface Server {
@@ -19,27 +31,34 @@ function transportError(code: number, message: string): Ended {
 
 /** The network between clients and nodes. Like TCP, a connection delivers in order, and loses data only when it breaks. */
 export class ClientNetwork {
-  readonly connections = new Set<SimulatedConnection>();
-  readonly simulation: Simulation;
+  readonly connections: Set<SimulatedConnection> = new Set();
+  readonly simulation: NetworkHost;
+  readonly inProcess: InProcess;
   readonly #stream: Stream;
-  readonly #plan: Plan;
+  readonly #latency: Latency;
   readonly #serverAt: (url: string) => Server | undefined;
 
-  constructor(simulation: Simulation, plan: Plan, serverAt: (url: string) => Server | undefined) {
+  constructor(
+    simulation: NetworkHost,
+    latency: Latency,
+    serverAt: (url: string) => Server | undefined,
+    inProcess: InProcess = (_, task) => task(),
+  ) {
     this.simulation = simulation;
     this.#stream = simulation.stream.fork("client network");
-    this.#plan = plan;
+    this.inProcess = inProcess;
+    this.#latency = latency;
     this.#serverAt = serverAt;
   }
 
   /** Draws the one-way latency of a message. */
   latencyMs(): number {
-    return this.#stream.between(0, this.#plan.delayMs);
+    return this.#stream.between(0, this.#latency.delayMs);
   }
 
   /** Draws the additional delay of a response, which is usually 0. */
   spikeMs(): number {
-    return this.#stream.chance(this.#plan.lateResponses) ? this.#stream.between(1, 400) : 0;
+    return this.#stream.chance(this.#latency.lateResponses) ? this.#stream.between(1, 400) : 0;
   }
 
   /** Creates the transport of a client process. `onCall` is told the path of every call. */
@@ -91,7 +110,7 @@ class Pipe {
     this.#queue.push(deliver);
     time.after(
       this.#lastAtMs - time.nowMs,
-      () => inProcess(this.#receiver, () => this.#queue.shift()?.()),
+      () => this.#network.inProcess(this.#receiver, () => this.#queue.shift()?.()),
       this.#receiver,
     );
   }
@@ -156,7 +175,7 @@ export class SimulatedConnection implements Connection {
     if (!this.isOpen) this.#soon(() => end({ kind: "unsent" }));
     let remote: Call | undefined;
     this.#send(() => {
-      trace.note("rpc", this.server.process.name, path.length, () => `${path} from ${this.client.name}`);
+      trace?.note("rpc", this.server.process.name, path.length, () => `${path} from ${this.client.name}`);
       const call = this.server.call(
         path,
         timeoutMs,
@@ -211,13 +230,21 @@ export class SimulatedConnection implements Connection {
     if (!this.isBusy) this.destroy();
   }
 
-  /** Breaks the connection. Responses are lost at once; each side notices after its own delay. */
+  /** Breaks the connection. Responses are lost immediately; each side notices after its own delay. */
   reset(clientNoticesMs: number, serverNoticesMs: number): void {
     const { time } = this.#network.simulation;
     this.responses.cut();
     time.after(serverNoticesMs, () => this.requests.close(() => this.#closeServerSide()));
-    time.after(clientNoticesMs, () => inProcess(this.client, () => this.#closeClientSide()), this.client);
+    time.after(clientNoticesMs, () => this.#network.inProcess(this.client, () => this.#closeClientSide()), this.client);
     this.#network.connections.delete(this);
+  }
+
+  /** Breaks the connection and loses the data in flight. Both sides notice immediately. */
+  drop(): void {
+    this.requests.cut();
+    this.responses.cut();
+    this.#closeServerSide();
+    this.#closeClientSide();
   }
 
   /** Nothing leaves the client once it has noticed that the connection is closed. */
@@ -236,6 +263,6 @@ export class SimulatedConnection implements Connection {
   }
 
   #soon(task: () => void): void {
-    this.#network.simulation.time.defer(() => inProcess(this.client, task), this.client);
+    this.#network.simulation.time.defer(() => this.#network.inProcess(this.client, task), this.client);
   }
 }

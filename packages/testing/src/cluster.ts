@@ -1,0 +1,113 @@
+import type { Client } from "@quorate/client";
+import { type Duration, millisecondsOf } from "./duration.ts";
+import type { TestNode } from "./node.ts";
+import { type ClusterOptions, check, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
+import type { Worker, WorkerProcess } from "./worker.ts";
+import { World } from "./world.ts";
+
+/** The options of {@link testCluster}. */
+export interface TestClusterOptions extends ClusterOptions {
+  /** Determines the IDs, the jitter and the `random` of transitions. Default: 1. */
+  readonly seed?: number | undefined;
+}
+
+/** The name of a node, or a worker that `client.work` returned. */
+export type Participant = string | Worker;
+
+/** An in-memory cluster in virtual time. Close it with `close()` or `await using`. */
+export interface TestCluster extends AsyncDisposable {
+  /** The real client. Each `client.work` starts a simulated process, which can crash on its own. */
+  readonly client: Client;
+  /** The names of the nodes. */
+  readonly nodes: readonly string[];
+  /** The cluster's time, as Unix time in milliseconds. */
+  readonly now: number;
+  /**
+   * Lets the duration pass, and then waits up to 5 more seconds for the alarms, messages and effects that are due. It
+   * does not wait for later retries.
+   */
+  advance(this: void, duration: Duration): Promise<void>;
+  /**
+   * Lets time pass until no alarm is due, every message is delivered, and every effect that a running worker handles has
+   * succeeded or used up its attempts. Rejects with the pending work after `timeout` of virtual time; default: 1 hour.
+   */
+  settle(this: void, options?: { readonly timeout?: Duration | undefined }): Promise<void>;
+  /** Resolves after the duration in virtual time. In a handler, it waits for the test to let that time pass. */
+  sleep(this: void, duration: Duration): Promise<void>;
+  /** Kills a node or a worker. A node keeps its disk. A worker's running handlers are aborted, and their results are lost. */
+  crash(this: void, participant: Participant): void;
+  /** Starts a node or a worker again, after killing it if it is running. */
+  restart(this: void, participant: Participant): void;
+  /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. */
+  partition(this: void, ...participants: readonly Participant[]): void;
+  /** Ends all partitions. */
+  heal(this: void): void;
+  /** Stops the client, the workers and the nodes. Rejects if a node has failed with an internal error. */
+  close(this: void): Promise<void>;
+}
+
+/** An alarm fires within a second, or within a few if the node that set it is down. */
+const dueWorkMsMax = 5_000;
+
+/**
+ * Starts an in-memory cluster of the real services and replicas. Its time is virtual: it passes at full speed while the
+ * test waits for a call, `advance` or `settle`, and otherwise no faster than real time. No global is replaced.
+ */
+export async function testCluster(options: TestClusterOptions): Promise<TestCluster> {
+  const shared = clusterOptionsOf(options, ["seed"]);
+  const { seed = 1 } = options;
+  check(isSeed(seed), "seed must be a non-negative integer", seed);
+  return await startCluster(new World({ ...shared, seed, latencyMs: 0, isDeterministic: false }));
+}
+
+/** Forms the cluster of a world and returns its controls. */
+export async function startCluster(world: World): Promise<TestCluster> {
+  await world.boot().catch(async (error: unknown) => {
+    await world.close();
+    throw error;
+  });
+  const nodes = world.nodes.map(({ name }) => name);
+  const find = (participant: Participant): TestNode | WorkerProcess => {
+    world.checkOpen();
+    const found =
+      world.nodes.find(({ name }) => name === participant) ??
+      world.workers.find(({ handle }) => handle === participant);
+    check(found !== undefined, `expected a node (${nodes.join(", ")}) or a worker of this cluster`, participant);
+    return found;
+  };
+  return {
+    client: world.client,
+    nodes,
+    get now() {
+      return world.time.wallMs;
+    },
+    async advance(duration) {
+      await world.sleep(millisecondsOf("duration", duration));
+      await world.finishWork(dueWorkMsMax, false);
+    },
+    async settle(options = {}) {
+      checkNames(options, ["timeout"]);
+      const { timeout = "1h" } = options;
+      const pending = await world.finishWork(millisecondsOf("timeout", timeout), true);
+      if (pending === undefined) return;
+      const limit = typeof timeout === "number" ? `${timeout}ms` : timeout;
+      throw new Error(`the cluster did not settle within ${limit} of virtual time: ${pending}`);
+    },
+    sleep: async (duration) => world.sleep(millisecondsOf("duration", duration), !world.driver.realIo.isInside),
+    crash: (participant) => world.crash(find(participant)),
+    restart(participant) {
+      const found = find(participant);
+      world.crash(found);
+      world.start(found);
+    },
+    partition(...participants) {
+      check(participants.length > 0, "partition needs at least one node or worker", participants);
+      world.partition(participants.map(find));
+    },
+    heal() {
+      for (const each of [...world.nodes, ...world.workers]) world.rejoin(each);
+    },
+    close: () => world.close(),
+    [Symbol.asyncDispose]: () => world.close(),
+  };
+}

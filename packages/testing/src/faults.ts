@@ -1,0 +1,176 @@
+import type { Stream } from "@quorate/simulator/services";
+import type { TestNode } from "./node.ts";
+import type { Intercept, WorkerProcess } from "./worker.ts";
+import type { World } from "./world.ts";
+
+/**
+ * A fault that {@link simulate} can inject.
+ *
+ * - `node-crash`, `partition`: one node is down or cut off for up to 3 seconds.
+ * - `delay`: messages take up to 100 ms for up to 3 seconds.
+ * - `worker-crash`: a worker crashes before or after a handler runs, and restarts.
+ * - `lost-completion`: a worker is cut off for up to a minute when a handler ends, so its report or the response is lost.
+ * - `lost-response`: the scenario's client loses its connections during a call, whose outcome is then unknown.
+ */
+export type Fault = "node-crash" | "partition" | "delay" | "worker-crash" | "lost-completion" | "lost-response";
+
+export const defaultFaults: readonly Fault[] = ["node-crash", "partition", "delay", "worker-crash", "lost-completion"];
+export const allFaults: readonly Fault[] = [...defaultFaults, "lost-response"];
+
+/** A fault that was injected. */
+export interface InjectedFault {
+  readonly kind: Fault;
+  /** The virtual time since the start of the scenario. */
+  readonly atMs: number;
+  readonly description: string;
+}
+
+/** Each costs an effect at most one attempt, so they cannot exhaust the default of five. */
+const workerFaultsMax = 3;
+/** After a fault of a node or the network, the cluster has this long to recover before the next. */
+const calmMs = 1_500;
+const outageMsMax = 3_000;
+
+/**
+ * Injects faults when the cluster is active, because a fault in the idle time between two alarms would show nothing. A
+ * majority of the nodes stays available unless there are fewer than three.
+ */
+export class FaultInjector {
+  readonly injected: InjectedFault[] = [];
+  readonly #world: World;
+  readonly #stream: Stream;
+  readonly #kinds: readonly Fault[];
+  readonly #beganAtMs: number;
+  /** The probability that a write or call triggers a fault. */
+  readonly #rate: number;
+  #workerFaults = 0;
+  #isDisturbed = false;
+  #isStopped = false;
+
+  constructor(world: World, kinds: readonly Fault[]) {
+    this.#world = world;
+    this.#stream = world.stream.fork("faults");
+    this.#kinds = kinds;
+    this.#beganAtMs = world.time.elapsedMs;
+    this.#rate = this.#stream.pick([0.01, 0.05, 0.2]);
+    world.onActivity = () => this.#onActivity();
+    world.intercept = (...args) => this.#intercept(...args);
+  }
+
+  /** Injects no more faults, and waits until the current ones have ended. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    while (this.#world.faults > 0) await this.#world.sleep(100);
+  }
+
+  #onActivity(): void {
+    if (this.#isStopped || this.#isDisturbed || !this.#stream.chance(this.#rate)) return;
+    const kind = this.#pick(["node-crash", "partition", "delay", "lost-response"]);
+    if (kind === undefined) return;
+    this.#isDisturbed = true;
+    this.#later(this.#stream.between(0, 10), () => {
+      const forMs = this.#stream.between(1, this.#stream.pick([100, outageMsMax]));
+      const end = this.#isStopped ? undefined : this.#disturb(kind, forMs);
+      if (end === undefined) this.#isDisturbed = false;
+      else
+        this.#later(forMs, () => {
+          end();
+          this.#later(calmMs, () => (this.#isDisturbed = false));
+        });
+    });
+  }
+
+  /** Starts a fault, and returns the function that ends it; undefined if the fault is not possible now. */
+  #disturb(kind: Fault, forMs: number): (() => void) | undefined {
+    const world = this.#world;
+    if (kind === "delay") {
+      const normal = { ...world.latency };
+      Object.assign(world.latency, { delayMs: this.#stream.pick([20, 100]), lateResponses: 0.1 });
+      this.#record(kind, `messages take up to ${world.latency.delayMs} ms for ${forMs} ms`);
+      return () => Object.assign(world.latency, normal);
+    }
+    if (kind === "lost-response") {
+      if (!world.nodes.some((node) => world.isServingClient(node))) return undefined;
+      for (const connection of world.clientConnections()) connection.drop();
+      this.#record(kind, "the client loses its connections during a call");
+      return () => {};
+    }
+    const node = this.#pickNode();
+    if (node === undefined) return undefined;
+    if (kind === "partition") {
+      world.partition([node]);
+      this.#record(kind, `${node.name} is cut off for ${forMs} ms`);
+      return () => world.rejoin(node);
+    }
+    world.crash(node);
+    this.#record(kind, `${node.name} crashes, and restarts after ${forMs} ms`);
+    return () => world.start(node);
+  }
+
+  /** Spares the node that serves a call of the scenario, unless the scenario expects unknown outcomes. */
+  #pickNode(): TestNode | undefined {
+    const world = this.#world;
+    const expectsUnknown = this.#kinds.includes("lost-response");
+    // The scenario may have stopped a node itself. Without a majority, a call on any node could end as unknown.
+    if (!world.isWhole || (world.nodes.length === 2 && !expectsUnknown)) return undefined;
+    const nodes = world.nodes.filter((node) => expectsUnknown || !world.isServingClient(node));
+    return nodes.length === 0 ? undefined : this.#stream.pick(nodes);
+  }
+
+  async #intercept(...[worker, { effectId, attempt }, run]: Parameters<Intercept>): Promise<unknown> {
+    const stream = this.#stream;
+    const isSpared = this.#isStopped || this.#workerFaults >= workerFaultsMax || !stream.chance(0.3);
+    const kind = isSpared ? undefined : this.#pick(["worker-crash", "lost-completion"]);
+    const effect = `attempt ${attempt} of effect ${effectId}`;
+    if (kind !== undefined) this.#workerFaults++;
+    const isEarly = kind === "worker-crash" && stream.chance(0.25);
+    if (isEarly) this.#crash(worker, `before ${effect}`);
+    // Time stands still during real I/O, so handlers that started together end in an order that the seed decides.
+    const turn = new Promise<void>((resolve) => void this.#world.time.after(stream.between(1, 10), resolve));
+    const [result] = await Promise.allSettled([run(), turn]);
+    if (kind === "worker-crash" && !isEarly) this.#crash(worker, `after ${effect}, before it reports the result`);
+    if (kind === "lost-completion") this.#later(stream.between(0, 4), () => this.#isolate(worker, `after ${effect}`));
+    if (result.status === "rejected") throw result.reason;
+    return result.value;
+  }
+
+  #crash(worker: WorkerProcess, when: string): void {
+    if (worker.process === undefined || worker.isRecovering || this.#isStopped) return;
+    this.#record("worker-crash", `${worker.name} crashes ${when}`);
+    this.#world.crash(worker);
+    this.#recover(worker, this.#stream.between(1, outageMsMax), () => this.#world.start(worker));
+  }
+
+  #isolate(worker: WorkerProcess, when: string): void {
+    if (worker.process?.isIsolated !== false || this.#isStopped) return;
+    const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, 60_000]));
+    this.#record("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
+    this.#world.partition([worker]);
+    this.#recover(worker, forMs, () => this.#world.rejoin(worker));
+  }
+
+  #recover(worker: WorkerProcess, afterMs: number, recover: () => void): void {
+    worker.isRecovering = true;
+    this.#later(afterMs, () => {
+      worker.isRecovering = false;
+      recover();
+    });
+  }
+
+  #later(delayMs: number, task: () => void): void {
+    this.#world.faults++;
+    this.#world.time.after(delayMs, () => {
+      this.#world.faults--;
+      task();
+    });
+  }
+
+  #pick(candidates: readonly Fault[]): Fault | undefined {
+    const enabled = candidates.filter((kind) => this.#kinds.includes(kind));
+    return enabled.length === 0 ? undefined : this.#stream.pick(enabled);
+  }
+
+  #record(kind: Fault, description: string): void {
+    this.injected.push({ kind, atMs: this.#world.time.elapsedMs - this.#beganAtMs, description });
+  }
+}

@@ -1,0 +1,91 @@
+import { leasePrefix } from "@quorate/services/internal";
+import type { NodeProcess } from "./node.ts";
+import { dueTimes } from "./pending-work.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** How often the cluster is checked for idleness, and so the least time that it runs between two skips. */
+const checkMs = 1_000;
+/** The cluster is idle after this long without activity. */
+const quietMs = 2_000;
+/** Overdue work may be waiting for a takeover or a reconnect, so it gets longer. */
+const overdueQuietMs = 10_000;
+
+export interface IdleHost {
+  readonly time: Timeline;
+  /** The maximum latency of a message. */
+  readonly latencyMs: number;
+  readonly nodes: () => readonly NodeProcess[];
+  /** Whether time runs at full speed, and no client call or handler is in progress. */
+  readonly maySkip: () => boolean;
+  /** The IDs of the leases that clients renew; undefined if a client with a lease cannot renew it. */
+  readonly renewedLeases: () => readonly string[] | undefined;
+}
+
+/**
+ * Skips the periods in which nodes and clients would only exchange health checks, heartbeats and lease renewals. A skip
+ * ends when the next alarm, effect, TTL or sleep is due, so these still happen on time and in order.
+ */
+export class IdleTime {
+  readonly #host: IdleHost;
+  #activeAtMs = 0;
+
+  constructor(host: IdleHost) {
+    this.#host = host;
+    host.time.after(checkMs, () => this.#check());
+  }
+
+  /** The time since the last activity. */
+  get quietMs(): number {
+    return this.#host.time.elapsedMs - this.#activeAtMs;
+  }
+
+  /** Records a write, a client call or a fault. */
+  touch(): void {
+    this.#activeAtMs = this.#host.time.elapsedMs;
+  }
+
+  /** `events` is the event count at the previous check. A skip would time out any request that is in flight. */
+  #check(events = 0): void {
+    const { time, maySkip, latencyMs } = this.#host;
+    const later = (delayMs: number): void => {
+      const seen = time.events;
+      time.after(delayMs, () => this.#check(seen));
+    };
+    if (this.quietMs < quietMs || !maySkip()) return later(checkMs);
+    if (time.events !== events + 1) return later(0);
+    if ((time.nextAtMs ?? Number.POSITIVE_INFINITY) <= time.nowMs + latencyMs) return later(latencyMs + 1);
+    this.#skip();
+    later(checkMs);
+  }
+
+  #skip(): void {
+    const { time, nodes, renewedLeases } = this.#host;
+    const renewed = renewedLeases()?.map((id) => leasePrefix + id);
+    if (renewed === undefined) return;
+    let skipMs = time.untilUnownedMs;
+    for (const leftMs of this.#timesLeft(new Set(renewed))) {
+      // Work that cannot proceed, such as an effect without a worker, is retried at doubling intervals.
+      if (leftMs <= 0 && this.quietMs < overdueQuietMs) return;
+      skipMs = Math.min(skipMs, leftMs > 0 ? leftMs : this.quietMs);
+    }
+    if (skipMs < checkMs || !Number.isFinite(skipMs)) return;
+    time.skip(Math.floor(skipMs) - 1);
+    for (const { services, leases } of nodes()) {
+      // Restarts the countdown, as the renewals that were skipped would have.
+      for (const register of renewed) {
+        services.leaseExpiry.stored(register, undefined);
+        services.leaseExpiry.stored(register, leases.get(register));
+      }
+    }
+  }
+
+  *#timesLeft(renewed: ReadonlySet<string>): Generator<number> {
+    const { time, nodes } = this.#host;
+    for (const node of nodes()) {
+      for (const atMs of dueTimes(node)) yield atMs - time.wallMs;
+      for (const [register, { atMs, ttlMs }] of node.services.leaseExpiry.ages.entries()) {
+        if (!renewed.has(register)) yield atMs + ttlMs - time.elapsedMs;
+      }
+    }
+  }
+}

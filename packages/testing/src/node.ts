@@ -1,0 +1,114 @@
+import { type Current, type NodeId, defaultReplicaLimits, openReplica } from "@quorate/replica";
+import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
+import { type Logger, type Machines, type Services, createServices } from "@quorate/services";
+import { RpcServer, inProcessConnection, leasePrefix, machinePrefix } from "@quorate/services/internal";
+import { type Network, Owner, type Stream } from "@quorate/simulator/services";
+import type { Server } from "./client-network.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** What the nodes of a cluster share. */
+export interface NodeHost {
+  readonly time: Timeline;
+  readonly stream: Stream;
+  readonly peers: Network;
+  readonly machines: Machines;
+  readonly log: Logger;
+  /** Called when a node stores pending work, a lock or an expiring key, but not when it renews a lease. */
+  readonly onWrite: () => void;
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** One process of a node. */
+export interface NodeProcess extends Server {
+  readonly services: Services;
+  /** The tags of the instances in the local store, by register. They hold the alarms, messages and effects. */
+  readonly tags: ReadonlyMap<string, string>;
+  /** The leases in the local store, by register. */
+  readonly leases: ReadonlyMap<string, Current>;
+}
+
+/** A node: the real services and replica on an in-memory disk, which survives crashes. */
+export class TestNode {
+  readonly name: string;
+  readonly url: string;
+  /** Undefined while the node is down or starting. */
+  running: NodeProcess | undefined;
+  readonly #host: NodeHost;
+  readonly #disk = createMemoryDisk();
+  #ageLog = "";
+  #owner: Owner | undefined;
+  #starts = 0;
+
+  constructor(name: string, host: NodeHost) {
+    this.name = name;
+    this.url = `http://${name}:4270`;
+    this.#host = host;
+  }
+
+  /** Starts a process, unless there is one. Opening the store takes no virtual time. */
+  start(): void {
+    if (this.#owner !== undefined) return;
+    const owner = new Owner(`${this.name} start ${++this.#starts}`);
+    this.#owner = owner;
+    this.#open(owner).catch((error: unknown) => owner.alive && this.#host.onFailure(error));
+  }
+
+  /** Kills the process. Its timers never run, and nothing that it sends arrives. */
+  kill(): void {
+    if (this.#owner !== undefined) this.#owner.alive = false;
+    this.#owner = undefined;
+    this.running = undefined;
+  }
+
+  async #open(owner: Owner): Promise<void> {
+    const { time, stream, peers, machines, log, onWrite, onFailure } = this.#host;
+    const [clock, random] = [time.clockOf(owner), stream.fork(owner.name)];
+    const services = createServices({ name: this.name, clock, random: random.fork("services"), log, machines });
+    services.leaseExpiry.ages.resume(this.#ageLog, {
+      append: async (lines) => void (this.#ageLog += [...lines].join("")),
+      replace: async (lines) => void (this.#ageLog = [...lines].join("")),
+    });
+    const [tags, leases] = [new Map<string, string>(), new Map<string, Current>()];
+    const revisions = new Map<string, string>();
+    const { attention } = services.replicaOptions;
+    const stored: typeof attention.stored = (register, current, isOwn) => {
+      const isRenewal = current !== undefined && leases.has(register);
+      // A promise is a write too, and a node without a quorum makes them forever.
+      const isChange = revisions.get(register) !== current?.revision;
+      assign(revisions, register, current?.revision);
+      if (register.startsWith(machinePrefix)) assign(tags, register, current?.tag);
+      if (register.startsWith(leasePrefix)) assign(leases, register, current && copyOf(current));
+      attention.stored(register, current, isOwn);
+      if (isChange && !isRenewal && owner.alive) onWrite();
+    };
+    const replica = await openReplica({
+      ...services.replicaOptions,
+      attention: { ...attention, stored },
+      node: this.name as NodeId,
+      address: this.url,
+      clock,
+      random,
+      store: createMemoryStore(this.#disk),
+      transport: peers.connect(this.name, this.url, owner),
+      limits: defaultReplicaLimits,
+      observe: (event) => {
+        if (event.kind === "fatal" && owner.alive) onFailure(event.error);
+      },
+      failpoint: async () => {},
+    });
+    if (!owner.alive) return;
+    services.start(replica);
+    const connection = inProcessConnection(new RpcServer(services), { isServing: () => services.health.isServing });
+    this.running = { process: owner, services, tags, leases, call: (...args) => connection.call(...args) };
+  }
+}
+
+function assign<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
+  if (value === undefined) map.delete(key);
+  else map.set(key, value);
+}
+
+/** The payload may be a view of a buffer that is reused. */
+function copyOf({ payload, revision, version }: Current): Current {
+  return { payload: Uint8Array.from(payload), revision, version };
+}

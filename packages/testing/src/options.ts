@@ -1,0 +1,70 @@
+import { format, inspect } from "node:util";
+import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
+import type { Logger } from "@quorate/services";
+import type { WorldOptions } from "./world.ts";
+
+/** The options that {@link testCluster} and {@link simulate} share. */
+export interface ClusterOptions {
+  /** The state machines that every node runs. */
+  readonly machines: readonly AnyMachine[];
+  /** The number of nodes, from 1 to 7. They are named `n1`, `n2` and so on. Default: 3. */
+  readonly nodes?: number | undefined;
+  /** The cluster's time when it is ready, as a date or Unix time in milliseconds. Default: 2030-01-01T00:00:00Z. */
+  readonly now?: Date | number | undefined;
+  /** Receives the logs of the nodes; `console` is a valid logger. By default, only errors are written to stderr. */
+  readonly log?: Logger | undefined;
+}
+
+const ignore = (): void => {};
+const errorsOnly: Logger = {
+  debug: ignore,
+  info: ignore,
+  warn: ignore,
+  error: (...args: readonly unknown[]) => void process.stderr.write(`${format(...args.toReversed())}\n`),
+};
+
+/** Throws a TypeError that names the option and its value, unless `isValid`. */
+export function check(isValid: boolean, requirement: string, value: unknown): asserts isValid {
+  if (!isValid) throw new TypeError(`${requirement}, got ${inspect(value, { depth: 0, breakLength: Infinity })}`);
+}
+
+/** Throws a TypeError unless `options` is an object with only the known properties. */
+export function checkNames(options: unknown, known: readonly string[]): void {
+  check(
+    typeof options === "object" && options !== null && !Array.isArray(options),
+    "options must be an object",
+    options,
+  );
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new TypeError(`unknown option "${unknown}"; the options are ${known.join(", ")}`);
+}
+
+export function isSeed(seed: unknown): seed is number {
+  return Number.isSafeInteger(seed) && (seed as number) >= 0;
+}
+
+/** Validates the shared options and applies their defaults. `others` names the caller's own options. */
+export function clusterOptionsOf(
+  options: ClusterOptions,
+  others: readonly string[],
+): Pick<WorldOptions, "machines" | "nodes" | "startMs" | "log"> {
+  checkNames(options, ["machines", "nodes", "now", "log", ...others]);
+  const { machines, nodes = 3, now = Date.UTC(2030, 0), log = errorsOnly } = options;
+  check(Array.isArray(machines as unknown), "machines must be an array of machine definitions", machines);
+  const named = new Map<string, AnyMachine>();
+  for (const [index, machine] of machines.entries()) {
+    check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
+    check((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
+    named.set(machine.name, machine);
+  }
+  check(Number.isInteger(nodes) && nodes >= 1 && nodes <= 7, "nodes must be an integer between 1 and 7", nodes);
+  const startMs = now instanceof Date ? now.getTime() : now;
+  check(
+    Number.isSafeInteger(startMs) && startMs >= Date.UTC(1971, 0),
+    "now must be a Date or Unix time in milliseconds, in 1971 or later",
+    now,
+  );
+  const isLogger = (["debug", "info", "warn", "error"] as const).every((level) => typeof log?.[level] === "function");
+  check(isLogger, "log must have the methods debug, info, warn and error", log);
+  return { machines, nodes, startMs, log };
+}

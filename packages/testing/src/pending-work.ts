@@ -1,0 +1,68 @@
+import { type Tag, machinePrefix, parseTag } from "@quorate/services/internal";
+import type { NodeProcess } from "./node.ts";
+
+/** Selects the work to wait for. */
+export interface Awaited {
+  /** The Unix time by which an alarm counts as due. */
+  readonly dueAtMs: number;
+  /** Whether effects that wait for a retry, or whose handler is running, count too. */
+  readonly includesRetries: boolean;
+  /** Whether a worker has a handler for this effect type. Other effects cannot finish, and do not count. */
+  readonly isHandled: (machine: string, type: string) => boolean;
+  readonly isRunning: (effectId: string) => boolean;
+}
+
+const readMs = 1_000;
+
+/** Describes one alarm, message or effect that is still pending; undefined if there is none. */
+export async function pendingWork(nodes: readonly NodeProcess[], awaited: Awaited): Promise<string | undefined> {
+  const reader = nodes.find(({ services }) => services.health.isServing)?.services;
+  for (const node of nodes) {
+    for (const [register, tag] of node.tags) {
+      const local = describe(register, parseTag(tag), awaited);
+      if (local === undefined) continue;
+      // One store may be out of date, so a quorum decides.
+      const read = await reader
+        ?.replica()
+        .read(register, reader.clock.now() + readMs)
+        .then(
+          (current) => parseTag(current?.tag),
+          () => undefined,
+        );
+      const found = read === undefined ? `${local}, and the cluster has no quorum` : describe(register, read, awaited);
+      if (found !== undefined) return found;
+    }
+  }
+  return undefined;
+}
+
+function describe(
+  register: string,
+  { alarms = {}, outbox = [], effects = [] }: Tag,
+  awaited: Awaited,
+): string | undefined {
+  const instance = register.slice(machinePrefix.length);
+  const [message] = outbox;
+  if (message !== undefined) {
+    return `${instance} has an undelivered message "${message.transition}" for ${message.machine}/${message.id}`;
+  }
+  const alarm = Object.entries(alarms).find(([, { at }]) => at <= awaited.dueAtMs);
+  if (alarm !== undefined) return `${instance} has a due alarm "${alarm[0]}"`;
+  const machine = instance.slice(0, instance.indexOf("/"));
+  const effect = effects.find(({ id, type, queue, at, claim }, index) => {
+    const isQueued = queue !== undefined && effects.slice(0, index).some((other) => other.queue === queue);
+    if (isQueued || !awaited.isHandled(machine, type)) return false;
+    return awaited.includesRetries || (claim === undefined ? at <= awaited.dueAtMs : !awaited.isRunning(id));
+  });
+  if (effect === undefined) return undefined;
+  const error = effect.error === undefined ? "" : `, last error: ${effect.error}`;
+  return `${instance} has an unfinished effect "${effect.name}" (attempt ${effect.attempt}${error})`;
+}
+
+/** The Unix times at which the work in a node's store is due. */
+export function* dueTimes({ tags }: NodeProcess): Generator<number> {
+  for (const tag of tags.values()) {
+    const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
+    for (const { at } of [...Object.values(alarms), ...outbox, ...effects]) yield at;
+  }
+}
