@@ -1,7 +1,11 @@
-import { defineMachine, message, reject } from "@quorate/machine";
+import { type Message, defineMachine, effectError, message, reject } from "@quorate/machine";
 import { z } from "zod";
 
 const count = z.number().int().positive();
+
+// The two machines refer to each other. The declared return types let TypeScript infer both.
+const soldOut = (id: string): Message => message(order, id, "soldOut");
+const reserved = (id: string, totalCents: number): Message => message(order, id, "reserved", { totalCents });
 
 /** The stock of one article. The instance ID is its SKU. */
 export const article = defineMachine({
@@ -17,10 +21,10 @@ export const article = defineMachine({
       input: z.object({ order: z.string(), count }),
       apply: (state, { order, count }) => {
         // A rejected message would be listed as a failure. Being sold out is normal, so the article replies instead.
-        if (state.stock < count) return { state, send: [message("order", order, "soldOut")] };
+        if (state.stock < count) return { state, send: [soldOut(order)] };
         return {
           state: { ...state, stock: state.stock - count },
-          send: [message("order", order, "reserved", { totalCents: count * state.priceCents })],
+          send: [reserved(order, count * state.priceCents)],
         };
       },
     },
@@ -111,7 +115,7 @@ export const order = defineMachine({
     },
     declined: {
       internal: true,
-      input: z.object({ message: z.string() }),
+      input: effectError,
       apply: (state, error) => ({
         state: { ...state, status: "open", problem: error.message },
         alarms: { expire: { at: state.expiresAt, transition: "expire" } },

@@ -155,7 +155,7 @@ describe("a client that had to leave the endpoint it was given first", () => {
   /** Has that much time pass for the client. */
   const pass = (ms: number): void => {
     const now = performance.now.bind(performance);
-    vi.spyOn(performance, "now").mockImplementation(() => performance.now() + ms);
+    vi.spyOn(performance, "now").mockImplementation(() => now() + ms);
   };
   afterEach(() => vi.restoreAllMocks());
 
