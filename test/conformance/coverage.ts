@@ -37,6 +37,14 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   ],
   "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
+  "apps/node/src/integration/effects.test.ts": [
+    "Effect/Poll",
+    "Effect/Complete",
+    "Effect/Fail",
+    "POST /v1/effects/:machine/poll",
+    "POST /v1/effects/:machine/complete",
+    "POST /v1/effects/:machine/fail",
+  ],
   // They stream their responses.
   "test/cluster/watches.test.ts": ["Watch/Watch"],
   "apps/node/src/http/routes/watch.long.test.ts": ["GET /v1/watch"],

@@ -6,6 +6,7 @@ import {
   RpcServer,
   decodeRequest,
   inProcessConnection,
+  isAnnouncement,
   isSurvey,
   leasePrefix,
   lockOperations,
@@ -99,7 +100,7 @@ export class Nodes {
   /** Counts the relayed transactions, and checks that no node serves a write twice. */
   #checked(onRelay: RelayHandler): RelayHandler {
     return (request, origin, deadline) => {
-      if (isSurvey(request)) return onRelay(request, origin, deadline);
+      if (isSurvey(request) || isAnnouncement(request)) return onRelay(request, origin, deadline);
       this.#count("relayed transaction");
       const { slot } = decodeRequest(request);
       const name = slot && `${slot.register} ${slot.number}`;

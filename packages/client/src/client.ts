@@ -1,4 +1,4 @@
-import type { AnyMachine, Json, StateOf } from "@quorate/machine";
+import type { AnyHandlers, AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
 import { type Autopilot, autopilotOf } from "./autopilot.ts";
 import { type Backup, type BackupEntry, type PutStateOptions, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
@@ -14,6 +14,8 @@ import {
 import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import { type Failures, failuresOf } from "./failures.ts";
+import { type WorkOptions, settingsOf } from "./effects/options.ts";
+import { PollingWorker, type Worker } from "./effects/worker.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/examine.ts";
 import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
@@ -152,6 +154,17 @@ export interface Client {
   /** Lists, retries and discards failed alarms, messages and effects. */
   readonly failures: Failures;
   /**
+   * Starts a worker that runs the effects of a state machine, each at least once. `handlers` add to or replace those of
+   * the definition. The worker claims only the effect types that it has a handler for.
+   */
+  work<Machine extends AnyMachine>(
+    machine: Machine,
+    handlers?: Partial<EffectHandlers<Machine>>,
+    options?: WorkOptions,
+  ): Worker;
+  /** Starts a worker for the named state machine, with untyped handlers. */
+  work(machine: string, handlers: AnyHandlers, options?: WorkOptions): Worker;
+  /**
    * Runs a function as an atomic transaction over keys and state machines. If data that the function read changes
    * before the commit, the function runs again. If it throws, or a transition is rejected, nothing is changed.
    */
@@ -285,6 +298,8 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     pending: (definition, id, options) =>
       pendingOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
     failures: failuresOf(runner),
+    work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
+      new PollingWorker(runner, settingsOf(definition, handlers, options)),
     transaction: (act, options) => transaction(runner, operator, act, options),
     update: (key, act, options) => update(runner, operator, key, act, options),
     txn: (request, options) => transact(operator, request, options),

@@ -19,6 +19,8 @@ export type {
   ReconfigurationStatus,
   TargetMember,
 } from "./cluster.ts";
+export type { EffectAttempt, WorkOptions } from "./effects/options.ts";
+export type { Worker } from "./effects/worker.ts";
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";

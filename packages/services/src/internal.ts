@@ -6,6 +6,8 @@ export { isSurvey } from "./autopilot/survey.ts";
 export type { AutopilotStatus } from "./autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export * as failureOperations from "./api/operations/failures.ts";
+export * as effectOperations from "./api/operations/effects.ts";
+export { isAnnouncement } from "./effects/announcements.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";
 export * as lockOperations from "./api/operations/locks.ts";

@@ -36,6 +36,7 @@ export type { CertificateFacts, CertificateFacts__Output as CertificateFactsRece
 export type { ChangeOptions, ChangeOptions__Output as ChangeOptionsReceived } from "./quorate/v1/ChangeOptions.ts";
 export type { ChangeProgress, ChangeProgress__Output as ChangeProgressReceived } from "./quorate/v1/ChangeProgress.ts";
 export type { Chosen, Chosen__Output as ChosenReceived } from "./quorate/v1/Chosen.ts";
+export type { ClaimedEffect, ClaimedEffect__Output as ClaimedEffectReceived } from "./quorate/v1/ClaimedEffect.ts";
 export type { ClusterClient, ClusterDefinition, ClusterHandlers } from "./quorate/v1/Cluster.ts";
 export type { ClusterView, ClusterView__Output as ClusterViewReceived } from "./quorate/v1/ClusterView.ts";
 export type { Collect, Collect__Output as CollectReceived } from "./quorate/v1/Collect.ts";
@@ -55,6 +56,13 @@ export type { DeleteRequest, DeleteRequest__Output as DeleteRequestReceived } fr
 export type { DeleteResponse, DeleteResponse__Output as DeleteResponseReceived } from "./quorate/v1/DeleteResponse.ts";
 export type { DeleteStateRequest, DeleteStateRequest__Output as DeleteStateRequestReceived } from "./quorate/v1/DeleteStateRequest.ts";
 export type { DeleteStateResponse, DeleteStateResponse__Output as DeleteStateResponseReceived } from "./quorate/v1/DeleteStateResponse.ts";
+export type { EffectClaim, EffectClaim__Output as EffectClaimReceived } from "./quorate/v1/EffectClaim.ts";
+export type { EffectClient, EffectDefinition, EffectHandlers } from "./quorate/v1/Effect.ts";
+export type { EffectCompleteRequest, EffectCompleteRequest__Output as EffectCompleteRequestReceived } from "./quorate/v1/EffectCompleteRequest.ts";
+export type { EffectFailRequest, EffectFailRequest__Output as EffectFailRequestReceived } from "./quorate/v1/EffectFailRequest.ts";
+export type { EffectPollRequest, EffectPollRequest__Output as EffectPollRequestReceived } from "./quorate/v1/EffectPollRequest.ts";
+export type { EffectPollResponse, EffectPollResponse__Output as EffectPollResponseReceived } from "./quorate/v1/EffectPollResponse.ts";
+export type { EffectResultResponse, EffectResultResponse__Output as EffectResultResponseReceived } from "./quorate/v1/EffectResultResponse.ts";
 export type { ExamineRequest, ExamineRequest__Output as ExamineRequestReceived } from "./quorate/v1/ExamineRequest.ts";
 export type { ExamineResponse, ExamineResponse__Output as ExamineResponseReceived } from "./quorate/v1/ExamineResponse.ts";
 export type { ExecuteRequest, ExecuteRequest__Output as ExecuteRequestReceived } from "./quorate/v1/ExecuteRequest.ts";

@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/effect.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -351,6 +351,75 @@ export const schema: Namespace = {
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "members": { "rule": "repeated", "type": "Member", "id": 2 }
+              }
+            },
+            "Effect": {
+              "methods": {
+                "Poll": { "requestType": "EffectPollRequest", "responseType": "EffectPollResponse" },
+                "Complete": { "requestType": "EffectCompleteRequest", "responseType": "EffectResultResponse" },
+                "Fail": { "requestType": "EffectFailRequest", "responseType": "EffectResultResponse" }
+              }
+            },
+            "EffectPollRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "types": { "rule": "repeated", "type": "string", "id": 2 },
+                "limit": { "type": "uint32", "id": 3 },
+                "waitMs": { "type": "uint32", "id": 4 },
+                "worker": { "type": "string", "id": 5 },
+                "ttlMs": { "type": "uint32", "id": 6 },
+                "running": { "rule": "repeated", "type": "EffectClaim", "id": 7 }
+              }
+            },
+            "EffectClaim": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "claim": { "type": "string", "id": 2 }
+              }
+            },
+            "EffectPollResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "effects": { "rule": "repeated", "type": "ClaimedEffect", "id": 2 },
+                "cancelled": { "rule": "repeated", "type": "string", "id": 3 }
+              }
+            },
+            "ClaimedEffect": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "effectId": { "type": "string", "id": 2 },
+                "claim": { "type": "string", "id": 3 },
+                "name": { "type": "string", "id": 4 },
+                "type": { "type": "string", "id": 5 },
+                "inputJson": { "type": "string", "id": 6 },
+                "attempt": { "type": "uint32", "id": 7 },
+                "timeoutMs": { "type": "uint32", "id": 8 },
+                "usesOutput": { "type": "bool", "id": 9 }
+              }
+            },
+            "EffectCompleteRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "effectId": { "type": "string", "id": 3 },
+                "outputJson": { "type": "string", "id": 4 }
+              }
+            },
+            "EffectFailRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "claim": { "type": "string", "id": 3 },
+                "message": { "type": "string", "id": 4 },
+                "code": { "type": "string", "id": 5 },
+                "dataJson": { "type": "string", "id": 6 },
+                "permanent": { "type": "bool", "id": 7 }
+              }
+            },
+            "EffectResultResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "accepted": { "type": "bool", "id": 2 }
               }
             },
             "Failure": {

@@ -34,6 +34,7 @@ export interface GrpcServer {
 const clientServices = [
   "KV",
   "Machine",
+  "Effect",
   "Session",
   "Watch",
   "Lease",

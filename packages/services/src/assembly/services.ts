@@ -24,6 +24,9 @@ import type { StatusContext } from "../cluster/status.ts";
 import { directoryRegister } from "../directory/content.ts";
 import { Directory } from "../directory/directory.ts";
 import { LocalRole } from "../directory/local-role.ts";
+import { isAnnouncement, serveAnnouncement } from "../effects/announcements.ts";
+import { effectTasks } from "../effects/background.ts";
+import { EffectIndex } from "../effects/effect-index.ts";
 import { failurePrefix } from "../failures/failure-id.ts";
 import { FailureIndex } from "../failures/failure-index.ts";
 import { coordinate } from "../idempotency/coordinator.ts";
@@ -105,6 +108,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly autopilot: Autopilot;
   readonly failureIndex: FailureIndex;
   readonly messages: MessageDispatcher;
+  readonly effects: EffectIndex;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -139,12 +143,14 @@ export function createServices(options: ServicesOptions): Services {
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(), new MessageDispatcher(clock)];
+  const workCounters = new WorkCounters();
+  const effects = new EffectIndex({ clock, random, workCounters, leaseExpiry });
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
-  const health = healthMonitorOf({ ...base, access, role }, { watchers, ...locks }, options.onHealth);
+  const health = healthMonitorOf({ ...base, access, role }, { watchers, effects, ...locks }, options.onHealth);
   const services: Services = {
     ...base,
     access,
@@ -158,6 +164,7 @@ export function createServices(options: ServicesOptions): Services {
     ...locks,
     alarms,
     messages,
+    effects,
     health,
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,
@@ -167,7 +174,7 @@ export function createServices(options: ServicesOptions): Services {
     isSoleCode: options.isSoleCode,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     failureIndex,
-    workCounters: new WorkCounters(),
+    workCounters,
     inFlight: new InFlight(),
     router: new Router(),
     reservations: new Reservations(clock),
@@ -176,7 +183,10 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      attention: attentionOf({ access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages }, locks),
+      attention: attentionOf(
+        { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects },
+        locks,
+      ),
       commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
       onRelay: (request, origin, deadline) => serveRelayed(services, request, origin, deadline),
     },
@@ -198,6 +208,7 @@ export function createServices(options: ServicesOptions): Services {
       locks.lockMaintenance.stop();
       alarms.stop();
       messages.stop();
+      effects.stop();
       services.reservations.stop();
     },
   };
@@ -214,23 +225,26 @@ function fail(reason: ErrorReason, message: string): never {
   throw new ServiceError(reason, message);
 }
 
-/** Ends watches and lock waits when the node loses its quorum, or when its role gives them another path. */
+/** Ends watches, lock waits and polls when the node loses its quorum, or when its role gives them another path. */
 function healthMonitorOf(
   node: BaseContext & Pick<Services, "access" | "role">,
-  { watchers, lockWaiters }: Pick<Services, "watchers" | "lockWaiters">,
+  { watchers, lockWaiters, effects }: Pick<Services, "watchers" | "lockWaiters" | "effects">,
   onHealth: ServicesOptions["onHealth"],
 ): HealthMonitor {
   const { role, clock } = node;
   role.onRelayingChange(() => {
     watchers.restart();
     lockWaiters.failOver();
+    effects.polls.failOver();
   });
   return new HealthMonitor(node, (isServing) => {
     role.refresh();
     role.isServing = isServing;
     onHealth?.(isServing);
     watchers.reach(isServing, clock.now());
-    if (!isServing) lockWaiters.failOver();
+    if (isServing) return;
+    lockWaiters.failOver();
+    effects.polls.failOver();
   });
 }
 
@@ -285,6 +299,7 @@ function serveRelayed(
   services: Services,
   ...[request, origin, deadline]: Parameters<RelayHandler>
 ): Promise<Uint8Array> {
+  if (isAnnouncement(request)) return serveAnnouncement(withCaller(services, system), request);
   if (isHandover(request)) return services.messages.serveHandover(request);
   return isSurvey(request) ? serveSurvey(services, request) : coordinate(services, request, origin, deadline);
 }
@@ -299,7 +314,11 @@ function attentionOf(
     leaseExpiry,
     alarms,
     messages,
-  }: Pick<Services, "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages">,
+    effects,
+  }: Pick<
+    Services,
+    "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages" | "effects"
+  >,
   locks: LockFollowers,
 ): Attention {
   return {
@@ -319,14 +338,16 @@ function attentionOf(
       else if (key.startsWith(machinePrefix)) {
         alarms.stored(key, current, isOwn);
         messages.stored(key, current, isOwn);
+        effects.stored(key, current, isOwn);
       } else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);
+      effects.storedLease(key, current);
     },
   };
 }
 
-/** Expires leases and keys, fires alarms and delivers messages from now on, while this node is a member. */
+/** Expires leases and keys, fires alarms, delivers messages and times out effects from now on, while this node is a member. */
 function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin({
     rankOf: expiryRanking(node),
@@ -334,6 +355,7 @@ function startSchedulers(node: RequestContext): void {
   });
   node.lockMaintenance.begin(node);
   node.messages.begin(node, () => rankOf(node, "messages"));
+  node.effects.begin(effectTasks(node));
   node.alarms.begin({
     rankOf: (register) => rankOf(node, register),
     time: () => node.replica().time?.(),

@@ -4,6 +4,7 @@ import { type Route, route } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
 import { failureRoutes } from "./failures.ts";
+import { effectRoutes } from "./effects.ts";
 import { kvRoutes } from "./kv.ts";
 import { leaseRoutes } from "./leases.ts";
 import { machineRoutes } from "./machines.ts";
@@ -29,7 +30,7 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
       return reply.type("application/json").send(document);
     },
   });
-  const data = [...kvRoutes, watchRoute, ...machineRoutes, ...failureRoutes, txnRoute, ...leaseRoutes];
+  const data = [...kvRoutes, watchRoute, ...machineRoutes, ...effectRoutes, ...failureRoutes, txnRoute, ...leaseRoutes];
   const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, autopilotRoute, ...data, openApi];
   return routes;
 }

@@ -20,13 +20,15 @@ interface Codecs {
   responseDeserialize(bytes: Buffer): unknown;
 }
 
-const { Failure, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
+const { Effect, Failure, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
 
 const reads: ReadonlySet<string> = new Set(
   [
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
     [Machine.Pending, Failure.List],
     [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
+    // A poll may move to another voter, because the claims of a lost response are released or time out (R34).
+    [Effect.Poll],
   ]
     .flat()
     .map(({ path }) => path),

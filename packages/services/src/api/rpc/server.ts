@@ -16,6 +16,7 @@ import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../op
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
 import { Cluster } from "../operations/cluster.ts";
+import { Effect } from "../operations/effects.ts";
 import { Failure } from "../operations/failures.ts";
 import { KV } from "../operations/kv.ts";
 import { Lease } from "../operations/leases.ts";
@@ -75,6 +76,7 @@ export class RpcServer {
     const table = {
       KV,
       Machine,
+      Effect,
       Watch: { Watch },
       Lease,
       Lock,

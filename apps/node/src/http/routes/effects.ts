@@ -1,0 +1,119 @@
+import { type AccessRule, effectOperations } from "@quorate/services/internal";
+import * as v from "valibot";
+import { jsonBody } from "../request-body.ts";
+import { type Route, route } from "../route.ts";
+import { arrayOf, boolean, described, integer, string, ttl } from "../schemas.ts";
+
+const { countMax, waitMsMax } = effectOperations;
+const id = string("The id of the instance.");
+const effectId = string("Globally unique, and the same in every attempt. Use it as an idempotency key.");
+const claim = string("Identifies one attempt.");
+const accepted = v.object({
+  accepted: boolean("False if nothing changed, because the effect or the attempt had already ended."),
+});
+/** The instance is named in the body, which is read only for a caller that may execute some instance. */
+const precheck = effectOperations.worker as AccessRule<unknown>;
+
+/** The routes for workers. */
+export const effectRoutes: readonly Route[] = [
+  route({
+    id: "pollEffects",
+    summary: "Claim effects that are ready to run, and wait if there are none",
+    method: "POST",
+    path: "/v1/effects/:machine/poll",
+    body: jsonBody(
+      {
+        types: arrayOf(string(), "The effect types that the worker can run."),
+        limit: v.optional(integer("The maximum number of effects to claim.", 0, countMax), 1),
+        waitMs: v.optional(integer("How long to wait, in milliseconds.", 0, waitMsMax), waitMsMax),
+        worker: v.optional(string("A unique id. The worker's claims then end when it stops polling."), ""),
+        ttlMs: v.optional(ttl("How long the claims of `worker` outlast its last poll. Default: 10000.")),
+        running: v.optional(
+          arrayOf(v.strictObject({ id, claim }), "Every claim that the worker holds. Its other claims are released."),
+        ),
+      },
+      { types: ["email"], limit: 1, waitMs: 30_000 },
+    ),
+    statuses: { 200: "The claimed effects; none if the wait has ended." },
+    result: v.object({
+      effects: arrayOf(
+        v.object({
+          id,
+          effectId,
+          claim,
+          name: string(),
+          type: string(),
+          input: v.optional(described(v.unknown(), "The input of the effect, any JSON value.")),
+          attempt: integer("The number of this attempt, starting at 1."),
+          timeoutMs: integer(),
+          usesOutput: boolean("False if no transition receives the output."),
+        }),
+      ),
+      cancelled: arrayOf(claim, "The claims in `running` that have ended."),
+    }),
+    errors: ["UNKNOWN_MACHINE"],
+    operation: effectOperations.poll,
+    input: ({ params: { machine }, body }) => ({
+      ...body,
+      machine,
+      ttlMs: body.ttlMs ?? 0,
+      running: body.running ?? [],
+    }),
+    output: ({ effects, cancelled }) => ({
+      effects: effects.map(({ inputJson, ...effect }) => ({
+        ...effect,
+        input: inputJson === "" ? undefined : (JSON.parse(inputJson) as unknown),
+      })),
+      cancelled,
+    }),
+  }),
+  route({
+    id: "completeEffect",
+    summary: "Report the output of an effect, and run its onDone transition",
+    method: "POST",
+    path: "/v1/effects/:machine/complete",
+    body: jsonBody(
+      { id, effectId, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
+      { id: "1", effectId: "ID", output: "sent" },
+    ),
+    statuses: { 200: "The effect is no longer pending." },
+    result: accepted,
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED"],
+    operation: effectOperations.complete,
+    precheck,
+    input: ({ params: { machine }, body: { output, ...body } }) => ({
+      ...body,
+      machine,
+      outputJson: JSON.stringify(output) ?? "",
+    }),
+    output: (result) => result,
+  }),
+  route({
+    id: "failEffect",
+    summary: "Report that an attempt of an effect has failed",
+    method: "POST",
+    path: "/v1/effects/:machine/fail",
+    body: jsonBody(
+      {
+        id,
+        claim,
+        message: string("What went wrong."),
+        code: v.optional(string("An error code."), ""),
+        data: v.optional(described(v.unknown(), "Details, any JSON value.")),
+        permanent: v.optional(boolean("Do not retry the effect."), false),
+      },
+      { id: "1", claim: "CLAIM", message: "connection refused" },
+    ),
+    statuses: { 200: "The attempt has ended." },
+    result: accepted,
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED"],
+    operation: effectOperations.fail,
+    precheck,
+    input: ({ params: { machine }, body: { data, ...body } }) => ({
+      ...body,
+      machine,
+      dataJson: JSON.stringify(data) ?? "",
+    }),
+    output: (result) => result,
+  }),
+];

@@ -1,0 +1,122 @@
+import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
+import { QuorateError } from "../error.ts";
+import type { Runner } from "../operations/runner.ts";
+import { pause, within } from "../wait.ts";
+import type { WorkSettings } from "./options.ts";
+import { type Outcome, returned, threw, timedOut, undeliverable } from "./outcome.ts";
+
+/** How long a handler may continue after its signal is aborted. After that, it no longer counts towards the concurrency. */
+export const abortGraceMs = 5_000;
+/** A result is sent again until the attempt's timeout, and for at least this long, because a rerun costs more. */
+const reportMsMin = 60_000;
+const reportPauseMs = 1_000;
+
+/** The worker that runs an attempt. */
+export interface AttemptOwner {
+  readonly runner: Runner;
+  readonly settings: WorkSettings;
+  /** Aborted when the worker no longer waits for anything. */
+  readonly ended: AbortSignal;
+}
+
+/** Runs the handler for one claim, and reports its result. */
+export class Attempt {
+  readonly effect: ClaimedEffectReceived;
+  readonly #owner: AttemptOwner;
+  readonly #abort = new AbortController();
+  readonly #deadline: number;
+  #isRunning = true;
+
+  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived) {
+    this.#owner = owner;
+    this.effect = effect;
+    this.#deadline = owner.runner.platform.now() + effect.timeoutMs;
+  }
+
+  /** Aborts the handler's signal, unless the handler has finished. */
+  abort(why: string, name = "AbortError"): void {
+    if (this.#isRunning) this.#abort.abort(new DOMException(why, name));
+  }
+
+  /** Resolves when the result is reported or given up. `onIdle` is called if only a slow report remains. Never rejects. */
+  async run(onIdle: () => void): Promise<void> {
+    const { runner, ended } = this.#owner;
+    const { platform } = runner;
+    const handled = this.#handle();
+    let waited = await within(platform, handled, this.effect.timeoutMs, this.#abort.signal);
+    let timeoutReport: Promise<void> | undefined;
+    if (waited.kind === "late") {
+      const outcome = timedOut(this.effect.timeoutMs);
+      this.abort(outcome.message, "TimeoutError");
+      this.#warn(this.#abort.signal.reason);
+      timeoutReport = this.#report(outcome);
+    }
+    if (waited.kind !== "value") waited = await within(platform, handled, abortGraceMs, ended);
+    // A late output is still accepted if the effect is pending.
+    const outcome = waited.kind === "value" ? waited.value : undefined;
+    const timer = platform.setTimeout(onIdle, abortGraceMs);
+    await Promise.all([timeoutReport, outcome && this.#report(outcome)]);
+    platform.clear(timer);
+  }
+
+  /** Resolves with undefined if the handler threw after its signal was aborted, which is not a failure of the effect. */
+  async #handle(): Promise<Outcome | undefined> {
+    const { id, effectId, attempt, type, inputJson, usesOutput } = this.effect;
+    const { signal } = this.#abort;
+    let output: unknown;
+    try {
+      const input: unknown = inputJson === "" ? undefined : JSON.parse(inputJson);
+      output = await this.#owner.settings.handlers.get(type)?.(input, { effectId, signal, attempt, id });
+    } catch (error) {
+      if (signal.aborted) return undefined;
+      this.#warn(error);
+      return threw(error);
+    } finally {
+      this.#isRunning = false;
+    }
+    try {
+      return returned(usesOutput ? output : undefined);
+    } catch (error) {
+      this.#warn(error);
+      return undeliverable(error);
+    }
+  }
+
+  async #report(first: Outcome): Promise<void> {
+    const { runner, ended } = this.#owner;
+    const { platform } = runner;
+    const giveUpAt = Math.max(this.#deadline, platform.now() + reportMsMin);
+    for (let outcome: Outcome | undefined = first; outcome !== undefined && !ended.aborted; ) {
+      try {
+        return await this.#send(outcome);
+      } catch (error) {
+        const reason = error instanceof QuorateError ? error.reason : "";
+        if (ended.aborted || reason === "CLIENT_CLOSED") return;
+        this.#warn(error);
+        if (reason === "INVALID_ARGUMENT" || reason === "VALUE_TOO_LARGE") outcome = reduced(outcome, error);
+        else if (platform.now() >= giveUpAt) return;
+        else await pause(platform, reportPauseMs, ended);
+      }
+    }
+  }
+
+  async #send(outcome: Outcome): Promise<void> {
+    const { runner, settings, ended: signal } = this.#owner;
+    const { id, effectId, claim } = this.effect;
+    const call = { name: "effect result", kind: "idempotent" } as const;
+    const request = { ...outcome, machine: settings.machine, id, effectId, claim };
+    if (outcome.kind === "done") await runner.unary({ ...call, method: services.Effect.Complete, request }, { signal });
+    else await runner.unary({ ...call, method: services.Effect.Fail, request }, { signal });
+  }
+
+  #warn(error: unknown): void {
+    const { id, effectId, name, type, attempt } = this.effect;
+    this.#owner.settings.report(error, { id, effectId, name, type, attempt });
+  }
+}
+
+/** What to report instead of an outcome that the node refuses. */
+function reduced(outcome: Outcome, error: unknown): Outcome | undefined {
+  if (outcome.kind === "done") return undeliverable(error);
+  return outcome.dataJson === "" ? undefined : { ...outcome, dataJson: "" };
+}

@@ -1,0 +1,102 @@
+import type { AnyHandlers, AnyMachine, EffectHandler } from "@quorate/machine";
+import { describeValue, invalid, requireOnly, requireSignal, requireText, typeName } from "../input/validate.ts";
+import { threw } from "./outcome.ts";
+
+/** The attempt that an error passed to {@link WorkOptions.onError} belongs to. */
+export interface EffectAttempt {
+  /** The ID of the instance. */
+  readonly id: string;
+  readonly effectId: string;
+  readonly name: string;
+  readonly type: string;
+  /** The number of the attempt, starting at 1. */
+  readonly attempt: number;
+}
+
+/** Options for `client.work`. */
+export interface WorkOptions {
+  /** The maximum number of handlers that run concurrently, from 1 to 1000. Default: 16. */
+  readonly concurrency?: number | undefined;
+  /**
+   * How long the cluster waits for an unresponsive worker before it retries the worker's effects, between 1 second and 24
+   * hours. Default: 10 seconds. Raise it if a handler blocks the event loop.
+   */
+  readonly ttlMs?: number | undefined;
+  /** Closes the worker when it is aborted. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Receives the errors of handlers with their attempt, and errors in reaching the cluster. The worker continues in both
+   * cases. Default: a process warning.
+   */
+  readonly onError?: ((error: unknown, attempt?: EffectAttempt) => void) | undefined;
+}
+
+/** The validated arguments of `client.work`. */
+export interface WorkSettings {
+  readonly machine: string;
+  readonly handlers: ReadonlyMap<string, EffectHandler>;
+  readonly concurrency: number;
+  readonly ttlMs: number;
+  readonly signal: AbortSignal | undefined;
+  /** Never throws. */
+  readonly report: NonNullable<WorkOptions["onError"]>;
+}
+
+/** The maximum number of types and of claims in one poll. */
+export const countMax = 1_000;
+
+/** Validates the arguments of `client.work`. Throws INVALID_ARGUMENT. */
+export function settingsOf(
+  definition: AnyMachine | string,
+  given: unknown = {},
+  options: WorkOptions = {},
+): WorkSettings {
+  const machine = requireText("machine name", typeof definition === "string" ? definition : definition?.name);
+  requireOnly(options, ["concurrency", "ttlMs", "signal", "onError"]);
+  const { concurrency = 16, ttlMs = 10_000, signal, onError } = options;
+  if (onError !== undefined && typeof onError !== "function") {
+    throw invalid(`onError must be a function, got ${typeName(onError)}`);
+  }
+  return {
+    machine,
+    handlers: handlersOf(machine, typeof definition === "string" ? undefined : definition.handlers, given),
+    concurrency: requireRange("concurrency", concurrency, 1, countMax),
+    ttlMs: requireRange("ttlMs", ttlMs, 1_000, 24 * 60 * 60_000),
+    signal: requireSignal(signal),
+    report(error, attempt) {
+      if (onError === undefined) return warn(machine, error, attempt);
+      // A callback that throws or rejects must not stop the worker.
+      (async () => onError(error, attempt))().catch((thrown: unknown) => warn(machine, thrown, attempt));
+    },
+  };
+}
+
+function handlersOf(machine: string, defaults: AnyHandlers | undefined, given: unknown): WorkSettings["handlers"] {
+  if (Object.prototype.toString.call(given) !== "[object Object]") {
+    throw invalid(`handlers must be an object of functions, got ${typeName(given)}`);
+  }
+  const handlers = new Map(Object.entries(defaults ?? {}));
+  for (const [type, handler] of Object.entries(given as object) as [string, unknown][]) {
+    if (handler === undefined) continue;
+    if (typeof handler !== "function") {
+      throw invalid(`the handler for ${JSON.stringify(type)} must be a function, got ${typeName(handler)}`);
+    }
+    handlers.set(requireText("effect type", type), handler.bind(given) as EffectHandler);
+  }
+  if (handlers.size === 0) throw invalid(`a worker needs a handler, and state machine ${machine} defines none`);
+  requireRange("the number of handlers", handlers.size, 1, countMax);
+  return handlers;
+}
+
+function requireRange(name: string, value: number, least: number, most: number): number {
+  if (Number.isInteger(value) && value >= least && value <= most) return value;
+  throw invalid(`${name} must be an integer between ${least} and ${most}, got ${describeValue(value)}`);
+}
+
+function warn(machine: string, error: unknown, attempt: EffectAttempt | undefined): void {
+  const subject =
+    attempt === undefined
+      ? `the worker for ${machine}`
+      : `effect ${attempt.name} of ${machine} ${JSON.stringify(attempt.id)}, attempt ${attempt.attempt}`;
+  process.emitWarning(`${subject}: ${threw(error).message}`, "QuorateWarning");
+}

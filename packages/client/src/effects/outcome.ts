@@ -1,0 +1,86 @@
+import { encodeJson } from "@quorate/machine";
+import { cutText } from "@quorate/protos/calls";
+import { invalid } from "../input/validate.ts";
+
+// Converts what a handler returns or throws into what a node accepts.
+
+/** A failed attempt, in the fields of `Effect.Fail`. */
+export interface Failed {
+  readonly kind: "failed";
+  readonly message: string;
+  readonly code: string;
+  readonly dataJson: string;
+  readonly permanent: boolean;
+}
+
+/** How an attempt ended. */
+export type Outcome = { readonly kind: "done"; readonly outputJson: string } | Failed;
+
+const messageLengthMax = 1_000;
+const codeBytesMax = 256;
+const outputBytesMax = 128 * 1024;
+const dataBytesMax = 16 * 1024;
+
+/** The outcome of a handler that returned. Throws if the output is not JSON or too large. */
+export function returned(output: unknown): Outcome {
+  if (output === undefined) return { kind: "done", outputJson: "" };
+  const encoded = encodeJson(output, "output");
+  if (encoded.kind === "not-json") throw invalid(encoded.message);
+  const bytes = Buffer.byteLength(encoded.text);
+  if (bytes > outputBytesMax) throw invalid(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);
+  return { kind: "done", outputJson: encoded.text };
+}
+
+/** The outcome of a handler whose output cannot be delivered. A retry would repeat its side effects to no purpose. */
+export function undeliverable(error: unknown): Failed {
+  const message = `the output of the handler was not accepted: ${threw(error).message}`;
+  return { kind: "failed", message, code: "INVALID_OUTPUT", dataJson: "", permanent: true };
+}
+
+/** The outcome of an attempt that exceeded its timeout. */
+export function timedOut(timeoutMs: number): Failed {
+  const message = `the attempt timed out after ${timeoutMs} ms`;
+  return { kind: "failed", message, code: "EFFECT_TIMEOUT", dataJson: "", permanent: false };
+}
+
+/** The outcome of a handler that threw. It never throws, whatever the value is. */
+export function threw(thrown: unknown): Failed {
+  const failed = { kind: "failed", code: "", dataJson: "", permanent: false } as const;
+  try {
+    const { message, code, kind } = Object(thrown) as Readonly<Record<string, unknown>>;
+    const isError = thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
+    const permanent = isError && kind === "quorate-refusal";
+    const dataJson = isError ? fieldsOf(thrown as Error, permanent) : jsonOf(thrown);
+    const fallback = typeof thrown === "object" && dataJson !== "" ? dataJson : String(thrown);
+    return {
+      ...failed,
+      message: cutText(typeof message === "string" ? message : fallback, messageLengthMax).toWellFormed(),
+      code: typeof code === "string" && Buffer.byteLength(code) <= codeBytesMax ? code.toWellFormed() : "",
+      dataJson,
+      permanent,
+    };
+  } catch {
+    return { ...failed, message: "the handler threw a value that cannot be described" };
+  }
+}
+
+/** The name of an error, and those of its own enumerable fields that are JSON and fit. */
+function fieldsOf(error: Error, isRejection: boolean): string {
+  const fields = new Map<string, string>();
+  let bytes = 2;
+  for (const [name, value] of [["name", error.name], ...Object.entries(error)] as [string, unknown][]) {
+    const json = isRejection && name === "kind" ? "" : jsonOf(value);
+    const field = `${JSON.stringify(name)}:${json}`;
+    if (json === "" || bytes + Buffer.byteLength(field) >= dataBytesMax) continue;
+    bytes += Buffer.byteLength(field) + 1;
+    fields.set(name, field);
+  }
+  return `{${[...fields.values()].join(",")}}`;
+}
+
+/** Empty if the value is not JSON or too large. */
+function jsonOf(value: unknown): string {
+  const encoded = value === undefined ? undefined : encodeJson(value, "data");
+  if (encoded === undefined || encoded.kind === "not-json") return "";
+  return Buffer.byteLength(encoded.text) > dataBytesMax ? "" : encoded.text;
+}

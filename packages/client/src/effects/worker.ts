@@ -1,0 +1,183 @@
+import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
+import { offAbort, onAbort } from "../abort.ts";
+import { QuorateError } from "../error.ts";
+import { describeValue, invalid, requireOnly } from "../input/validate.ts";
+import { waitOnNode } from "../leases/lock-wait.ts";
+import { timeoutMsMax } from "../limits.ts";
+import type { Runner } from "../operations/runner.ts";
+import type { Timer } from "../platform.ts";
+import { pause, within } from "../wait.ts";
+import { Attempt, type AttemptOwner, abortGraceMs } from "./attempt.ts";
+import { type WorkSettings, countMax } from "./options.ts";
+
+/** Runs the effects of one state machine until it, or its client, is closed. */
+export interface Worker extends AsyncDisposable {
+  /**
+   * Stops claiming effects, lets running handlers continue for `graceMs` (default: 0), and then aborts their signals.
+   * Results that arrive within 5 more seconds are reported. The other effects return to the cluster without using up an
+   * attempt.
+   */
+  close(options?: { readonly graceMs?: number | undefined }): Promise<void>;
+}
+
+/** A worker without a free slot waits this long for one, before it starts a poll that it may have to cancel. */
+const slotWaitMs = 250;
+const pauseMsMin = 100;
+const pauseMsMax = 5_000;
+/** The time for reporting the last results, and again for releasing the remaining claims. */
+const closingMs = 2_000;
+/** The fraction of the TTL that remains on the lease when a poll returns. */
+const safeShare = 0.9;
+
+/** See {@link Worker}. One loop polls for effects, renews the worker's lease and learns of cancellations (R34). */
+export class PollingWorker implements Worker {
+  readonly #runner: Runner;
+  readonly #settings: WorkSettings;
+  readonly #id: string;
+  /** The attempts that run or are being reported, by claim. */
+  readonly #attempts = new Map<string, { readonly attempt: Attempt; readonly finished: Promise<void> }>();
+  /** The attempts whose claim the worker still holds. */
+  readonly #held = new Set<Attempt>();
+  /** The attempts that count towards the concurrency. */
+  readonly #active = new Set<Attempt>();
+  readonly #ended = new AbortController();
+  readonly #owner: AttemptOwner;
+  readonly #forgetClient: () => void;
+  readonly #polling: Promise<void>;
+  /** Ends the current poll or pause. */
+  #interrupt = new AbortController();
+  #isWaitingForSlot = false;
+  #renewedAt = 0;
+  #expiry: Timer | undefined;
+  #closed: Promise<void> | undefined;
+  #isClosing = false;
+  readonly #onAbort = (): void => void this.close();
+
+  constructor(runner: Runner, settings: WorkSettings) {
+    this.#runner = runner;
+    this.#settings = settings;
+    this.#id = runner.platform.uuid();
+    this.#owner = { runner, settings, ended: this.#ended.signal };
+    this.#forgetClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
+    if (settings.signal?.aborted === true) this.#end("the worker was closed");
+    else if (settings.signal !== undefined) onAbort(settings.signal, this.#onAbort);
+    this.#polling = this.#pollUntilEnded();
+  }
+
+  async close(options: { readonly graceMs?: number | undefined } = {}): Promise<void> {
+    requireOnly(options, ["graceMs"]);
+    const { graceMs = 0 } = options;
+    if (typeof graceMs !== "number" || !(graceMs >= 0 && graceMs <= timeoutMsMax)) {
+      throw invalid(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);
+    }
+    await (this.#closed ??= this.#shutDown(graceMs));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  async #shutDown(graceMs: number): Promise<void> {
+    const { platform } = this.#runner;
+    const { signal } = this.#ended;
+    if (signal.aborted) return;
+    this.#isClosing = true;
+    this.#interrupt.abort();
+    const finished = Promise.all([...this.#attempts.values()].map((each) => each.finished));
+    if (graceMs > 0) await within(platform, finished, graceMs, signal);
+    for (const { attempt } of this.#attempts.values()) attempt.abort("the worker was closed");
+    await within(platform, finished, abortGraceMs + closingMs, signal);
+    this.#end("the worker was closed");
+    await this.#polling;
+    // A poll that lists no claims releases them all. If it fails, the lease expires instead.
+    const request = { ...this.#request(0), running: [], waitMs: 0 };
+    const release = { name: "worker shutdown", kind: "read", method: services.Effect.Poll, request } as const;
+    await this.#runner.unary(release, { timeoutMs: closingMs }).catch(() => undefined);
+  }
+
+  #end(why: string): void {
+    this.#ended.abort();
+    this.#interrupt.abort();
+    this.#runner.platform.clear(this.#expiry);
+    for (const { attempt } of this.#attempts.values()) attempt.abort(why);
+    this.#forgetClient();
+    if (this.#settings.signal !== undefined) offAbort(this.#settings.signal, this.#onAbort);
+  }
+
+  async #pollUntilEnded(): Promise<void> {
+    const { platform } = this.#runner;
+    for (let failures = 0; !this.#ended.signal.aborted; ) {
+      const { signal } = (this.#interrupt = new AbortController());
+      try {
+        await this.#poll(signal);
+        failures = 0;
+      } catch (error) {
+        if (signal.aborted) continue;
+        if (error instanceof QuorateError && error.reason === "CLIENT_CLOSED")
+          return this.#end("the client was closed");
+        this.#settings.report(error);
+        const mostMs = Math.min(pauseMsMin * 2 ** failures++, this.#held.size > 0 ? slotWaitMs : pauseMsMax);
+        await pause(platform, mostMs * (1 - platform.random() / 2), signal);
+      }
+    }
+  }
+
+  async #poll(signal: AbortSignal): Promise<void> {
+    const { concurrency, ttlMs } = this.#settings;
+    const free = Math.min(concurrency - this.#active.size, countMax - this.#attempts.size);
+    const limit = this.#isClosing ? 0 : free;
+    this.#isWaitingForSlot = limit === 0;
+    if (limit === 0) {
+      const dueInMs = this.#renewedAt + ttlMs / 5 - this.#runner.platform.now();
+      await pause(this.#runner.platform, this.#held.size > 0 ? Math.min(slotWaitMs, dueInMs) : slotWaitMs, signal);
+      if (signal.aborted) return;
+    }
+    const endsAt = this.#held.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
+    const wait = { name: "effect poll", method: services.Effect.Poll, request: this.#request(limit), endsAt };
+    const { effects, cancelled } = await waitOnNode(this.#runner, wait, { signal });
+    if (this.#ended.signal.aborted) return;
+    for (const claim of cancelled) this.#drop(this.#attempts.get(claim)?.attempt, "the effect was cancelled");
+    if (!this.#isClosing) for (const effect of effects) this.#start(effect);
+    this.#renewed();
+  }
+
+  #request(limit: number) {
+    const { machine, handlers, ttlMs } = this.#settings;
+    const running = [...this.#held].map(({ effect: { id, claim } }) => ({ id, claim }));
+    return { machine, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
+  }
+
+  /** Aborts the handlers if the next poll does not return before the cluster may give their effects to another worker. */
+  #renewed(): void {
+    const { platform } = this.#runner;
+    this.#renewedAt = platform.now();
+    platform.clear(this.#expiry);
+    if (this.#held.size === 0 || this.#ended.signal.aborted) return;
+    this.#expiry = platform.setTimeout(() => {
+      for (const attempt of this.#held) attempt.abort("the worker could not reach the cluster, and lost its claim");
+    }, safeShare * this.#settings.ttlMs);
+  }
+
+  #drop(attempt: Attempt | undefined, why: string): void {
+    if (attempt !== undefined && this.#held.delete(attempt)) attempt.abort(why);
+  }
+
+  #start(effect: ClaimedEffectReceived): void {
+    const attempt = new Attempt(this.#owner, effect);
+    const freeSlot = (): void => {
+      this.#active.delete(attempt);
+      if (this.#isWaitingForSlot && !this.#isClosing) this.#interrupt.abort();
+    };
+    this.#held.add(attempt);
+    this.#active.add(attempt);
+    // The attempt is registered before its handler starts, because a handler may close the worker.
+    const finished = Promise.resolve()
+      .then(() => attempt.run(freeSlot))
+      .finally(() => {
+        this.#attempts.delete(effect.claim);
+        this.#held.delete(attempt);
+        freeSlot();
+      });
+    this.#attempts.set(effect.claim, { attempt, finished });
+  }
+}

@@ -1,0 +1,141 @@
+import type { Json } from "@quorate/machine";
+import { cutText } from "@quorate/protos/codecs";
+import type { RequestContext } from "../../assembly/services.ts";
+import { machinePermission } from "../../auth/required-permissions.ts";
+import { invalid } from "../../base/error.ts";
+import { instanceOf } from "../../effects/names.ts";
+import { type Claimed, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
+import { completeEffect, failEffect } from "../../effects/results.ts";
+import { workerKey } from "../../effects/worker-lease.ts";
+import { checkSize, checkText } from "../../kv/kv.ts";
+import { checkTtl } from "../../leases/lease.ts";
+import { machineNamed, parseJson, registerOf } from "../../machines/execute.ts";
+import type { AccessRule, Call, Operation, Service } from "../operation.ts";
+
+/** The longest that one poll waits. */
+export const waitMsMax = 30_000;
+/** The maximum number of types, of effects to claim, and of running claims in one poll. */
+export const countMax = 1_000;
+const ttlMsDefault = 10_000;
+const nameBytesMax = 512;
+/** The failure of a rejected result must fit in the instance's outbox when it is retried. */
+const outputBytesMax = 128 * 1024;
+const dataBytesMax = 16 * 1024;
+const messageLengthMax = 1_000;
+const codeBytesMax = 256;
+
+interface PollRequest {
+  readonly machine: string;
+  readonly types: readonly string[];
+  readonly limit: number;
+  readonly waitMs: number;
+  readonly worker: string;
+  readonly ttlMs: number;
+  readonly running: readonly { readonly id: string; readonly claim: string }[];
+}
+
+interface WireEffect {
+  readonly id: string;
+  readonly effectId: string;
+  readonly claim: string;
+  readonly name: string;
+  readonly type: string;
+  readonly inputJson: string;
+  readonly attempt: number;
+  readonly timeoutMs: number;
+  readonly usesOutput: boolean;
+}
+
+interface Instance {
+  readonly machine: string;
+  readonly id: string;
+}
+
+/** The rule for a request that names only the machine. */
+export const worker: AccessRule<Pick<Instance, "machine">> = { permission: ({ machine }) => workerPermission(machine) };
+
+export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; cancelled: readonly string[] }> = {
+  ...worker,
+  needsCaller: true,
+  blocks: true,
+  timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 3 * requestTimeoutMs,
+  async run(context, request, call) {
+    const { claimed, cancelled } = await pollEffects(context, checkedPoll(context, request, call));
+    return { effects: claimed.map((each) => wireEffect(context, each)), cancelled };
+  },
+};
+
+export const complete: Operation<Instance & { effectId: string; outputJson: string }, { accepted: boolean }> = {
+  permission: ({ machine, id }) => machinePermission("execute", machine, id),
+  async run(context, { machine, id, effectId, outputJson }, { deadline }) {
+    const register = registerOf(machineNamed(context, machine), id);
+    checkText("effect_id", effectId, nameBytesMax);
+    const value = jsonField(context, "output", outputJson, outputBytesMax);
+    const output = value === undefined ? undefined : JSON.stringify(value);
+    return { accepted: await completeEffect(context, register, { effectId, output }, deadline) };
+  },
+};
+
+export const fail: Operation<
+  Instance & { claim: string; message: string; code: string; dataJson: string; permanent: boolean },
+  { accepted: boolean }
+> = {
+  permission: ({ machine, id }) => machinePermission("execute", machine, id),
+  async run(context, { machine, id, claim, message, code, dataJson, permanent }, { deadline }) {
+    const register = registerOf(machineNamed(context, machine), id);
+    checkText("claim", claim, nameBytesMax);
+    if (code !== "") checkText("code", code, codeBytesMax);
+    const data = jsonField(context, "data", dataJson, dataBytesMax);
+    const error = {
+      message: cutText(message, messageLengthMax).toWellFormed(),
+      ...(code !== "" && { code }),
+      ...(data !== undefined && { data }),
+      isPermanent: permanent,
+    };
+    return { accepted: await failEffect(context, register, { claim, error }, deadline) };
+  },
+};
+
+export const Effect: Service<"Effect"> = { Poll: poll, Complete: complete, Fail: fail };
+
+function checkedPoll(context: RequestContext, request: PollRequest, { deadline, signal }: Call): Poll {
+  const { machine, types, limit, worker: name, running } = request;
+  const hosted = machineNamed(context, machine);
+  if (types.length === 0) throw invalid("types", "types must list at least one effect type");
+  for (const [field, count] of Object.entries({ types: types.length, limit, running: running.length })) {
+    if (count > countMax) throw invalid(field, `${field} must be at most ${countMax}, got ${count}`);
+  }
+  for (const type of types) checkText("type", type, nameBytesMax);
+  for (const { claim } of running) checkText("claim", claim, nameBytesMax);
+  if (name !== "") checkText("worker", name, nameBytesMax);
+  else if (request.ttlMs !== 0) throw invalid("ttl", "a TTL requires a worker id");
+  const ttlMs = request.ttlMs || ttlMsDefault;
+  checkTtl(ttlMs);
+  const now = context.clock.now();
+  // The lease is renewed when the poll returns, and the response needs time too.
+  const leaseWaitMs = name !== "" && running.length > 0 ? ttlMs / 5 : waitMsMax;
+  const waitMs = Math.min(request.waitMs, waitMsMax, leaseWaitMs, 0.9 * (deadline - now));
+  return {
+    machine,
+    types: [...new Set(types)],
+    limit,
+    until: now + waitMs,
+    lease: name === "" ? undefined : { key: workerKey(context, machine, name), ttlMs },
+    running: new Map(running.map(({ id, claim }) => [claim, registerOf(hosted, id)])),
+    signal,
+  };
+}
+
+function jsonField(context: RequestContext, field: string, text: string, bytesMax: number): Json | undefined {
+  checkSize(field, Buffer.byteLength(text), Math.min(bytesMax, Math.floor(context.valueBytesMax / 4)));
+  return text === "" ? undefined : (parseJson(field, text) as Json);
+}
+
+function wireEffect({ machines }: RequestContext, { register, effect }: Claimed): WireEffect {
+  const { machine, id } = instanceOf(register);
+  const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, timeoutMs, onDone, code } = effect;
+  const hosted = machines.get(machine);
+  // Other code may define the transition with an input.
+  const isIgnored = onDone === undefined || (hosted?.transitions[onDone] === false && hosted.fingerprint === code);
+  return { id, effectId, claim, name, type, inputJson, attempt, timeoutMs, usesOutput: !isIgnored };
+}

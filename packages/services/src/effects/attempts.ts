@@ -1,0 +1,56 @@
+import { cutText } from "@quorate/protos/codecs";
+import type { PendingEffect } from "../transitions/tag.ts";
+
+// The life cycle of an effect's attempts (R34). Pure.
+
+/** The errors of all effects of an instance must fit in the space that transitions leave free in its register. */
+const errorBytesMax = 80;
+
+/** The effects that wait for a worker, now or after a backoff. An effect behind another in its queue does not. */
+export function claimable<Effect extends Pick<PendingEffect, "queue" | "claim">>(effects: readonly Effect[]): Effect[] {
+  const busy = new Set<string>();
+  return effects.filter(({ queue, claim }) => {
+    if (queue === undefined) return claim === undefined;
+    const isFirst = !busy.has(queue);
+    busy.add(queue);
+    return isFirst && claim === undefined;
+  });
+}
+
+/** The remaining backoff. A first attempt never waits, because `at` may come from a clock that is slightly ahead. */
+export function backoffLeftMs({ attempt, at }: Pick<PendingEffect, "attempt" | "at">, now: number): number {
+  return attempt === 0 ? 0 : Math.max(0, at - now);
+}
+
+/** Starts the next attempt. */
+export function claimed(effect: PendingEffect, claim: string, now: number): PendingEffect {
+  return { ...effect, attempt: effect.attempt + 1, at: now + effect.timeoutMs, claim };
+}
+
+/** Undoes a claim, so that it does not count as an attempt. */
+export function released({ claim: _, ...effect }: PendingEffect, now: number): PendingEffect {
+  return { ...effect, attempt: effect.attempt - 1, at: now };
+}
+
+/** Ends a failed attempt. The next one may start at `at`. */
+export function retried({ claim: _, ...effect }: PendingEffect, message: string, at: number): PendingEffect {
+  let error = cutText(message, errorBytesMax);
+  while (Buffer.byteLength(JSON.stringify(error)) > errorBytesMax + 2) error = cutText(error, error.length - 1);
+  return { ...effect, at, error };
+}
+
+/** The delay after a failed attempt. It doubles with each attempt, and `jitter`, from 0 to 1, removes up to a quarter. */
+export function backoffMs({ attempt, delayMs, maxDelayMs }: PendingEffect, jitter: number): number {
+  return Math.round(Math.min(maxDelayMs, delayMs * 2 ** Math.min(attempt - 1, 32)) * (1 - jitter / 4));
+}
+
+/** A claim consists of the key of the worker's lease, if it has one, and a random part. */
+export function claimOf(worker: string | undefined, random: string): string {
+  return worker === undefined ? random : `${worker}.${random}`;
+}
+
+/** The key of the worker whose lease a claim depends on. */
+export function workerOf(claim: string | undefined): string | undefined {
+  const end = claim?.indexOf(".") ?? -1;
+  return end < 0 ? undefined : claim?.slice(0, end);
+}

@@ -1,0 +1,16 @@
+import { agreedTime } from "../base/agreed-time.ts";
+import { rankOf } from "../leases/lease.ts";
+import { announce } from "./announcements.ts";
+import type { EffectContext } from "./context.ts";
+import type { EffectTasks } from "./effect-index.ts";
+import { expireAttempts } from "./results.ts";
+
+/** The background work that a node does for its pending effects. */
+export function effectTasks(node: EffectContext): EffectTasks {
+  return {
+    rankOf: (register) => rankOf(node, register),
+    time: () => agreedTime(node),
+    expire: (register) => expireAttempts(node, register),
+    announce: (offers) => announce(node, offers),
+  };
+}

@@ -1,0 +1,233 @@
+import type { Clock, Current, Random } from "@quorate/replica";
+import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
+import type { WorkCounters } from "../base/work-counters.ts";
+import type { LeaseExpiry } from "../leases/expiry.ts";
+import { type PendingEffect, parseTag } from "../transitions/tag.ts";
+import { backoffLeftMs, claimable, workerOf } from "./attempts.ts";
+import { instanceOf, workerPrefix } from "./names.ts";
+import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
+import { WaitingPolls } from "./waiting-polls.ts";
+
+/** The dependencies of an {@link EffectIndex}. */
+export interface EffectIndexOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly workCounters: Pick<WorkCounters, "effectsPending">;
+  readonly leaseExpiry: Pick<LeaseExpiry, "tracks">;
+}
+
+/** The background work of an {@link EffectIndex}. */
+export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
+  /** The wall-clock time that a majority of the members have reached. */
+  readonly time: () => number;
+  /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
+  readonly expire: (register: string) => Promise<number | undefined>;
+  /** Tells the other voters about offers that no worker has taken. */
+  readonly announce: (offers: readonly Offer[]) => Promise<void>;
+}
+
+/** What the index keeps of an effect. Inputs stay in the store. */
+interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" | "queue" | "claim"> {
+  readonly bytes: number;
+}
+
+interface Entry {
+  readonly effects: readonly Summary[];
+  /** Each offer with the effect that it was made for. */
+  readonly offers: readonly (Offer & { readonly head: Summary })[];
+}
+
+/**
+ * The node that wrote an instance last offers its effects immediately, and the others after a random delay in this
+ * range. Nodes therefore rarely compete for a register, and work through a backlog in different orders.
+ */
+const yieldMsMin = 30;
+const yieldMsMax = 300;
+/** How long a claim may be known without its lease before a quorum is asked. */
+const leaseLookMs = 2_000;
+/** The interval of the announcements, and of the check for a time jump. */
+const tickMs = 1_000;
+const jumpMs = 250;
+const announcedMax = 256;
+const scannedMax = 4_096;
+
+/**
+ * The pending effects in the local store. It is only a hint (R34): a stored value may not be chosen, so every action
+ * is a change of the register, whose result corrects the index. Without pending effects it has no timer.
+ */
+export class EffectIndex {
+  readonly ready: ReadyQueues;
+  readonly polls: WaitingPolls = new WaitingPolls();
+  readonly #options: EffectIndexOptions;
+  readonly #entries = new Map<string, Entry>();
+  /** The instances on which each worker has a claim. */
+  readonly #claimed = new Map<string, Set<string>>();
+  readonly #deadlines: Scheduler;
+  #tasks: EffectTasks | undefined;
+  /** The offset of the cluster time from the monotonic clock, with which the timers were set. */
+  #aheadMs = 0;
+  #cursor: Iterator<Entry, undefined> = this.#entries.values();
+  #cancelTick: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(options: EffectIndexOptions) {
+    this.#options = options;
+    this.ready = new ReadyQueues(options.clock);
+    this.#deadlines = new Scheduler(options.clock);
+  }
+
+  begin(tasks: EffectTasks): void {
+    this.#tasks = tasks;
+    this.#deadlines.begin({
+      rankOf: tasks.rankOf,
+      act: async (register) => {
+        const retryMs = await tasks.expire(register);
+        this.#schedule(register, retryMs ?? 1);
+      },
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTick?.();
+    this.#deadlines.stop();
+    this.polls.stop();
+  }
+
+  /** Must be called when the local store writes an instance. */
+  stored(register: string, current: Pick<Current, "tag"> | undefined, isOwn: boolean): void {
+    const { effects = [] } = parseTag(current?.tag);
+    if (effects.length > 0 || this.#entries.has(register)) this.#set(register, effects.map(summaryOf), isOwn);
+  }
+
+  /** Must be called when the local store writes a lease. */
+  storedLease(register: string, current: Current | undefined): void {
+    if (current !== undefined || !register.startsWith(workerPrefix)) return;
+    for (const each of this.claimedBy(register.slice(workerPrefix.length))) this.#deadlines.set(each, 0, 0);
+  }
+
+  /**
+   * Returns a function that records the instance's tag after a read or change that starts now. It does nothing if the
+   * store has reported a write meanwhile, which may be newer.
+   */
+  observe(register: string): (tag: string | undefined, isOwn: boolean) => void {
+    const before = this.#entries.get(register);
+    return (tag, isOwn) => {
+      if (this.#entries.get(register) === before) this.stored(register, { tag }, isOwn);
+    };
+  }
+
+  /** The instances on which a worker has a claim. */
+  claimedBy(worker: string): Iterable<string> {
+    return this.#claimed.get(worker) ?? [];
+  }
+
+  /** The claims on the effects of an instance. */
+  claimsOn(register: string): string[] {
+    return this.#entries.get(register)?.effects.flatMap(({ claim }) => claim ?? []) ?? [];
+  }
+
+  hasOffer({ register, topic }: Pick<Offer, "register" | "topic">): boolean {
+    return this.#entries.get(register)?.offers.some((offer) => offer.topic === topic) === true;
+  }
+
+  #time(): number {
+    const { clock } = this.#options;
+    return this.#tasks?.time() ?? clock.wall?.() ?? clock.now();
+  }
+
+  #set(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
+    const old = this.#entries.get(register);
+    const offers = this.#offersOf(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
+    if (effects.length === 0) this.#entries.delete(register);
+    else this.#entries.set(register, { effects, offers });
+    this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
+    for (const offer of old?.offers ?? []) if (!offers.includes(offer)) this.ready.remove(offer);
+    for (const offer of offers) if (old?.offers.includes(offer) !== true) this.ready.add(offer);
+    for (const worker of workersOf(old?.effects ?? [])) {
+      const registers = this.#claimed.get(worker);
+      if (registers?.delete(register) === true && registers.size === 0) this.#claimed.delete(worker);
+    }
+    for (const worker of workersOf(effects)) {
+      this.#claimed.set(worker, (this.#claimed.get(worker) ?? new Set<string>()).add(register));
+    }
+    if (isRetimed || attemptsOf(effects) !== attemptsOf(old?.effects ?? [])) this.#schedule(register, 0);
+    this.polls.changed(register);
+    if (this.#cancelTick !== undefined) return;
+    this.#aheadMs = this.#time() - this.#options.clock.now();
+    this.#tickLater();
+  }
+
+  /** An offer keeps its place until its effect is claimed. The instance's next effect then queues behind all others. */
+  #offersOf(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
+    const { clock, random } = this.#options;
+    const time = this.#time();
+    const heads = new Map<string, Summary>();
+    for (const effect of claimable(effects)) {
+      const head = heads.get(effect.type);
+      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(effect.type, effect);
+    }
+    return [...heads.values()].map((head) => {
+      const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
+      if (same !== undefined) return same;
+      const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
+      const readyMs = clock.now() + backoffLeftMs(head, time) + yieldMs;
+      return { register, topic: topicOf(instanceOf(register).machine, head.type), bytes: head.bytes, readyMs, head };
+    });
+  }
+
+  /** Schedules the next check of the instance's running attempts. */
+  #schedule(register: string, leastMs: number): void {
+    const running = this.#entries.get(register)?.effects.filter(({ claim }) => claim !== undefined) ?? [];
+    if (running.length === 0) return this.#deadlines.clear(register);
+    const at = Math.min(...running.map((effect) => effect.at));
+    const lacksLease = workersOf(running).some((worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker));
+    const inMs = Math.min(at - this.#time(), lacksLease ? leaseLookMs : Number.POSITIVE_INFINITY);
+    this.#deadlines.set(register, Math.max(leastMs, inMs), at);
+  }
+
+  #tickLater(): void {
+    const isIdle = this.#entries.size === 0 || this.#isStopped;
+    this.#cancelTick = isIdle ? undefined : this.#options.clock.after(tickMs, () => void this.#tick());
+  }
+
+  async #tick(): Promise<void> {
+    const aheadMs = this.#time() - this.#options.clock.now();
+    if (Math.abs(aheadMs - this.#aheadMs) > jumpMs) {
+      this.#aheadMs = aheadMs;
+      for (const [register, { effects }] of this.#entries) {
+        if (effects.some(({ attempt }) => attempt > 0)) this.#set(register, effects, false, true);
+      }
+    }
+    const waiting = this.#nextWaiting();
+    // The next round repeats an announcement that failed.
+    if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
+    this.#tickLater();
+  }
+
+  /** The next offers that have been ready for a whole tick. Successive calls rotate through the index. */
+  #nextWaiting(): Offer[] {
+    const readyBy = this.#options.clock.now() - tickMs;
+    const waiting: Offer[] = [];
+    for (let left = Math.min(scannedMax, this.#entries.size); left > 0 && waiting.length < announcedMax; ) {
+      const { value: entry } = this.#cursor.next();
+      if (entry === undefined) this.#cursor = this.#entries.values();
+      else left--;
+      waiting.push(...(entry?.offers.filter(({ readyMs }) => readyMs <= readyBy) ?? []));
+    }
+    return waiting;
+  }
+}
+
+function summaryOf({ id, type, attempt, at, queue, claim, input = "" }: PendingEffect): Summary {
+  return { id, type, attempt, at, queue, claim, bytes: Buffer.byteLength(input) } as Summary;
+}
+
+function workersOf(effects: readonly Summary[]): string[] {
+  return effects.flatMap(({ claim }) => workerOf(claim) ?? []);
+}
+
+/** Identifies the running attempts. An unrelated write must not postpone the check that is scheduled for them. */
+function attemptsOf(effects: readonly Summary[]): string {
+  return effects.flatMap(({ claim, at }) => (claim === undefined ? [] : [claim, at])).join();
+}

@@ -1,0 +1,201 @@
+import { allow } from "../auth/context.ts";
+import { type RequiredPermission, type Rights, allRights } from "../auth/rights.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import { randomId } from "../base/random.ts";
+import type { PendingEffect } from "../transitions/tag.ts";
+import { backoffLeftMs, claimOf, claimable, claimed, released, workerOf } from "./attempts.ts";
+import type { EffectContext } from "./context.ts";
+import { prefixOf } from "./names.ts";
+import type { ReadyQueue } from "./ready-queues.ts";
+import { readEffects, updateEffects } from "./store.ts";
+import type { WaitingPoll } from "./waiting-polls.ts";
+import { type WorkerLease, renewWorker } from "./worker-lease.ts";
+
+/** A validated request of a worker. */
+export interface Poll {
+  readonly machine: string;
+  readonly types: readonly string[];
+  readonly limit: number;
+  /** When to stop waiting, on the node's clock. */
+  readonly until: number;
+  /** Undefined if the worker's claims last until their timeout. */
+  readonly lease: WorkerLease | undefined;
+  /** The registers of the instances on which the worker has claims, by claim. */
+  readonly running: ReadonlyMap<string, string>;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An attempt that a poll has started. */
+export interface Claimed {
+  readonly register: string;
+  readonly effect: PendingEffect;
+}
+
+/** The response to a {@link Poll}. */
+export interface Polled {
+  readonly claimed: readonly Claimed[];
+  readonly cancelled: readonly string[];
+}
+
+/** A response holds at most about twice this many bytes of input. */
+const inputBytesMax = 1024 * 1024;
+/** One slow register must not hold back the other claims of a poll for long. */
+const claimMsMax = 2_000;
+/** The estimate of the cluster time may have changed by this much since the index timed a backoff. */
+const clockMarginMs = 20;
+
+/** A worker needs execute permission on some instances of the machine, and sees only those. */
+export function workerPermission(machine: string): RequiredPermission {
+  return { kind: "some", right: "execute", within: prefixOf(machine) };
+}
+
+/** Waits until it has claimed effects, a claim of the worker has ended, or the time is up. */
+export async function poll(node: EffectContext, request: Poll): Promise<Polled> {
+  const { lease, signal } = request;
+  let wake = (): void => {};
+  const waiting: WaitingPoll = { running: new Map(request.running), wake: () => wake() };
+  const leave = node.effects.polls.join(waiting);
+  const stopListening = node.access.onChange(waiting.wake);
+  signal?.addEventListener("abort", waiting.wake);
+  try {
+    if (lease !== undefined) await releaseOthers(node, lease.key, request.running);
+    for (;;) {
+      const woken = new Promise<void>((resolve) => (wake = resolve));
+      if (waiting.failure !== undefined) throw waiting.failure;
+      if (signal?.aborted === true) return { claimed: [], cancelled: [] };
+      allow(node, "effect poll", workerPermission(request.machine));
+      const cancelled = await endedAmong(node, waiting.running);
+      const queues = request.limit === 0 ? [] : queuesOf(node, request);
+      const started = await claimReady(node, request, queues);
+      if (started.length > 0) return { claimed: started, cancelled };
+      if (cancelled.length > 0 || node.clock.now() >= request.until) {
+        if (lease !== undefined && waiting.running.size > 0) await renewWorker(node, lease, soon(node));
+        return { claimed: [], cancelled };
+      }
+      await wait(node, queues, request.until, woken, waiting.wake);
+    }
+  } finally {
+    leave();
+    stopListening();
+    signal?.removeEventListener("abort", waiting.wake);
+  }
+}
+
+function soon({ clock, requestTimeoutMs }: EffectContext): number {
+  return clock.now() + requestTimeoutMs;
+}
+
+function rightsOf({ access, caller }: EffectContext): Rights | undefined {
+  return access.isOff ? allRights : caller.rights;
+}
+
+/** The order starts at a random type, so that a poll for a single effect does not always prefer the first. */
+function queuesOf(node: EffectContext, { machine, types }: Poll): readonly ReadyQueue[] {
+  const rights = rightsOf(node);
+  const first = node.random.uint32() % types.length;
+  const rotated = [...types.slice(first), ...types.slice(0, first)];
+  return rights === undefined ? [] : node.effects.ready.queuesFor(machine, rotated, rights);
+}
+
+async function wait(
+  { clock, effects: { ready } }: EffectContext,
+  queues: readonly ReadyQueue[],
+  until: number,
+  woken: Promise<void>,
+  wake: () => void,
+): Promise<void> {
+  const cancelTimer = clock.after(Math.ceil(until - clock.now()), wake);
+  for (const queue of queues) {
+    queue.waiters.add(wake);
+    ready.dispatch(queue);
+  }
+  await woken;
+  cancelTimer();
+  for (const queue of queues) queue.waiters.delete(wake);
+  // By then this poll has taken its share, and the next one gets the rest.
+  clock.defer(() => {
+    for (const queue of queues) ready.dispatch(queue);
+  });
+}
+
+/** The claims that have ended. The index may lag or hold a value that was not chosen, so a quorum confirms each. */
+async function endedAmong(node: EffectContext, running: ReadonlyMap<string, string>): Promise<string[]> {
+  const rights = rightsOf(node);
+  const reads = new Map<string, Promise<readonly PendingEffect[]>>();
+  const ended: string[] = [];
+  const confirmations: Promise<void>[] = [];
+  for (const [claim, register] of running) {
+    if (rights?.allows("execute", register) !== true) ended.push(claim);
+    else if (!node.effects.claimsOn(register).includes(claim)) {
+      const read = reads.get(register) ?? readEffects(node, register, soon(node));
+      reads.set(register, read);
+      confirmations.push(read.then((all) => void (all.some((each) => each.claim === claim) || ended.push(claim))));
+    }
+  }
+  await Promise.all(confirmations);
+  return ended;
+}
+
+/** Releases the claims of a worker that it does not hold: their response was lost, or the worker is stopping. */
+async function releaseOthers(node: EffectContext, worker: string, running: Poll["running"]): Promise<void> {
+  const releases = [...node.effects.claimedBy(worker)].map((register) => {
+    const others = node.effects.claimsOn(register).filter((claim) => workerOf(claim) === worker && !running.has(claim));
+    return others.length > 0 ? release(node, register, others) : undefined;
+  });
+  await Promise.allSettled(releases);
+}
+
+function release(node: EffectContext, register: string, claims: readonly (string | undefined)[]): Promise<unknown> {
+  const now = agreedTime(node);
+  const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
+    effects
+      .filter(({ claim, at }) => claim !== undefined && claims.includes(claim) && now < at)
+      .map((effect) => released(effect, now));
+  return updateEffects(node, register, update, node.clock.now() + Math.min(claimMsMax, node.requestTimeoutMs));
+}
+
+/** Claims ready effects, spread evenly over the instances. Rejects only if no claim succeeded and one failed. */
+async function claimReady(node: EffectContext, request: Poll, queues: readonly ReadyQueue[]): Promise<Claimed[]> {
+  const { machine, limit, lease, signal } = request;
+  const offers = node.effects.ready.take(queues, limit, inputBytesMax);
+  if (offers.length === 0) return [];
+  // A claim without a lease would count as lost.
+  if (lease !== undefined) await renewWorker(node, lease, soon(node));
+  const results = await Promise.allSettled(
+    offers.map(({ register, topic }, index) => {
+      const count = Math.ceil((limit - index) / offers.length);
+      const type = topic.slice(prefixOf(machine).length);
+      return claimFrom(node, register, { type, count, bytes: inputBytesMax / offers.length, worker: lease?.key });
+    }),
+  );
+  const started = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
+  if (signal?.aborted === true) {
+    await Promise.allSettled(started.map(({ register, effect }) => release(node, register, [effect.claim])));
+    return [];
+  }
+  const failure = results.find((result) => result.status === "rejected");
+  if (started.length === 0 && failure !== undefined) throw failure.reason;
+  return started;
+}
+
+/** How much a poll may claim from one instance. The first effect may exceed `bytes`. */
+interface Share {
+  readonly type: string;
+  readonly count: number;
+  readonly bytes: number;
+  readonly worker: string | undefined;
+}
+
+async function claimFrom(node: EffectContext, register: string, share: Share): Promise<Claimed[]> {
+  const [now, prefix] = [agreedTime(node), claimOf(share.worker, randomId(node.random, 6))];
+  const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
+    let bytes = 0;
+    return claimable(effects)
+      .filter((effect) => effect.type === share.type && backoffLeftMs(effect, now) <= clockMarginMs)
+      .slice(0, share.count)
+      .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= share.bytes || index === 0)
+      .map((effect, index) => claimed(effect, `${prefix}${index}`, now));
+  };
+  const deadline = node.clock.now() + Math.min(claimMsMax, node.requestTimeoutMs);
+  return (await updateEffects(node, register, update, deadline)).map((effect) => ({ register, effect }));
+}

@@ -1,0 +1,170 @@
+import type { Clock } from "@quorate/replica";
+import type { Rights } from "../auth/rights.ts";
+import { ServiceError } from "../base/error.ts";
+import { Heap, type HeapItem } from "../base/heap.ts";
+import { prefixOf } from "./names.ts";
+
+/** An instance that has a claimable effect of one type. */
+export interface Offer {
+  readonly register: string;
+  /** The machine and the type; see {@link topicOf}. */
+  readonly topic: string;
+  /** The size of the next effect's input. */
+  readonly bytes: number;
+  /** When this node may claim the effect, on its monotonic clock. */
+  readyMs: number;
+}
+
+interface Item extends HeapItem {
+  readonly offer: Offer;
+}
+
+/** The offers of one topic that workers with the same permissions may claim, oldest first. */
+export interface ReadyQueue {
+  readonly rights: Rights;
+  readonly heap: Heap<Item>;
+  readonly items: Map<Offer, Item>;
+  /** The waiting polls, in order of arrival. */
+  readonly waiters: Set<() => void>;
+  usedAtMs: number;
+  wakesAtMs: number;
+  cancelTimer: () => void;
+}
+
+/** A queue that no poll has used for this long is dropped. It exceeds the longest poll. */
+const unusedMs = 60_000;
+const queuesMax = 50_000;
+/** A taken offer returns after this long, unless the claim has replaced it by then. */
+const takenMs = 1_000;
+
+export function topicOf(machine: string, type: string): string {
+  return prefixOf(machine) + type;
+}
+
+/**
+ * Matches offers with polls. Each set of permissions has its own queue, so a worker never scans the effects that it may
+ * not run. Adding, removing and taking an offer take logarithmic time.
+ */
+export class ReadyQueues {
+  readonly #clock: Clock;
+  readonly #offers = new Map<string, Set<Offer>>();
+  /** By topic, then by the instances that the workers may execute. */
+  readonly #queues = new Map<string, Map<string, ReadyQueue>>();
+  #queueCount = 0;
+  #sweptAtMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add(offer: Offer): void {
+    this.#offers.set(offer.topic, (this.#offers.get(offer.topic) ?? new Set<Offer>()).add(offer));
+    for (const queue of this.#queues.get(offer.topic)?.values() ?? []) {
+      enqueue(queue, offer);
+      this.dispatch(queue);
+    }
+  }
+
+  remove(offer: Offer): void {
+    const offers = this.#offers.get(offer.topic);
+    if (offers?.delete(offer) === true && offers.size === 0) this.#offers.delete(offer.topic);
+    for (const { heap, items } of this.#queues.get(offer.topic)?.values() ?? []) {
+      const item = items.get(offer);
+      if (item !== undefined) heap.remove(item);
+      items.delete(offer);
+    }
+  }
+
+  /** Whether a worker has recently polled this node for the topic. */
+  isWanted(topic: string): boolean {
+    this.#sweep();
+    return this.#queues.has(topic);
+  }
+
+  /** The queues from which a worker with these permissions takes effects of these types. */
+  queuesFor(machine: string, types: readonly string[], rights: Rights): ReadyQueue[] {
+    this.#sweep();
+    const scope = JSON.stringify(rights.within("execute", prefixOf(machine)));
+    return types.map((type) => {
+      const topic = topicOf(machine, type);
+      const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, rights);
+      queue.usedAtMs = this.#clock.now();
+      return queue;
+    });
+  }
+
+  /** Takes ready offers from the queues in turn, up to a count and about a total size. */
+  take(queues: readonly ReadyQueue[], countMax: number, bytesMax: number): Offer[] {
+    const now = this.#clock.now();
+    const taken: Offer[] = [];
+    let bytes = 0;
+    for (let rest = queues; rest.length > 0; ) {
+      rest = rest.filter(({ heap }) => {
+        const offer = heap.first?.offer;
+        if (offer === undefined || offer.readyMs > now || taken.length >= countMax || bytes >= bytesMax) return false;
+        taken.push(offer);
+        bytes += offer.bytes;
+        this.remove(offer);
+        offer.readyMs = now + takenMs;
+        this.add(offer);
+        return true;
+      });
+    }
+    return taken;
+  }
+
+  /** Wakes the first waiting poll when the queue has a ready offer. That poll must call this again after taking its share. */
+  dispatch(queue: ReadyQueue): void {
+    const [wake] = queue.waiters;
+    const atMs = queue.heap.first?.priority;
+    const now = this.#clock.now();
+    if (wake !== undefined && atMs !== undefined && atMs >= queue.wakesAtMs && atMs > now) return;
+    queue.cancelTimer();
+    queue.wakesAtMs = Number.POSITIVE_INFINITY;
+    if (wake === undefined || atMs === undefined) return;
+    if (atMs <= now) return wake();
+    queue.wakesAtMs = atMs;
+    queue.cancelTimer = this.#clock.after(Math.ceil(Math.min(atMs - now, unusedMs)), () => {
+      queue.wakesAtMs = Number.POSITIVE_INFINITY;
+      this.dispatch(queue);
+    });
+  }
+
+  #create(topic: string, scope: string, rights: Rights): ReadyQueue {
+    if (this.#queueCount >= queuesMax) {
+      throw new ServiceError("OVERLOADED", `workers may poll a node for at most ${queuesMax} effect types in total`);
+    }
+    const queue: ReadyQueue = {
+      rights,
+      heap: new Heap(),
+      items: new Map(),
+      waiters: new Set(),
+      usedAtMs: 0,
+      wakesAtMs: Number.POSITIVE_INFINITY,
+      cancelTimer: () => {},
+    };
+    for (const offer of this.#offers.get(topic) ?? []) enqueue(queue, offer);
+    this.#queues.set(topic, (this.#queues.get(topic) ?? new Map<string, ReadyQueue>()).set(scope, queue));
+    this.#queueCount++;
+    return queue;
+  }
+
+  #sweep(): void {
+    const now = this.#clock.now();
+    if (now - this.#sweptAtMs < unusedMs) return;
+    this.#sweptAtMs = now;
+    for (const [topic, queues] of this.#queues) {
+      for (const [scope, { usedAtMs, waiters }] of queues) {
+        if (now - usedAtMs > unusedMs && waiters.size === 0 && queues.delete(scope)) this.#queueCount--;
+      }
+      if (queues.size === 0) this.#queues.delete(topic);
+    }
+  }
+}
+
+function enqueue({ rights, heap, items }: ReadyQueue, offer: Offer): void {
+  if (!rights.allows("execute", offer.register)) return;
+  const item = { offer, priority: offer.readyMs, index: 0 };
+  items.set(offer, item);
+  heap.add(item);
+}

@@ -1,0 +1,212 @@
+import type { EffectError } from "@quorate/machine";
+import { type Change, type Current, Unready } from "@quorate/replica";
+import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import { ServiceError } from "../base/error.ts";
+import type { FailureCause } from "../failures/content.ts";
+import { recordFailure } from "../failures/record.ts";
+import { rejected } from "../machines/execute.ts";
+import { type AlarmDue, dueAlarmOf } from "../transitions/due-alarm.ts";
+import { elsewhereMs, prepareCall, untriedMs, updateMsMax } from "../transitions/internal-call.ts";
+import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
+import type { Ran } from "../transitions/transition-result.ts";
+import { backoffMs, retried, workerOf } from "./attempts.ts";
+import type { EffectContext } from "./context.ts";
+import { instanceOf } from "./names.ts";
+import { readEffects, updateEffects } from "./store.ts";
+import { isWorkerAlive } from "./worker-lease.ts";
+
+/** Why an attempt failed. */
+export interface AttemptError extends Omit<EffectError, "attempts"> {
+  /** No further attempt is made. */
+  readonly isPermanent?: boolean;
+}
+
+/** The code of an attempt that exceeded its `timeoutMs`. */
+const timeoutCode = "EFFECT_TIMEOUT";
+const lostCode = "WORKER_LOST";
+/** The retry delay for a result that does not fit in its instance. */
+const fullMs = 1_000;
+
+/** The result cannot be applied yet, and the effect stays pending. */
+class Postponed extends ServiceError {
+  readonly retryMs: number;
+
+  constructor(retryMs: number, why: string) {
+    const reason = retryMs === elsewhereMs ? "MACHINE_OUTDATED" : "OVERLOADED";
+    super(reason, `the result of the effect cannot be applied yet: ${why}`);
+    this.retryMs = retryMs;
+  }
+}
+
+/** Removes an effect and runs its `onDone` transition. Resolves with false if the effect is no longer pending. */
+export async function completeEffect(
+  node: EffectContext,
+  register: string,
+  { effectId, output }: { readonly effectId: string; readonly output: string | undefined },
+  deadline: number,
+): Promise<boolean> {
+  const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
+  if (effect === undefined) return false;
+  if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
+  const result = { effect, transition: effect.onDone, input: output, isCurrent: () => true };
+  const isAccepted = await finish(node, register, result, deadline);
+  if (isAccepted) node.workCounters.effects.done++;
+  return isAccepted;
+}
+
+/** Ends an attempt with an error. Resolves with false if the attempt has already ended. */
+export async function failEffect(
+  node: EffectContext,
+  register: string,
+  { claim, error }: { readonly claim: string; readonly error: AttemptError },
+  deadline: number,
+): Promise<boolean> {
+  node.effects.polls.finished(register, claim);
+  const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
+  return effect !== undefined && (await endAttempt(node, register, effect, error, deadline));
+}
+
+/** Fails the attempts of an instance that have timed out or lost their worker. Resolves with a retry delay, if needed. */
+export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const running = (await readEffects(node, register, deadline)).filter(({ claim }) => claim !== undefined);
+  const delays = await Promise.all(
+    running.map(async (effect) => {
+      const error = await expiryOf(node, effect, deadline);
+      try {
+        if (error !== undefined) await endAttempt(node, register, effect, error, deadline);
+        return [];
+      } catch (thrown) {
+        if (thrown instanceof Postponed) return [thrown.retryMs];
+        throw thrown;
+      }
+    }),
+  );
+  return delays.flat().length === 0 ? undefined : Math.min(...delays.flat());
+}
+
+async function expiryOf(
+  node: EffectContext,
+  effect: PendingEffect,
+  deadline: number,
+): Promise<AttemptError | undefined> {
+  if (agreedTime(node) >= effect.at) {
+    return { code: timeoutCode, message: `the attempt timed out after ${effect.timeoutMs} ms` };
+  }
+  const worker = workerOf(effect.claim);
+  if (worker === undefined || (await isWorkerAlive(node, worker, deadline))) return undefined;
+  return { code: lostCode, message: "the worker stopped responding during the attempt" };
+}
+
+async function endAttempt(
+  node: EffectContext,
+  register: string,
+  effect: PendingEffect,
+  { isPermanent = false, ...error }: AttemptError,
+  deadline: number,
+): Promise<boolean> {
+  const isCurrent = ({ claim }: PendingEffect): boolean => claim === effect.claim;
+  const counts = node.workCounters.effects;
+  if (!isPermanent && effect.attempt < effect.attempts) {
+    // The lease of a lost worker has already delayed the retry.
+    const at = agreedTime(node) + (error.code === lostCode ? 0 : backoffMs(effect, node.random.uint32() / 2 ** 32));
+    const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
+      effects.filter(isCurrent).map((each) => retried(each, error.message, at));
+    const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
+    if (isEnded) counts[error.code === timeoutCode || error.code === lostCode ? "timeout" : "retried"]++;
+    return isEnded;
+  }
+  const { code, message } = error;
+  const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
+  const cause =
+    code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
+  const result = { effect, transition: effect.onError, input, isCurrent, ...(!effect.onError && { cause }) };
+  const isEnded = await finish(node, register, result, deadline);
+  if (isEnded) counts.failed++;
+  return isEnded;
+}
+
+/** The final result of an effect. */
+interface Result {
+  readonly effect: PendingEffect;
+  readonly transition: string | undefined;
+  readonly input: string | undefined;
+  /** Whether the result still applies to the pending effect. */
+  readonly isCurrent: (effect: PendingEffect) => boolean;
+  /** Set if the effect becomes a failure instead of running a transition. */
+  readonly cause?: FailureCause;
+}
+
+/** `ended`: the effect is no longer pending. `removed`: it had no transition to run. */
+type Finished = Ran | AlarmDue | { readonly kind: "ended" | "removed" };
+
+/** Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if it has ended. */
+async function finish(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
+  const { effect } = result;
+  const call = callOf(register, result);
+  const prepared = call && (await prepareCall(node, call, deadline));
+  if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
+  const refusal = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
+  const change = prepared?.kind === "ready" ? prepared.change : refusal && keep;
+  const output = await afterDueAlarms(node, deadline, async (dueBy) => {
+    const { output } = await node.replica().change(register, finishing(result, change, dueBy(register)), deadline);
+    if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
+    return output;
+  });
+  if (output.kind !== "rejected") return output.kind !== "ended";
+  const cause = refusal ?? causeOf(node, call as PendingMessage, output);
+  const work = { kind: "effect", effect, ...(call && { result: call }) } as const;
+  return await recordFailure(node, register, work, cause, deadline);
+}
+
+/** Stands in for a transition that cannot run, so that the effect stays until its failure is recorded. */
+const keep: Change<Ran> = () => ({ kind: "keep", output: { kind: "rejected", message: "" } });
+
+/** The result transition, in the form in which a failure stores it for a retry. */
+function callOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
+  if (transition === undefined) return undefined;
+  const { name, id, meta, at, code, by } = effect;
+  const source = { name, id, ...(meta !== undefined && { meta }) };
+  const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
+  return { ...instanceOf(register), transition, key: id, at, code, effect: source, ...optional };
+}
+
+/** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */
+function causeOf(node: EffectContext, call: PendingMessage, ran: Extract<Ran, { kind: "rejected" }>): FailureCause {
+  if ("isOutdated" in ran) throw new Postponed(elsewhereMs, ran.message);
+  if ("isFull" in ran) {
+    // The instance may be full of effects whose results all wait for space.
+    if (agreedTime(node) < call.at + updateMsMax) throw new Postponed(fullMs, ran.message);
+    return { reason: "OVERLOADED", message: ran.message };
+  }
+  if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedMs, ran.message);
+  const { machine, id, transition } = call;
+  const { reason, message } = rejected(node, { machine, id, transition }, ran);
+  return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };
+}
+
+/** Removes the effect and runs the transition in one change, so that the result is applied exactly once (R34). */
+function finishing(result: Result, change: Change<Ran> | undefined, dueBy: number | undefined): Change<Finished> {
+  return (current) => {
+    if (current instanceof Unready)
+      return (change === keep ? current : (change?.(current) ?? current)) as Unready<never>;
+    const { effects = [], ...others } = parseTag(current?.tag);
+    const pending = effects.find((effect) => effect.id === result.effect.id && result.isCurrent(effect));
+    if (current === undefined || pending === undefined) return { kind: "keep", output: { kind: "ended" } };
+    const alarm = dueAlarmOf(current, dueBy);
+    if (alarm !== undefined) return { kind: "keep", output: { kind: "alarm-due", alarm } };
+    const removal = retagged(current, { ...others, effects: effects.filter((effect) => effect !== pending) });
+    const before: Current = {
+      payload: current.payload,
+      revision: current.revision,
+      version: current.version,
+      tag: removal.tag,
+    };
+    const decision = change?.(before);
+    if (decision === undefined) return { ...removal, output: { kind: "removed" } };
+    if (decision instanceof Unready || decision.kind !== "keep" || decision.output.kind === "rejected") return decision;
+    // The transition left the state unchanged.
+    return { ...removal, output: decision.output };
+  };
+}

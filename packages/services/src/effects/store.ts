@@ -1,0 +1,44 @@
+import { type Change, Unready } from "@quorate/replica";
+import { type PendingEffect, parseTag, retagged } from "../transitions/tag.ts";
+import type { EffectContext } from "./context.ts";
+
+// Linearizable access to the effects of an instance. Each result also corrects the index.
+
+/** Reads the pending effects of an instance. */
+export async function readEffects(
+  node: EffectContext,
+  register: string,
+  deadline: number,
+): Promise<readonly PendingEffect[]> {
+  const record = node.effects.observe(register);
+  const tag = (await node.replica().read(register, deadline))?.tag;
+  record(tag, false);
+  return parseTag(tag).effects ?? [];
+}
+
+/**
+ * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns the
+ * replacements by their id. Resolves with the replacements that were written.
+ */
+export async function updateEffects(
+  node: EffectContext,
+  register: string,
+  update: (effects: readonly PendingEffect[]) => readonly PendingEffect[],
+  deadline: number,
+): Promise<readonly PendingEffect[]> {
+  const change: Change<{ readonly updated: readonly PendingEffect[]; readonly tag: string | undefined }> = (
+    current,
+  ) => {
+    if (current instanceof Unready) return current as Unready<never>;
+    const tag = parseTag(current?.tag);
+    const updated = update(tag.effects ?? []);
+    if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
+    const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
+    const write = retagged(current, { ...tag, effects });
+    return { ...write, output: { updated, tag: write.tag } };
+  };
+  const record = node.effects.observe(register);
+  const { output } = await node.replica().change(register, change, deadline);
+  record(output.tag, output.updated.length > 0);
+  return output.updated;
+}
