@@ -10,7 +10,7 @@ async function backedUp(last: object = {}) {
   await actors.run({ state: 7, send: [to("b"), to("c")], effects: { mail: { type: "email" } } });
   await actors.run(last);
   const { payload, tag } = (await actors.replica.read("machine/actor/a", farDeadline()))!;
-  const entry = { machine: "actor", id: "a", state: Buffer.from(payload), tag, pendingWork: "" };
+  const entry = { machine: "actor", id: "a", state: Buffer.from(payload), tag: tag!, pendingWork: "" };
   const restore = (fields: object) => putState(actors.node, { ...entry, ...fields }, farDeadline());
   const receivers = async () => (await actors.tag()).outbox?.map(({ id }) => id);
   return { ...actors, restore, receivers, saved: await actors.tag() };

@@ -113,7 +113,7 @@ export function putCommand(shell: Shell): Command {
             `to set a TTL, repeat the command with --ttl and --if-revision ${revision} as its only condition\n`,
         );
       }
-      writeReport(shell.stdout, writeOut, { revision, version }, `OK ${revision}\n`);
+      writeReport(shell.stdout, writeOut, { revision, version }, revision === "" ? "OK\n" : `OK ${revision}\n`);
     });
   });
 }
