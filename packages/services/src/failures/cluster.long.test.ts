@@ -1,0 +1,61 @@
+import { withPrefix } from "@quorate/replica";
+import { expect, it } from "vitest";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { inlineMachines } from "../transitions/inline.ts";
+import { callsOn, due, job } from "./failures.test-support.ts";
+
+const names = ["n1", "n2", "n3"] as const;
+const optionsOf = () => ({ machines: inlineMachines([job]) });
+
+it("R35: every alarm is applied once while all nodes retry its failure and nodes restart", async () => {
+  const cluster = await VirtualCluster.of(names, { optionsOf });
+  const on = (name: string) => callsOn(cluster.node(name));
+  const stored = (count: number) =>
+    cluster.until(() => names.every((name) => cluster.node(name).failureIndex.counts.alarm === count));
+  const ids = Array.from({ length: 20 }, (_, index) => `order-${index}`);
+  const alarms = { wake: { afterMs: 200, transition: "gated", input: "woke" } };
+  await Promise.all(ids.map((id) => on("n1").run("do", { alarms }, id)));
+  await cluster.sleep(210);
+  await cluster.stop("n1");
+  await cluster.start("n1");
+  await stored(ids.length);
+  // The count must also be rebuilt from the store.
+  await cluster.stop("n2");
+  await cluster.start("n2");
+  await stored(ids.length);
+  const failures = await on("n3").list();
+  expect(failures.map(({ count }) => count)).toEqual(ids.map(() => 1));
+  await Promise.all(ids.map((id) => on("n2").run("note", "open", id)));
+  const retries = await Promise.all(
+    failures.flatMap(({ failureId }) => names.map((name) => on(name).retry(failureId))),
+  );
+  expect(retries.filter(Boolean)).toHaveLength(ids.length);
+  await stored(0);
+  await cluster.until(() => names.every((name) => cluster.node(name).alarms.size === 0));
+  expect(await Promise.all(ids.map((id) => on("n1").state(id)))).toEqual(ids.map(() => ["open", "woke"]));
+});
+
+it("an instance whose alarms keep failing under new names has a bounded number of failures", async () => {
+  const cluster = await VirtualCluster.of(["n1"], { optionsOf });
+  const { run, list } = callsOn(cluster.node("n1"));
+  for (let index = 0; index < 130; index++) await run("do", { alarms: { [`alarm-${index}`]: due("gated", index) } });
+  await run("note", "end");
+  const failures = await list();
+  expect(failures.length).toBeLessThanOrEqual(102);
+  expect(failures.reduce((sum, { count }) => sum + count, 0)).toBe(130);
+});
+
+it("a failure can be retried in a cluster that was restored from its registers", async () => {
+  const cluster = await VirtualCluster.of(["n1"], { optionsOf });
+  const { run, firstId, soon } = callsOn(cluster.node("n1"));
+  await run("do", { alarms: { wake: due("gated", "woke") } });
+  await run("note", "open");
+  const all = { ...withPrefix("failure/"), end: "n", entriesMax: 10, bytesMax: 10_000 };
+  const { entries } = await cluster.node("n1").replica().list(all, soon());
+  const restore = entries.map(({ key, current: { payload, version, tag } }) => ({ key, payload, version, tag }));
+  const restored = await VirtualCluster.of(["r1"], { optionsOf, restore });
+  await restored.until(() => restored.node("r1").failureIndex.counts.alarm === 1);
+  const { retry, state } = callsOn(restored.node("r1"));
+  expect(await retry(await firstId())).toBe(true);
+  await restored.until(async () => JSON.stringify(await state()) === '["open","woke"]');
+});
