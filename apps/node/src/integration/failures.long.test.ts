@@ -1,0 +1,210 @@
+import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
+import { defineMachine, message, reject } from "@quorate/machine";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { quorate } from "../cli/fake-cluster.test-support.ts";
+import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
+
+const patiently = { timeout: 20_000, interval: 25 };
+const number = {
+  "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
+} as const;
+
+/** Accepts `add` only while it is open. */
+const gate = defineMachine({
+  name: "gate",
+  initial: { isOpen: false, added: [] as number[] },
+  transitions: {
+    open: { apply: (state) => ({ state: { ...state, isOpen: true } }) },
+    add: {
+      input: number,
+      apply: (state, value) =>
+        state.isOpen ? { state: { ...state, added: [...state.added, value] } } : reject("CLOSED", "closed\u001b[2J"),
+    },
+    wake: { apply: (state) => ({ state, alarms: { wake: { afterMs: 0, transition: "add", input: 7 } } }) },
+    tell: { apply: (state) => ({ state, send: [1, 2, 3].map((value) => message("gate", "receiver", "add", value)) }) },
+    mail: {
+      apply: (state) => ({
+        state,
+        alarms: { later: { at: 4e12, transition: "open" } },
+        effects: { mail: { type: "email", input: { to: "ann" }, onDone: "add", retry: { attempts: 1 } } },
+      }),
+    },
+  },
+});
+
+async function all(client: Pick<Client, "failures">, options?: ListFailuresOptions): Promise<Failure[]> {
+  const found: Failure[] = [];
+  for await (const failure of client.failures.list(options)) found.push(failure);
+  return found;
+}
+
+const until = (client: Pick<Client, "failures">, count: number): Promise<Failure[]> =>
+  vi.waitFor(async () => {
+    const found = await all(client);
+    expect(found).toHaveLength(count);
+    return found;
+  }, patiently);
+
+/** A voter and a standby with authentication. The calls go to the node that `via` names. */
+async function setUp(via: "voter" | "standby" = "voter") {
+  const { start, logOf } = testNodes();
+  const options = { machines: [gate], http: "http://127.0.0.1:0" };
+  const voter = await start("a", options);
+  const node = via === "voter" ? voter : await start("s", { ...options, join: [voter.url], role: "standby" });
+  const token = await addAdministrator(voter);
+  await voter.auth.change({ enabled: true });
+  const client = connect({ endpoints: [node.url], token, discovery: false, timeoutMs: 20_000 });
+  onTestFinished(() => client.close());
+  const headers = { authorization: `Bearer ${token}` };
+  const rest = async (method: string, path: string) => {
+    const response = await fetch(`${node.httpUrl}${path}`, { method, headers });
+    const text = await response.text();
+    return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
+  };
+  const cli = (...argv: string[]) =>
+    quorate(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
+  const added = async (id: string) => (await voter.machine(gate, id).get()).state.added;
+  return { node, client, rest, cli, added, logOf };
+}
+
+it.each(["voter", "standby"] as const)("lists, retries and discards through every interface of a %s", async (via) => {
+  const { node, client, rest, cli, added } = await setUp(via);
+  const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
+  const interfaces = {
+    client: client.failures,
+    embedded: node.failures,
+    rest: {
+      retry: async (failureId: string) => (await rest("POST", `${path(failureId)}/retry`)).status === 204,
+      discard: async (failureId: string) => (await rest("DELETE", path(failureId))).status === 204,
+    },
+    cli: {
+      retry: async (failureId: string) => (await cli("failures", "retry", failureId)).code === 0,
+      discard: async (failureId: string) => (await cli("failures", "discard", failureId)).code === 0,
+    },
+  };
+  for (const [name, failures] of Object.entries(interfaces)) {
+    // The longest id, with characters that URLs and failure ids treat specially.
+    const id = `${name}/a.b %2F?#`.padEnd(24, "-") + "é".repeat(500);
+    await client.machine(gate, id).execute("wake");
+    const [first] = await until(client, 1);
+    expect(first).toEqual({
+      failureId: expect.any(String),
+      kind: "alarm",
+      machine: "gate",
+      id,
+      name: "wake",
+      transition: "add",
+      input: 7,
+      reason: "REJECTED_BY_TRANSITION",
+      code: "CLOSED",
+      message: "closed\u001b[2J",
+      failedAt: expect.any(Date),
+      count: 1,
+    });
+    const json = JSON.parse(JSON.stringify([first])) as unknown;
+    expect(await all(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
+    expect((await rest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
+    expect(JSON.parse((await cli("failures", "list", "--json")).stdout)).toEqual({ failures: json });
+    const discarded = first?.failureId ?? "";
+    expect([await failures.discard(discarded), await failures.discard(discarded)], name).toEqual([true, false]);
+
+    await client.machine(gate, id).execute("wake");
+    const retried = (await until(client, 1))[0]?.failureId ?? "";
+    await client.machine(gate, id).execute("open");
+    expect([await failures.retry(retried), await failures.retry(retried)], name).toEqual([true, false]);
+    await vi.waitFor(async () => expect(await added(id)).toEqual([7]), patiently);
+  }
+});
+
+it.each(["voter", "standby"] as const)("shows pending work through every interface of a %s", async (via) => {
+  const { node, client, rest, cli } = await setUp(via);
+  await client.machine(gate, "a").execute("mail");
+  const pending = await client.pending(gate, "a");
+  expect(pending).toMatchObject({
+    alarms: [{ name: "later", at: new Date(4e12), transition: "open" }],
+    messages: [],
+    effects: [{ name: "mail", type: "email", input: { to: "ann" }, status: "waiting", attempt: 0, attempts: 1 }],
+  });
+  expect(await node.pending("gate", "a")).toEqual(pending);
+  const { alarms, effects } = JSON.parse(JSON.stringify(pending)) as Record<string, unknown>;
+  expect((await rest("GET", "/v1/machines/gate/a/pending")).body).toEqual({ alarms, messages: [], effects });
+  expect((await rest("GET", "/v1/machines/gate?pending")).body).toMatchObject({
+    machines: [{ id: "a", pending: { alarms: 1, messages: 0, effects: 1 } }],
+  });
+  expect((await rest("GET", "/v1/machines/gate")).text).not.toContain("pending");
+  expect(JSON.parse((await cli("state", "gate", "a", "-w", "json")).stdout)).toMatchObject({ alarms, effects });
+  expect((await cli("state", "gate", "a")).stderr).toMatch(/^alarm later: open at .*\neffect mail: email, waiting/);
+});
+
+it("retries all failures of a machine, reports those that it must skip, and counts them", async () => {
+  const { client, rest, cli, added, logOf } = await setUp();
+  await client.machine(gate, "sender").execute("tell");
+  for (const id of ["deleted", "other"]) await client.machine(gate, id).execute("wake");
+  expect((await until(client, 5)).at(-1)).toMatchObject({
+    id: "sender",
+    to: { machine: "gate", id: "receiver" },
+    input: 3,
+  });
+  const metric = (text: string) =>
+    vi.waitFor(async () => expect((await rest("GET", "/metrics")).text).toContain(text), patiently);
+  await metric('quorate_machine_failures_stored{kind="message"} 3');
+  await metric('quorate_machine_failures_total{kind="alarm"} 2');
+  expect(logOf("a").match(/message of state machine gate failed/g)).toHaveLength(1);
+  const { stdout } = await cli("failures", "list", "--kind", "message", "--limit", "1");
+  expect(stdout).toMatch(/^gate\/sender\/\S+, message to gate receiver: add, .*\(CLOSED\), closed\\u001b\[2J\n$/);
+
+  await client.machine(gate, "deleted").delete();
+  for (const id of ["receiver", "other"]) await client.machine(gate, id).execute("open");
+  const retry = await cli("failures", "retry", "--all", "--machine", "gate", "--json");
+  expect([retry.code, JSON.parse(retry.stdout)]).toMatchObject([
+    4,
+    { retried: 4, skipped: [{ reason: "KEY_NOT_FOUND" }] },
+  ]);
+  await vi.waitFor(async () => expect(await added("receiver")).toEqual([1, 2, 3]), patiently);
+  expect(await cli("failures", "discard", "--all")).toMatchObject({ code: 0, stdout: "discarded 1\n" });
+  await metric('quorate_machine_failures_stored{kind="alarm"} 0');
+  await metric("quorate_machine_messages_delivered_total 3");
+  await metric("quorate_machine_messages_pending 0");
+});
+
+it("retries an effect with its id, and a rejected result without running the effect again", async () => {
+  const { client, rest, added } = await setUp();
+  const ids: string[] = [];
+  await using _ = client.work(
+    gate,
+    {
+      email: async (_input, { effectId }) => {
+        if (ids.push(effectId) === 1) throw new Error("mail server is down");
+        return 5;
+      },
+    },
+    { onError: () => {} },
+  );
+  await client.machine(gate, "a").execute("mail");
+  const [exhausted] = await until(client, 1);
+  expect(exhausted).toMatchObject({
+    kind: "effect",
+    reason: "EFFECT_FAILED",
+    type: "email",
+    effectId: ids[0],
+    input: { to: "ann" },
+  });
+  await client.failures.retry(exhausted?.failureId ?? "");
+  const [rejected] = await until(client, 1);
+  expect(rejected).toMatchObject({ kind: "effect", code: "CLOSED", transition: "add", input: 5 });
+  await client.machine(gate, "a").execute("open");
+  await client.failures.retry(rejected?.failureId ?? "");
+  await vi.waitFor(async () => expect(await added("a")).toEqual([5]), patiently);
+  expect(ids).toEqual([ids[0], ids[0]]);
+  expect((await rest("GET", "/metrics")).text).toContain('quorate_machine_effect_attempts_total{outcome="failed"} 1');
+});
+
+it.each([
+  ["retry"],
+  ["retry", "x", "--all"],
+  ["discard", "x", "--machine", "m"],
+  ["list", "--id", "a"],
+  ["list", "--kind", "x"],
+])("rejects the arguments of quorate failures %s %s", async (...argv) => {
+  expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
+});
