@@ -212,6 +212,12 @@ const cases: readonly Case[] = [
   ["a change of members that ends", troubled({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
   ["a change of members that does not", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
   ["an upgrade that was cut off", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
+  ["a failure that is retried", troubled({ 'quorate_machine_failures_stored{kind="effect"}': briefly(1, 3, 0) }), []],
+  [
+    "a failure that remains",
+    troubled({ 'quorate_machine_failures_stored{kind="effect"}': up }),
+    ["QuorateUnresolvedFailures"],
+  ],
   ["two voters and a witness", withWitness({}), []],
   [
     "a rolling restart with a witness",

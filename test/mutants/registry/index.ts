@@ -11,6 +11,7 @@ import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
 import { durability } from "./durability.ts";
 import { failover } from "./failover.ts";
+import { failures } from "./failures.ts";
 import { forwarding } from "./forwarding.ts";
 import { hints } from "./hints.ts";
 import { idempotency } from "./idempotency.ts";
@@ -61,6 +62,7 @@ export const mutants: readonly Mutant[] = [
   ...wholeTransactions,
   ...machines,
   ...lifecycle,
+  ...failures,
   ...transactions,
   ...relay,
   ...busyReads,

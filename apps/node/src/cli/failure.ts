@@ -182,6 +182,9 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
   if (reason === "INVALID_ARGUMENT" && /^autopilot (pause|resume)/.test(attempt.command)) {
     return "nothing was changed; `quorate autopilot status` shows whether autopilot is on";
   }
+  if (reason === "UNKNOWN_MACHINE" && attempt.command.startsWith("failures")) {
+    return "check the name; `quorate failures list` shows the failures of all state machines";
+  }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
   }

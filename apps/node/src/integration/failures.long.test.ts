@@ -18,7 +18,9 @@ const gate = defineMachine({
     add: {
       input: number,
       apply: (state, value) =>
-        state.isOpen ? { state: { ...state, added: [...state.added, value] } } : reject("CLOSED", "closed\u001b[2J"),
+        state.isOpen
+          ? { state: { ...state, added: [...state.added, value] } }
+          : reject("CLOSED", { value }, "closed\u001b[2J"),
     },
     wake: { apply: (state) => ({ state, alarms: { wake: { afterMs: 0, transition: "add", input: 7 } } }) },
     tell: { apply: (state) => ({ state, send: [1, 2, 3].map((value) => message("gate", "receiver", "add", value)) }) },
@@ -97,7 +99,7 @@ it.each(["voter", "standby"] as const)("lists, retries and discards through ever
       input: 7,
       reason: "REJECTED_BY_TRANSITION",
       code: "CLOSED",
-      message: "closed\u001b[2J",
+      message: 'closed\u001b[2J {"value":7}',
       failedAt: expect.any(Date),
       count: 1,
     });
@@ -151,7 +153,9 @@ it("retries all failures of a machine, reports those that it must skip, and coun
   await metric('quorate_machine_failures_total{kind="alarm"} 2');
   expect(logOf("a").match(/message of state machine gate failed/g)).toHaveLength(1);
   const { stdout } = await cli("failures", "list", "--kind", "message", "--limit", "1");
-  expect(stdout).toMatch(/^gate\/sender\/\S+, message to gate receiver: add, .*\(CLOSED\), closed\\u001b\[2J\n$/);
+  expect(stdout).toMatch(
+    /^gate\/sender\/\S+, message to gate receiver: add, .*\(CLOSED\), closed\\u001b\[2J \{"value":1\}\n$/,
+  );
 
   await client.machine(gate, "deleted").delete();
   for (const id of ["receiver", "other"]) await client.machine(gate, id).execute("open");
@@ -205,6 +209,6 @@ it.each([
   ["discard", "x", "--machine", "m"],
   ["list", "--id", "a"],
   ["list", "--kind", "x"],
-])("rejects the arguments of quorate failures %s %s", async (...argv) => {
+])("rejects the arguments of quorate failures (%#)", async (...argv) => {
   expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
 });

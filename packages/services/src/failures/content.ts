@@ -34,9 +34,10 @@ export interface StoredFailure {
   readonly nonce: string;
 }
 
-/** The cause for a transition that was rejected, threw or was killed. */
-export function causeOf({ message, code, isMistake }: Rejection): FailureCause {
-  return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message, code };
+/** The cause for a transition that was rejected, threw or was killed. Its message ends with the details, if any. */
+export function causeOf({ message, code, details, isMistake }: Rejection): FailureCause {
+  const text = details === undefined ? message : `${message} ${JSON.stringify(details)}`;
+  return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code };
 }
 
 /** Encodes the payload of a failure's register. */

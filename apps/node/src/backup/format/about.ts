@@ -54,6 +54,8 @@ export interface Totals {
   readonly machines: number;
   readonly leases: number;
   readonly locks: number;
+  /** Failed alarms, messages and effects. */
+  readonly failures: number;
   /** The largest groups by key prefix, up to the first slash. The group without a name holds the rest. */
   readonly prefixes: readonly Group[];
   /** Groups by machine name. */
@@ -90,6 +92,7 @@ const totals: v.GenericSchema<unknown, Totals> = v.object({
   machines: count,
   leases: count,
   locks: count,
+  failures: v.optional(count, 0),
   prefixes: groups,
   instances: groups,
 });

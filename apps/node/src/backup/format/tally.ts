@@ -46,7 +46,7 @@ class Groups {
 export class Tally {
   readonly #prefixes = new Groups();
   readonly #instances = new Groups();
-  readonly #rooms = { keys: 0, machines: 0, leases: 0, locks: 0 };
+  readonly #rooms = { keys: 0, machines: 0, leases: 0, locks: 0, failures: 0 };
   #count = 0;
   #bytes = 0;
   #deleted = 0;
@@ -73,6 +73,8 @@ export class Tally {
       this.#rooms.leases++;
     } else if (key.startsWith("time/lock/")) {
       this.#rooms.locks++;
+    } else if (key.startsWith("failure/")) {
+      this.#rooms.failures++;
     }
   }
 

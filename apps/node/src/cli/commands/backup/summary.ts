@@ -40,7 +40,7 @@ function rowOf(what: string, { name, count, bytes }: Group): readonly string[] {
 
 function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Described): object {
   const { id, takenAt, cluster, epoch, members, writtenBy, since = null, rescued = null } = about;
-  const { count, bytes, deleted, keys, machines, leases, locks, prefixes, instances } = totals;
+  const { count, bytes, deleted, keys, machines, leases, locks, failures, prefixes, instances } = totals;
   return {
     file,
     id,
@@ -57,6 +57,7 @@ function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Des
     machines,
     leases,
     locks,
+    failures,
     deleted,
     registers: count,
     bytes,
@@ -68,7 +69,7 @@ function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Des
 
 function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly string[] {
   const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = about;
-  const { keys, machines, leases, locks, deleted, bytes } = totals;
+  const { keys, machines, leases, locks, failures, deleted, bytes } = totals;
   const agoMs = Date.now() - Date.parse(takenAt);
   const ago = agoMs > 0 ? ` (${formatAge(agoMs)} ago)` : "";
   const what = [
@@ -76,6 +77,7 @@ function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly
     counted(machines, "machine"),
     ...(leases === 0 ? [] : [counted(leases, "lease")]),
     ...(locks === 0 ? [] : [counted(locks, "lock")]),
+    ...(failures === 0 ? [] : [counted(failures, "failure")]),
     ...(since === undefined ? [] : [`${deleted} deleted since`]),
   ];
   return [

@@ -1,0 +1,60 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const services = "packages/services/src";
+const test = `${services}/failures/failures.test.ts`;
+const [fire, list, record, resolve] = ["alarms/fire", "failures/list", "failures/record", "failures/resolve"].map(
+  (name) => `${services}/${name}.ts`,
+) as [string, string, string, string];
+
+/** Failed alarms, messages and effects. */
+export const failures: readonly Mutant[] = [
+  {
+    name: "failed-alarm-cleared-first",
+    rule: "R35",
+    breaks: "a failed alarm is cleared before its failure is stored",
+    rewrites: [{ file: fire, from: "if (cause !== undefined && keepsFailures)", to: "if (cause === null)" }],
+    killer: scripted(test, "stays set until its failure is stored"),
+  },
+  {
+    name: "failed-alarm-overtaken",
+    rule: "R35",
+    breaks: "a later alarm fires while a failed one is still set",
+    rewrites: [{ file: fire, from: "if (index > batch.failedIndex)", to: "if (index < 0)" }],
+    killer: scripted(test, "does not run again after a later alarm"),
+  },
+  {
+    name: "failure-stored-twice",
+    rule: "R35",
+    breaks: "a failure is stored for a message that is no longer pending",
+    rewrites: [{ file: record, from: "outbox.length < (tag.outbox", to: "outbox.length <= (tag.outbox" }],
+    killer: scripted(test, "is not undone by a late report"),
+  },
+  {
+    name: "retry-ignores-concurrent-retry",
+    rule: "R35",
+    breaks: "a retry relies on a failure that it read before its transaction",
+    rewrites: [{ file: resolve, from: "failureIn(contents.get(register), nonce)", to: "{ work }" }],
+    killer: scripted(test, "takes effect once"),
+  },
+  {
+    name: "retry-takes-next-failure",
+    rule: "R35",
+    breaks: "a repeated retry or discard applies to a later failure of the same alarm",
+    rewrites: [{ file: resolve, from: "failure?.nonce === nonce ?", to: "nonce !== undefined ?" }],
+    killer: scripted(test, "does not affect the next failure"),
+  },
+  {
+    name: "retry-without-user",
+    rule: "R35",
+    breaks: "retried work is not limited to the permissions of the user who retried it",
+    rewrites: [{ file: resolve, from: "actor !== undefined && { by: actor }", to: "actor === null && { by: actor }" }],
+    killer: scripted(test, "has the permissions of the user who retries it"),
+  },
+  {
+    name: "failures-of-unreadable-instances",
+    rule: "R35",
+    breaks: "the list of failures includes instances that the user may not read",
+    rewrites: [{ file: list, from: ' || !rights.allows("read", place.instance)', to: "" }],
+    killer: scripted(test, "neither a page nor its cursor"),
+  },
+];
