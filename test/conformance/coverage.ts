@@ -25,7 +25,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "GET /v1/autopilot",
   ],
   // They need background work that has failed or is still pending.
-  "apps/node/src/integration/failures.test.ts": [
+  "apps/node/src/integration/failures.long.test.ts": [
     "Machine/Pending",
     "Failure/List",
     "Failure/Retry",
