@@ -3,7 +3,7 @@ import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
 import { pause, within } from "../wait.ts";
 import type { WorkSettings } from "./options.ts";
-import { type Outcome, returned, threw, timedOut, undeliverable } from "./outcome.ts";
+import { type Failed, type Outcome, returned, threw, timedOut, undeliverable } from "./outcome.ts";
 
 /** How long a handler may continue after its signal is aborted. After that, it no longer counts towards the concurrency. */
 export const abortGraceMs = 5_000;
@@ -26,6 +26,7 @@ export class Attempt {
   readonly #abort = new AbortController();
   readonly #deadline: number;
   #isRunning = true;
+  #failureReport: Promise<void> | undefined;
 
   constructor(owner: AttemptOwner, effect: ClaimedEffectReceived) {
     this.#owner = owner;
@@ -33,9 +34,17 @@ export class Attempt {
     this.#deadline = owner.runner.platform.now() + effect.timeoutMs;
   }
 
-  /** Aborts the handler's signal, unless the handler has finished. */
-  abort(why: string, name = "AbortError"): void {
-    if (this.#isRunning) this.#abort.abort(new DOMException(why, name));
+  /** Aborts the handler's signal, unless the handler has finished. The attempt is not reported as failed. */
+  abort(why: string): void {
+    if (this.#isRunning) this.#abort.abort(new DOMException(why, "AbortError"));
+  }
+
+  /** Aborts the handler's signal and reports the attempt as failed, unless the handler has finished or was aborted. */
+  fail(failure: Failed, name = "AbortError"): void {
+    if (!this.#isRunning || this.#abort.signal.aborted) return;
+    this.#abort.abort(new DOMException(failure.message, name));
+    this.#warn(this.#abort.signal.reason);
+    this.#failureReport = this.#report(failure);
   }
 
   /** Resolves when the result is reported or given up. `onIdle` is called if only a slow report remains. Never rejects. */
@@ -44,18 +53,12 @@ export class Attempt {
     const { platform } = runner;
     const handled = this.#handle();
     let waited = await within(platform, handled, this.effect.timeoutMs, this.#abort.signal);
-    let timeoutReport: Promise<void> | undefined;
-    if (waited.kind === "late") {
-      const outcome = timedOut(this.effect.timeoutMs);
-      this.abort(outcome.message, "TimeoutError");
-      this.#warn(this.#abort.signal.reason);
-      timeoutReport = this.#report(outcome);
-    }
+    if (waited.kind === "late") this.fail(timedOut(this.effect.timeoutMs), "TimeoutError");
     if (waited.kind !== "value") waited = await within(platform, handled, abortGraceMs, ended);
     // A late output is still accepted if the effect is pending.
     const outcome = waited.kind === "value" ? waited.value : undefined;
     const timer = platform.setTimeout(onIdle, abortGraceMs);
-    await Promise.all([timeoutReport, outcome && this.#report(outcome)]);
+    await Promise.all([this.#failureReport, outcome && this.#report(outcome)]);
     platform.clear(timer);
   }
 

@@ -43,6 +43,15 @@ export function timedOut(timeoutMs: number): Failed {
   return { kind: "failed", message, code: "EFFECT_TIMEOUT", dataJson: "", permanent: false };
 }
 
+/** The outcome of an attempt whose worker could not renew its lease. */
+export const claimLost: Failed = {
+  kind: "failed",
+  message: "the worker could not reach the cluster, and lost its claim",
+  code: "WORKER_LOST",
+  dataJson: "",
+  permanent: false,
+};
+
 /** The outcome of a handler that threw. It never throws, whatever the value is. */
 export function threw(thrown: unknown): Failed {
   const failed = { kind: "failed", code: "", dataJson: "", permanent: false } as const;

@@ -9,6 +9,7 @@ import type { Timer } from "../platform.ts";
 import { pause, within } from "../wait.ts";
 import { Attempt, type AttemptOwner, abortGraceMs } from "./attempt.ts";
 import { type WorkSettings, countMax } from "./options.ts";
+import { claimLost } from "./outcome.ts";
 
 /** Runs the effects of one state machine until it, or its client, is closed. */
 export interface Worker extends AsyncDisposable {
@@ -28,6 +29,14 @@ const pauseMsMax = 5_000;
 const closingMs = 2_000;
 /** The fraction of the TTL that remains on the lease when a poll returns. */
 const safeShare = 0.9;
+
+const openWorkers = new WeakMap<Runner, Set<Worker>>();
+
+/** Closes the workers of a client. Returns undefined if it has none. */
+export function closeWorkers(runner: Runner): Promise<unknown> | undefined {
+  const workers = [...(openWorkers.get(runner) ?? [])];
+  return workers.length === 0 ? undefined : Promise.all(workers.map((worker) => worker.close()));
+}
 
 /** See {@link Worker}. One loop polls for effects, renews the worker's lease and learns of cancellations (R34). */
 export class PollingWorker implements Worker {
@@ -61,6 +70,7 @@ export class PollingWorker implements Worker {
     this.#forgetClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
     if (settings.signal?.aborted === true) this.#end("the worker was closed");
     else if (settings.signal !== undefined) onAbort(settings.signal, this.#onAbort);
+    if (!this.#ended.signal.aborted) openWorkers.set(runner, (openWorkers.get(runner) ?? new Set<Worker>()).add(this));
     this.#polling = this.#pollUntilEnded();
   }
 
@@ -70,7 +80,7 @@ export class PollingWorker implements Worker {
     if (typeof graceMs !== "number" || !(graceMs >= 0 && graceMs <= timeoutMsMax)) {
       throw invalid(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);
     }
-    await (this.#closed ??= this.#shutDown(graceMs));
+    await (this.#closed ??= this.#shutDown(graceMs).finally(() => openWorkers.get(this.#runner)?.delete(this)));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -154,7 +164,7 @@ export class PollingWorker implements Worker {
     platform.clear(this.#expiry);
     if (this.#held.size === 0 || this.#ended.signal.aborted) return;
     this.#expiry = platform.setTimeout(() => {
-      for (const attempt of this.#held) attempt.abort("the worker could not reach the cluster, and lost its claim");
+      for (const attempt of this.#held) attempt.fail(claimLost);
     }, safeShare * this.#settings.ttlMs);
   }
 

@@ -39,6 +39,7 @@ export class StandbyCluster {
     made.cluster = await VirtualCluster.of(voters, {
       ...options,
       optionsOf: (name) => ({
+        ...options.optionsOf?.(name),
         token: made.token,
         connect: (url) => ({ ready: Promise.resolve(made.#connect(name, url)), cancel: () => {} }),
       }),

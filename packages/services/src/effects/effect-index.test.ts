@@ -1,0 +1,59 @@
+import { expect, it, vi } from "vitest";
+import { Rights, allRights } from "../auth/rights.ts";
+import { MovedClock } from "../base/manual-clock.test-support.ts";
+import { realRandom } from "../testing/platform.test-support.ts";
+import { EffectIndex } from "./effect-index.ts";
+
+function indexOf() {
+  const [clock, workCounters] = [new MovedClock(), { effectsPending: 0 }];
+  const index = new EffectIndex({ clock, random: realRandom, workCounters, leaseExpiry: { tracks: () => true } });
+  const store = (id: string, isOwn = true): void => {
+    const tag = JSON.stringify({ effects: [{ id, type: "mail", attempt: 0, at: 0 }] });
+    index.stored(`machine/job/${id}`, { tag }, isOwn);
+  };
+  const take = (rights: Rights, count: number): string[] =>
+    index.ready.take(index.ready.queuesFor("job", ["mail"], rights), count, Infinity).map(({ register }) => register);
+  return { clock, workCounters, index, store, take };
+}
+
+it("does not scan the effects that a worker may not run in each of its polls", () => {
+  const { store, take } = indexOf();
+  for (let id = 0; id < 1_000; id++) store(`other/${id}`);
+  const rights = new Rights([{ right: "execute", on: "machine/job/mine/", isPrefix: true }]);
+  expect(take(rights, 10)).toEqual([]);
+  const allows = vi.spyOn(rights, "allows");
+  store("mine/1");
+  expect([take(rights, 10), take(rights, 10)]).toEqual([["machine/job/mine/1"], []]);
+  expect(allows.mock.calls.length).toBeLessThan(5);
+});
+
+it("keeps the place of an instance that is written again, and lets the last writer go first", async () => {
+  const { clock, store, take } = indexOf();
+  store("elsewhere", false);
+  for (const id of ["1", "2", "1"]) {
+    store(id);
+    await clock.move(1);
+  }
+  expect(take(allRights, 10)).toEqual(["machine/job/1", "machine/job/2"]);
+  await clock.move(300);
+  expect(take(allRights, 10)).toEqual(["machine/job/elsewhere"]);
+});
+
+it("ignores the result of a read if the store has reported a write meanwhile", () => {
+  const { index, store, workCounters } = indexOf();
+  const record = index.observe("machine/job/1");
+  store("1");
+  record(undefined, false);
+  expect(workCounters.effectsPending).toBe(1);
+});
+
+it("sets no timer once the last effect has finished", async () => {
+  const { clock, index, store } = indexOf();
+  store("1");
+  index.stored("machine/job/1", undefined, true);
+  await clock.move(2_000);
+  const after = vi.spyOn(clock, "after");
+  index.stored("machine/job/2", { tag: '{"version":2}' }, true);
+  await clock.move(10_000);
+  expect(after).not.toHaveBeenCalled();
+});
