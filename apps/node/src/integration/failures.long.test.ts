@@ -209,6 +209,7 @@ it.each([
   ["discard", "x", "--machine", "m"],
   ["list", "--id", "a"],
   ["list", "--kind", "x"],
+  ["list", "--json", "-w", "table"],
 ])("rejects the arguments of quorate failures (%#)", async (...argv) => {
   expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
 });

@@ -4,7 +4,14 @@ import { type Change, type Contents, type Current, OperationError, type Resoluti
 import { agreedTime } from "../base/agreed-time.ts";
 import { readRegister } from "../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type InstanceWrite, type Tag, isSameAlarm, parseTag, retagged } from "../transitions/tag.ts";
+import {
+  type InstanceWrite,
+  type PendingMessage,
+  type Tag,
+  isSameAlarm,
+  parseTag,
+  retagged,
+} from "../transitions/tag.ts";
 import { workExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type FailureCause, type StoredFailure, decodeFailure, encodeFailure } from "./content.ts";
 import { failureIdOf, failureRegister, placeOf } from "./failure-id.ts";
@@ -23,11 +30,36 @@ export async function recordFailure(
   node: MachineContext,
   register: string,
   work: FailedWork,
-  { reason, message, code }: FailureCause,
+  cause: FailureCause,
   deadline: number,
 ): Promise<boolean> {
   const slot =
-    work.kind === "alarm" ? alarmSlot(node, register, work.alarm.name) : await nextSlot(node, register, deadline);
+    work.kind === "alarm"
+      ? alarmSlot(node, register, work.alarm.name)
+      : orderedSlot(node, await readRegister(node, register, deadline), 0);
+  return await record(node, { register, slot, deadline }, work, cause);
+}
+
+/** Like {@link recordFailure} for several messages of one sender. They are stored concurrently, but listed in order. */
+export function recordFailedMessages(
+  node: MachineContext,
+  register: string,
+  failures: readonly (readonly [PendingMessage, FailureCause])[],
+  deadline: number,
+): readonly Promise<boolean>[] {
+  let reading: Promise<Current | undefined> | undefined;
+  return failures.map(async ([message, cause], index) => {
+    const slot = orderedSlot(node, await (reading ??= readRegister(node, register, deadline)), index);
+    return await record(node, { register, slot, deadline }, { kind: "message", message }, cause);
+  });
+}
+
+async function record(
+  node: MachineContext,
+  { register, slot, deadline }: Omit<Move, "target"> & { readonly slot: string },
+  work: FailedWork,
+  { reason, message, code }: FailureCause,
+): Promise<boolean> {
   const target = failureRegister(register, work.kind, slot);
   const cause = {
     reason,
@@ -142,9 +174,10 @@ function alarmSlot({ failureIndex }: MachineContext, register: string, name: str
 }
 
 /** A unique slot. It starts with the version of the instance, so that failures are listed in the order they occurred. */
-async function nextSlot(node: MachineContext, register: string, deadline: number): Promise<string> {
-  const version = (await readRegister(node, register, deadline))?.version ?? 0;
-  return version.toString(36).padStart(7, "0") + randomText(node);
+function orderedSlot(node: MachineContext, instance: Current | undefined, index: number): string {
+  return (
+    (instance?.version ?? 0).toString(36).padStart(7, "0") + index.toString(36).padStart(2, "0") + randomText(node)
+  );
 }
 
 function randomText({ random }: MachineContext): string {

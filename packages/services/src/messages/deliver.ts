@@ -2,7 +2,7 @@ import { type Change, type Clock, type Contents, OperationError } from "@quorate
 import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
-import { recordFailure } from "../failures/record.ts";
+import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
 import { type PendingMessage, parseTag } from "../transitions/tag.ts";
@@ -211,11 +211,7 @@ export class BatchDelivery {
   async #fail(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
     const node = this.#node;
     const deadline = node.clock.now() + node.requestTimeoutMs;
-    const results = await Promise.allSettled(
-      failures.map(([message, cause]) =>
-        recordFailure(node, route.sender, { kind: "message", message }, cause, deadline),
-      ),
-    );
+    const results = await Promise.allSettled(recordFailedMessages(node, route.sender, failures, deadline));
     this.#hooks.routes.cache(route, []);
     const failed = results.find((result) => result.status === "rejected");
     const hasProgressed = results.some((result) => result.status === "fulfilled" && result.value);

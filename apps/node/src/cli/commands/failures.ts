@@ -39,10 +39,12 @@ function withFilter(command: Command): Command {
     .option("--machine <name>", "only the failures of this state machine")
     .option("--id <id>", "only the failures of this instance; requires --machine")
     .addOption(new Option("--kind <kind>", "only the failures of this kind").choices(["alarm", "message", "effect"]))
-    .addOption(new Option("--json", "the same as -w json").conflicts("writeOut").implies({ writeOut: "json" }));
+    .addOption(new Option("--json", "the same as -w json").implies({ writeOut: "json" }));
 }
 
-function filterOf(command: Command, { machine, id, kind, limit }: Filter): ListFailuresOptions {
+function filterOf(command: Command, { machine, id, kind, limit, json }: Filter): ListFailuresOptions {
+  const writeOut = String(command.getOptionValue("writeOut"));
+  if (json === true && writeOut !== "json") usageError(command, `--json cannot be used with --write-out ${writeOut}`);
   if (id !== undefined && machine === undefined) usageError(command, "--id requires --machine");
   return { machine, id, kind, limit };
 }
