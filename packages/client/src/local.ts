@@ -1,6 +1,7 @@
 import { type Client, clientOf } from "./client.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import type { Transport } from "./connection/transport.ts";
+import { closeWorkers } from "./effects/worker.ts";
 import { type LocalNode, LocalOperator } from "./operations/local.ts";
 import { Runner } from "./operations/runner.ts";
 import type { Encryption } from "./tls/renewal.ts";
@@ -20,6 +21,8 @@ export type { Target, Told } from "./watching/source.ts";
 /** A client of an embedded node, with the controls that the node's owner needs. */
 export interface LocalConnection {
   readonly client: Client;
+  /** Closes the client's workers. Returns undefined if there are none. */
+  closeWorkers(): Promise<unknown> | undefined;
   /** Stops accepting new operations. Resolves when those in flight have finished. */
   drain(): Promise<void>;
   /**
@@ -67,5 +70,10 @@ export function connectWith(transport: Transport, options: TransportOptions): Tr
 }
 
 function connectionOf(runner: Runner, client: Client): LocalConnection {
-  return { client, drain: () => runner.drain(), close: (failure) => runner.close(failure) };
+  return {
+    client,
+    closeWorkers: () => closeWorkers(runner),
+    drain: () => runner.drain(),
+    close: (failure) => runner.close(failure),
+  };
 }

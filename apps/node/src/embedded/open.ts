@@ -131,6 +131,9 @@ function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }
   });
   const close = async (given?: CloseOptions): Promise<void> => {
     const isLeaving = leaves(given);
+    // Workers need the node to return their claims. Without any, new calls are rejected before this function yields.
+    const workers = connection.closeWorkers();
+    if (workers !== undefined) await workers;
     ending.begun = connection.drain();
     exits.stop(isLeaving);
     await closed;

@@ -44,11 +44,13 @@ export function jsonBody<Fields extends v.ObjectEntries>(
 
 function describe({ path, type, expected, received }: v.BaseIssue<unknown>): string {
   if (path === undefined) return `the request body must be a JSON object, got ${cutText(received, 100)}`;
-  const field = JSON.stringify(cutText(String(path[0].key), 100));
+  const field = JSON.stringify(cutText(path.map(({ key }) => String(key)).join("."), 100));
+  if (type === "strict_object" && expected === "Object")
+    return `${field} must be an object, got ${cutText(received, 100)}`;
   if (type === "strict_object") return `${field} is ${expected === "never" ? "not a known field" : "required"}`;
   const bound = type === "min_value" ? "at least" : "at most";
   const requirement = type.endsWith("_value")
     ? `${bound} ${expected?.slice(2)}`
-    : `${type === "integer" ? "an" : "a"} ${type}`;
+    : `${type === "integer" || type === "array" ? "an" : "a"} ${type}`;
   return `${field} must be ${requirement}, got ${cutText(received, 100)}`;
 }

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
@@ -20,24 +21,72 @@ const order = defineMachine({
   },
 });
 
-it("runs an effect with the worker of an embedded node", async () => {
+/** Returns a function that opens a node, always on the same directory. */
+async function opener() {
   const dir = await mkdtemp(join(tmpdir(), "quorate-effects-"));
   onTestFinished(() => rm(dir, { recursive: true }));
-  await using db = await open({ name: "a", dir, listen: "http://127.0.0.1:0", machines: [order] });
-  const errors: unknown[] = [];
-  await using _ = db.work(
+  const [listen, http] = ["http://127.0.0.1:0", "http://127.0.0.1:0"];
+  return () => open({ name: "a", dir, listen, http, machines: [order] });
+}
+
+it("serves a worker over gRPC, which finishes its effect within the grace period of close", async () => {
+  await using db = await (await opener())();
+  const client = connect({ endpoints: [db.url] });
+  onTestFinished(() => client.close());
+  const [errors, started, finish] = [[] as unknown[], Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const worker = client.work(
     order,
     {
-      email(input, { attempt }) {
+      async email(input, { attempt, signal }) {
         if (attempt === 1) throw new Error("connection refused");
+        started.resolve();
+        await finish.promise;
+        signal.throwIfAborted();
         return input;
       },
     },
     { onError: (error) => errors.push(error) },
   );
   await db.machine(order, "1").execute("place");
-  await expect
-    .poll(async () => (await db.machine(order, "1").get()).state, { timeout: 10_000 })
-    .toEqual([{ order: "1" }]);
+  await started.promise;
+  const closed = worker.close({ graceMs: 20_000 });
+  await db.machine(order, "2").execute("place");
+  finish.resolve();
+  await closed;
+  expect((await db.machine(order, "1").get()).state).toEqual([{ order: "1" }]);
+  expect((await db.pending(order, "2")).effects).toMatchObject([{ attempt: 0 }]);
   expect(errors).toEqual([new Error("connection refused")]);
+});
+
+it("returns the claims of an embedded worker when its node closes, and serves a worker over REST", async () => {
+  const start = await opener();
+  const first = await start();
+  const started = Promise.withResolvers<void>();
+  first.work(order, {
+    email: (_, { signal }) =>
+      new Promise((_resolve, reject) => {
+        signal.addEventListener("abort", () => reject(signal.reason as Error));
+        started.resolve();
+      }),
+  });
+  await first.machine(order, "a/1").execute("place");
+  await started.promise;
+  await first.close();
+
+  await using db = await start();
+  const post = async (call: string, body: object) => {
+    const response = await fetch(`${db.httpUrl}/v1/effects/order/${call}`, {
+      method: "POST",
+      body: JSON.stringify(body),
+    });
+    return (await response.json()) as { effects: [{ id: string; effectId: string; claim: string }] };
+  };
+  const [one] = (await post("poll", { types: ["email"] })).effects;
+  expect(one).toMatchObject({ id: "a/1", name: "mail", input: { order: "a/1" }, attempt: 1 });
+  expect(await post("fail", { id: one.id, claim: one.claim, message: "busy" })).toEqual({ accepted: true });
+  const [{ id, effectId }] = (await post("poll", { types: ["email"] })).effects;
+  for (const accepted of [true, false])
+    expect(await post("complete", { id, effectId, output: 7 })).toEqual({ accepted });
+  expect((await db.machine(order, id).get()).state).toEqual([7]);
+  expect(JSON.stringify(await post("poll", { types: "email" }))).toContain('\\"types\\" must be an array');
 });

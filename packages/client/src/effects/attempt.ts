@@ -27,8 +27,15 @@ export class Attempt {
   readonly #deadline: number;
   #isRunning = true;
   #failureReport: Promise<void> | undefined;
+  /** The handler's successful result. */
+  #done: Outcome | undefined;
 
-  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived) {
+  /**
+   * `earlier` is a previous attempt of the effect in this worker. If it has succeeded, its report was too late to prevent
+   * this attempt, and is repeated instead of the handler.
+   */
+  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived, earlier: Attempt | undefined) {
+    if (earlier !== undefined && earlier.effect.attempt < effect.attempt) this.#done = earlier.#done;
     this.#owner = owner;
     this.effect = effect;
     this.#deadline = owner.runner.platform.now() + effect.timeoutMs;
@@ -51,7 +58,7 @@ export class Attempt {
   async run(onIdle: () => void): Promise<void> {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
-    const handled = this.#handle();
+    const handled = this.#done === undefined ? this.#handle() : Promise.resolve(this.#done);
     let waited = await within(platform, handled, this.effect.timeoutMs, this.#abort.signal);
     if (waited.kind === "late") this.fail(timedOut(this.effect.timeoutMs), "TimeoutError");
     if (waited.kind !== "value") waited = await within(platform, handled, abortGraceMs, ended);
@@ -78,7 +85,8 @@ export class Attempt {
       this.#isRunning = false;
     }
     try {
-      return returned(usesOutput ? output : undefined);
+      this.#done = returned(usesOutput ? output : undefined);
+      return this.#done;
     } catch (error) {
       this.#warn(error);
       return undeliverable(error);

@@ -144,10 +144,11 @@ export class PollingWorker implements Worker {
     }
     const endsAt = this.#held.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
     const wait = { name: "effect poll", method: services.Effect.Poll, request: this.#request(limit), endsAt };
+    const earlier = new Map([...this.#attempts.values()].map(({ attempt }) => [attempt.effect.effectId, attempt]));
     const { effects, cancelled } = await waitOnNode(this.#runner, wait, { signal });
     if (this.#ended.signal.aborted) return;
     for (const claim of cancelled) this.#drop(this.#attempts.get(claim)?.attempt, "the effect was cancelled");
-    if (!this.#isClosing) for (const effect of effects) this.#start(effect);
+    if (!this.#isClosing) for (const effect of effects) this.#start(effect, earlier.get(effect.effectId));
     this.#renewed();
   }
 
@@ -172,8 +173,8 @@ export class PollingWorker implements Worker {
     if (attempt !== undefined && this.#held.delete(attempt)) attempt.abort(why);
   }
 
-  #start(effect: ClaimedEffectReceived): void {
-    const attempt = new Attempt(this.#owner, effect);
+  #start(effect: ClaimedEffectReceived, earlier: Attempt | undefined): void {
+    const attempt = new Attempt(this.#owner, effect, earlier);
     const freeSlot = (): void => {
       this.#active.delete(attempt);
       if (this.#isWaitingForSlot && !this.#isClosing) this.#interrupt.abort();

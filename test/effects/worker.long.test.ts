@@ -1,0 +1,212 @@
+import type { WorkOptions } from "@quorate/client";
+import { type AnyHandlers, type Effect, defineMachine, reject } from "@quorate/machine";
+import { testCluster } from "@quorate/testing";
+import { expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
+
+const job = defineMachine({
+  name: "job",
+  initial: [] as unknown[],
+  transitions: {
+    start: { input: z.any(), apply: (state, effects) => ({ state, effects }) },
+    note: { internal: true, input: z.unknown(), apply: (state, input) => ({ state: [...state, input ?? "nothing"] }) },
+  },
+  handlers: { greet: (name: string) => `hello ${name}` },
+});
+
+const hour = { timeoutMs: 3_600_000 };
+const once = { retry: { attempts: 1 } };
+
+async function setUp() {
+  const cluster = await testCluster({ machines: [job] });
+  onTestFinished(() => cluster.close());
+  const { client } = cluster;
+  const errors: unknown[] = [];
+  const onError = (error: unknown): number => errors.push(error);
+  /** The reasons for which handlers of the type `wait` were aborted. */
+  const aborts: string[] = [];
+  const wait: AnyHandlers[string] = (_, { signal }) =>
+    new Promise((_resolve, fail) => {
+      signal.addEventListener("abort", () => {
+        aborts.push(String(signal.reason));
+        fail(signal.reason as Error);
+      });
+    });
+  return {
+    cluster,
+    errors,
+    aborts,
+    work: (handlers: AnyHandlers = { wait }, options: WorkOptions = {}) =>
+      client.work(job, handlers, { onError, ...options }),
+    start: (id: string, effect: Effect | null) =>
+      client.machine("job", id).execute("start", { x: effect && { onDone: "note", onError: "note", ...effect } }),
+    state: async (id: string) => (await client.machine(job, id).get()).state,
+  };
+}
+
+it("runs the handlers of the definition, unless the worker replaces them", async () => {
+  const { cluster, work, start, state } = await setUp();
+  const worker = work({ nothing: () => {} });
+  await Promise.all([start("1", { type: "greet", input: "ann" }), start("2", { type: "nothing" })]);
+  await cluster.settle();
+  await worker.close();
+  work({ greet: (_, { id, attempt }) => [id, attempt] });
+  await start("1", { type: "greet" });
+  await cluster.settle();
+  expect([await state("1"), await state("2")]).toEqual([["hello ann", ["1", 1]], ["nothing"]]);
+});
+
+it("runs no more handlers than its concurrency, and refills a slot promptly", async () => {
+  const { cluster, work, start } = await setUp();
+  await Promise.all(Array.from({ length: 30 }, (_, id) => start(String(id), { type: "slow" })));
+  let [running, most, runs] = [0, 0, 0];
+  const slow = async (): Promise<void> => {
+    most = Math.max(most, ++running);
+    await cluster.sleep(1_000);
+    [running, runs] = [running - 1, runs + 1];
+  };
+  const startedAt = cluster.now;
+  work({ slow }, { concurrency: 3 });
+  await cluster.settle();
+  expect([most, runs]).toEqual([3, 30]);
+  expect(cluster.now - startedAt).toBeLessThan(12_000);
+});
+
+it("passes what a handler throws to onError of the worker and of the effect", async () => {
+  const { cluster, work, start, state, errors } = await setUp();
+  const circular: Record<string, unknown> = {};
+  circular["self"] = circular;
+  const thrown: Record<string, () => unknown> = {
+    error: () => Object.assign(new RangeError("too far"), { code: "E_FAR", km: 3, circular, big: "x".repeat(20_000) }),
+    text: () => "plain",
+    rejection: () => reject("DECLINED", { bank: 1 }),
+    unprintable: () => Object.assign(Object.create(null) as object, { circular }),
+  };
+  work({
+    fail(kind: string) {
+      throw thrown[kind]?.();
+    },
+  });
+  for (const id of Object.keys(thrown)) await start(id, { type: "fail", input: id, retry: { attempts: 2 } });
+  await cluster.settle();
+  expect((await Promise.all(Object.keys(thrown).map(state))).flat()).toEqual([
+    { message: "too far", code: "E_FAR", attempts: 2, data: { name: "RangeError", code: "E_FAR", km: 3 } },
+    { message: "plain", attempts: 2, data: "plain" },
+    { message: "DECLINED", code: "DECLINED", attempts: 1, data: expect.objectContaining({ details: { bank: 1 } }) },
+    { message: "the handler threw a value that cannot be described", attempts: 2 },
+  ]);
+  expect(errors).toHaveLength(7);
+});
+
+it("fails an effect whose output is not JSON or too large, unless no transition takes it", async () => {
+  const { cluster, work, start, state } = await setUp();
+  work({ date: () => ({ at: new Date(0) }), large: () => "x".repeat(200_000) });
+  await start("1", { type: "date" });
+  await start("2", { type: "large" });
+  await start("3", { type: "date", onDone: undefined });
+  await cluster.settle();
+  expect(await Promise.all(["1", "2", "3"].map(state))).toMatchObject([
+    [{ code: "INVALID_OUTPUT", attempts: 1, message: expect.stringContaining("output.at") }],
+    [{ code: "INVALID_OUTPUT", attempts: 1, message: expect.stringContaining("at most 131072 bytes") }],
+    [],
+  ]);
+});
+
+it("aborts the signal on timeout and on cancellation, also without a free slot", async () => {
+  const { cluster, work, start, state, aborts } = await setUp();
+  work(undefined, { concurrency: 1 });
+  await start("1", { type: "wait", timeoutMs: 2_000, ...once });
+  await cluster.settle();
+  await start("2", { type: "wait", ...hour });
+  await cluster.advance("1s");
+  await start("2", null);
+  await cluster.advance(500);
+  expect(aborts).toEqual(["TimeoutError: the attempt timed out after 2000 ms", "AbortError: the effect was cancelled"]);
+  expect([await state("1"), await state("2")]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
+});
+
+it("frees the slot of a handler that ignores its signal", async () => {
+  const { cluster, work, start, state } = await setUp();
+  work({ hang: (_, { attempt }) => (attempt === 1 ? cluster.sleep("1h") : "done") }, { concurrency: 1 });
+  await start("1", { type: "hang", timeoutMs: 1_000 });
+  await cluster.advance("10s");
+  expect(await state("1")).toEqual(["done"]);
+});
+
+it("keeps its claim on a long effect while nodes restart", async () => {
+  const { cluster, work, start, state } = await setUp();
+  work({ long: (_, { attempt, signal }) => cluster.sleep("3m").then(() => [attempt, signal.aborted]) });
+  await start("1", { type: "long", ...hour });
+  for (const node of cluster.nodes) {
+    cluster.crash(node);
+    await cluster.advance("15s");
+    cluster.restart(node);
+    await cluster.advance("5s");
+    cluster.partition(node);
+    await cluster.advance("15s");
+    cluster.heal();
+    await cluster.advance("5s");
+  }
+  await cluster.settle();
+  expect(await state("1")).toEqual([[1, false]]);
+});
+
+it("aborts a handler whose worker is cut off, before another worker gets the effect", async () => {
+  const { cluster, work, start, state, aborts } = await setUp();
+  const worker = work();
+  await start("1", { type: "wait", ...hour });
+  await cluster.advance("5s");
+  cluster.partition(worker);
+  work({ wait: (_, { attempt }) => [attempt, aborts.length] });
+  await cluster.advance("12s");
+  expect(await state("1")).toEqual([[2, 1]]);
+});
+
+it("reports a result after an outage instead of running the effect again", async () => {
+  const { cluster, work, start, state } = await setUp();
+  let runs = 0;
+  const worker = work({ slow: () => cluster.sleep("2s").then(() => ++runs) });
+  await start("1", { type: "slow" });
+  await cluster.sleep("1s");
+  cluster.partition(worker);
+  await cluster.advance("20s");
+  cluster.heal();
+  await cluster.settle();
+  await cluster.advance("10s");
+  expect([await state("1"), runs]).toEqual([[1], 1]);
+});
+
+it("returns its effects without using up an attempt when it is closed or its signal is aborted", async () => {
+  const { cluster, work, start, state, aborts, errors } = await setUp();
+  await start("1", { type: "wait", ...hour, ...once });
+  const worker = work();
+  await cluster.advance("1s");
+  await worker.close();
+  const stop = new AbortController();
+  work(undefined, { signal: stop.signal });
+  await cluster.advance("1s");
+  stop.abort();
+  work({ wait: (_, { attempt }) => attempt });
+  await cluster.advance("1s");
+  expect([await state("1"), aborts.length, errors]).toEqual([[1], 2, []]);
+});
+
+it("reports an unknown machine and keeps trying, even if onError throws", async () => {
+  const { cluster, errors } = await setUp();
+  const onError = (error: unknown): void => {
+    if (errors.push(error) === 1) throw new Error("a mistake in onError");
+  };
+  cluster.client.work("other", { greet: () => {} }, { onError });
+  await cluster.advance("2s");
+  expect(errors.slice(0, 2)).toMatchObject([{ reason: "UNKNOWN_MACHINE" }, { reason: "UNKNOWN_MACHINE" }]);
+  expect(errors.length).toBeLessThan(10);
+});
+
+it("rejects invalid arguments", async () => {
+  const { cluster, work } = await setUp();
+  expect(() => work({}, { concurrency: 0 })).toThrow("concurrency must be an integer between 1 and 1000, got 0");
+  expect(() => work({}, { ttlMs: 10 })).toThrow("ttlMs must be an integer between 1000 and 86400000, got 10");
+  expect(() => work({}, { limit: 1 } as WorkOptions)).toThrow("unknown option limit");
+  expect(() => work({ greet: 1 as never })).toThrow('the handler for "greet" must be a function, got number');
+  expect(() => cluster.client.work("job", {})).toThrow("a worker needs a handler");
+});
