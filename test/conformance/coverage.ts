@@ -37,7 +37,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   ],
   "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
-  "apps/node/src/integration/effects.test.ts": [
+  "apps/node/src/integration/effects.long.test.ts": [
     "Effect/Poll",
     "Effect/Complete",
     "Effect/Fail",

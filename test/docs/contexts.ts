@@ -181,6 +181,12 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "election.observe": { until: "undefined" },
     },
   },
+  "docs/guides/actors.md": {
+    programs: ["jq"],
+    blocks: {
+      "/v1/effects/signup/poll": { before: "start_node --machines signup.ts", prints: /sent as receipt 1/ },
+    },
+  },
   "docs/guides/machines.md": {
     blocks: {
       "quorate execute": { before: "start_node --machines counter.ts", prints: /2\n$/ },
