@@ -3,6 +3,8 @@ import { useEffect, useReducer } from "preact/hooks";
 import { AutopilotPanel } from "./AutopilotPanel.tsx";
 import { ChangePanel } from "./ChangePanel.tsx";
 import { Facts } from "./Facts.tsx";
+import { FailuresPanel } from "./FailuresPanel.tsx";
+import { InstancesPanel } from "./InstancesPanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
 import { lookAt } from "./node-api.ts";
 import { PlotsPanel } from "./PlotsPanel.tsx";
@@ -16,7 +18,7 @@ import "./live.css";
 const everyMs = 1_000;
 const deadlineMs = 3_000;
 
-/** A read-only view of the cluster from one node. `base` is the URL prefix of the node's REST API. */
+/** A view of the cluster from one node. `base` is the URL prefix of the node's REST API. */
 export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Element {
   const [state, tell] = useReducer(afterEvent, initialState);
   useEffect(() => {
@@ -39,7 +41,7 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
       <header class="live-head">
         <h1>{status === undefined ? words.title : words.titleOf(status.name)}</h1>
         <p class="live-note">
-          {words.readOnly} {words.otherNodes}
+          {words.viewpoint} {words.otherNodes}
         </p>
       </header>
       <Notices state={state} />
@@ -51,6 +53,12 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
             <ChangePanel state={state} />
           </div>
           <MembersPanel state={state} />
+          {status !== undefined && status.machines.length > 0 && (
+            <>
+              <InstancesPanel base={base} machines={status.machines} />
+              <FailuresPanel base={base} machines={status.machines} />
+            </>
+          )}
           <PlotsPanel track={state.track} />
           {status !== undefined && <RegistersPanel base={base} status={status} />}
         </div>

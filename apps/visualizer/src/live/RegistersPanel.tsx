@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Button, Panel } from "../ui/controls.tsx";
+import { PrefixField, TableHead } from "./list-controls.tsx";
 import { type Answer, type NodeStatus, type RegisterPage, type RegistersQuery, registersAt } from "./node-api.ts";
 import { browserHost, startPolling } from "./polling.ts";
 import { type RegisterRow, registerRow } from "./views.ts";
@@ -47,13 +48,13 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
       <div class="live-pages">
         <span>{text.page(query.after)}</span>
         <Button
-          label={text.first}
-          reason={query.after === undefined ? text.isFirst : undefined}
+          label={words.pages.first}
+          reason={query.after === undefined ? words.pages.isFirst : undefined}
           onPress={() => setQuery({ ...query, after: undefined })}
         />
         <Button
-          label={text.next}
-          reason={next === undefined ? text.isLast : undefined}
+          label={words.pages.next}
+          reason={next === undefined ? words.pages.isLast : undefined}
           onPress={() => setQuery({ ...query, after: next })}
         />
       </div>
@@ -71,20 +72,14 @@ function QueryForm({
   const { registers: text } = words;
   return (
     <form class="live-query" onSubmit={(event) => event.preventDefault()}>
+      <PrefixField
+        label={text.prefix}
+        value={query.prefix}
+        hint={text.prefixHint}
+        onValue={(prefix) => onQuery({ ...query, prefix, after: undefined })}
+      />
       <label class="field">
-        {text.prefix}
-        <input
-          type="search"
-          value={query.prefix}
-          placeholder={text.prefixHint}
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck={false}
-          onInput={({ currentTarget: { value } }) => onQuery({ ...query, prefix: value, after: undefined })}
-        />
-      </label>
-      <label class="field">
-        {text.limit}
+        {words.pages.limit}
         <select
           value={query.limit}
           onChange={({ currentTarget: { value } }) => onQuery({ ...query, limit: Number(value) })}
@@ -104,15 +99,7 @@ function RegisterTable({ rows }: { readonly rows: readonly RegisterRow[] }): JSX
   const { registers: text } = words;
   return (
     <table role="table" class="live-table" aria-label={text.title}>
-      <thead role="rowgroup">
-        <tr role="row">
-          {[text.key, text.kind, text.version, text.promised, text.accepted, text.size].map((name) => (
-            <th key={name} scope="col" role="columnheader">
-              {name}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead names={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]} />
       <tbody role="rowgroup">
         {rows.map(({ key, kind, note, version, promised, accepted, size }) => (
           <tr role="row" key={key}>

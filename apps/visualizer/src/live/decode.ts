@@ -13,6 +13,8 @@ export interface Fields {
   number(name: string): number;
   numberOrNull(name: string): number | null;
   flag(name: string): boolean;
+  /** Any JSON value; undefined if the field is absent. */
+  json(name: string): unknown;
   /** Whether the field is present and not null. */
   has(name: string): boolean;
   texts(name: string): readonly string[];
@@ -37,6 +39,7 @@ export function fieldsOf(value: unknown, path = "the response"): Fields {
     number: (name) => typed(name, isNumber, "number"),
     numberOrNull: (name) => typed(name, orNull(isNumber), "number"),
     flag: (name) => typed(name, (field) => typeof field === "boolean", "boolean"),
+    json: (name) => record[name],
     has: (name) => record[name] !== undefined && record[name] !== null,
     texts: (name) => typed(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
     fields: (name) => fieldsOf(record[name], name),

@@ -33,6 +33,20 @@ export function span(ms: number): string {
   return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`;
 }
 
+/** A time relative to now, such as "in 5 min" or "3 h ago". */
+export function relativeTime(inMs: number): string {
+  const ms = Math.abs(inMs);
+  const hours = Math.floor(ms / 3_600_000);
+  const text = hours < 2 ? span(ms) : hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
+  return inMs > 0 ? `in ${text}` : `${text} ago`;
+}
+
+/** A value as JSON, truncated to `lengthMax` characters. Undefined becomes the empty string. */
+export function jsonText(value: unknown, lengthMax: number, indent = 0): string {
+  const text = JSON.stringify(value, undefined, indent) ?? "";
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, "")}…`;
+}
+
 /** A prefix of a long id. */
 export function shortId(id: string): string {
   return id.length <= 10 ? id : `${id.slice(0, 8)}…`;

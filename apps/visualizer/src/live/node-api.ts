@@ -148,12 +148,14 @@ export function autopilotAt(base: string, signal: AbortSignal): Promise<Answer<A
   return ask(`${base}v1/autopilot`, signal, async (response) => autopilotIn(fieldsOf(await jsonOf(response))));
 }
 
-async function ask<Value>(
+/** Sends one request, and decodes its response with `read`. Rejects as {@link lookAt} does. */
+export async function ask<Value>(
   url: string,
   signal: AbortSignal,
   read: (response: Response) => Promise<Value>,
+  method = "GET",
 ): Promise<Answer<Value>> {
-  const response = await fetch(url, { signal, cache: "no-store", redirect: "error" });
+  const response = await fetch(url, { method, signal, cache: "no-store", redirect: "error" });
   if (response.ok) return { kind: "ok", value: await read(response) };
   if (response.headers.get("content-type") !== "application/problem+json") {
     throw new StrangeAnswer(`${url} returned status ${response.status} with a body that is not a quorate response`);
@@ -162,7 +164,8 @@ async function ask<Value>(
   return { kind: "refused", reason: problem.text("reason"), detail: problem.text("detail") };
 }
 
-async function jsonOf(response: Response): Promise<unknown> {
+/** Parses the body. Throws {@link StrangeAnswer} if it is not JSON. */
+export async function jsonOf(response: Response): Promise<unknown> {
   try {
     return await response.json();
   } catch (error) {
@@ -249,7 +252,8 @@ function autopilotIn(fields: Fields): AutopilotStatus {
   };
 }
 
-function optionalText(fields: Fields, name: string): string | undefined {
+/** A string field that may be absent or null. */
+export function optionalText(fields: Fields, name: string): string | undefined {
   return fields.has(name) ? fields.text(name) : undefined;
 }
 

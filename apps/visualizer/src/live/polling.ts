@@ -13,6 +13,8 @@ export interface PollingOptions<Result> {
   readonly host: PollingHost;
   /** The interval between the starts of two requests. */
   readonly everyMs: number;
+  /** The minimum pause after a request, as a multiple of its latency. Default: 0. */
+  readonly pauseFactor?: number;
   /** The timeout of one request. */
   readonly deadlineMs: number;
   readonly ask: (signal: AbortSignal) => Promise<Result>;
@@ -26,9 +28,11 @@ export interface Polling {
   stop(): void;
 }
 
+const pauseMsMax = 10_000;
+
 /** Polls repeatedly, one request at a time, while the page is visible. */
 export function startPolling<Result>(options: PollingOptions<Result>): Polling {
-  const { host, everyMs, deadlineMs, ask, onAnswer, onFailure } = options;
+  const { host, everyMs, deadlineMs, pauseFactor = 0, ask, onAnswer, onFailure } = options;
   let current: AbortController | undefined;
   let cancelNext: (() => void) | undefined;
 
@@ -48,7 +52,8 @@ export function startPolling<Result>(options: PollingOptions<Result>): Polling {
       cancelDeadline();
       if (current !== question) return;
       current = undefined;
-      cancelNext = host.after(Math.max(0, startedAtMs + everyMs - host.now()), begin);
+      const latencyMs = host.now() - startedAtMs;
+      cancelNext = host.after(Math.max(0, everyMs - latencyMs, Math.min(pauseFactor * latencyMs, pauseMsMax)), begin);
       tell();
     };
     ask(question.signal).then(

@@ -1,4 +1,5 @@
 import { span, timeOfDay } from "./format.ts";
+import type { FailureAction, Instance, WorkFailure } from "./machine-api.ts";
 import type { MemberInSets } from "./state.ts";
 
 /** The UI strings of the live page. */
@@ -6,7 +7,7 @@ export const words = {
   title: "Live cluster",
   titleOf: (name: string): string => `Live: ${name}`,
   waiting: "Connecting to the node…",
-  readOnly: "This page is read-only. It shows the cluster as seen by this node.",
+  viewpoint: "This page shows the cluster as seen by this node.",
   otherNodes: "Every node serves this page at /ui/ on its --listen-http-url.",
   silent: (sinceMs: number, nowMs: number): string =>
     `No response from this node since ${timeOfDay(sinceMs)} (${span(nowMs - sinceMs)}).`,
@@ -14,6 +15,7 @@ export const words = {
   stranger: "This page is not served by a quorate node.",
   strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/#live",
   refused: (detail: string): string => `The node returned an error: ${detail}.`,
+  noResponse: "The node did not respond.",
   noMajority: (reached: number, count: number, needed: number, set: string): string =>
     `No majority${set === "" ? "" : ` of the ${set} set`}: ${reached} of ${count} reachable, ${needed} needed. Reads and writes are unavailable.`,
   behind: (names: string): string =>
@@ -164,12 +166,73 @@ export const words = {
       `${name} ${now}, min ${lowest}, max ${highest}`,
   },
 
+  pages: {
+    limit: "Rows",
+    all: "all",
+    first: "First page",
+    previous: "Previous page",
+    next: "Next page",
+    isFirst: "This is the first page",
+    isLast: "This is the last page",
+    number: (page: number): string => `Page ${page}`,
+    loading: "Loading…",
+    empty: "This page is empty.",
+  },
+
+  instances: {
+    title: "State machine instances",
+    machine: "Machine",
+    prefix: "ID prefix",
+    id: "ID",
+    state: "State",
+    stateOf: (id: string): string => `State of ${id}`,
+    pending: "Pending",
+    version: "Writes",
+    counts: (pending: Instance["pending"]): string =>
+      Object.entries(pending)
+        .flatMap(([kinds, count]) => (count === 0 ? [] : [`${count} ${count === 1 ? kinds.slice(0, -1) : kinds}`]))
+        .join(", ") || "–",
+    none: (machine: string, prefix: string): string =>
+      `No instances of ${machine}${prefix === "" ? "" : ` with the prefix ${prefix}`}.`,
+    alarms: "Alarms",
+    messages: "Messages",
+    effects: "Effects",
+    nonePending: "None pending.",
+    more: (count: number): string => `${count} more not shown.`,
+    notAddressable: "A browser cannot request the pending work of this ID. Use the command quorate state.",
+  },
+
+  failures: {
+    title: "Failures",
+    subtitle: "Failed alarms, messages and effects are kept until they are retried or discarded.",
+    kind: "Kind",
+    instance: "Instance",
+    work: "Work",
+    cause: "Cause",
+    failed: "Failed",
+    actions: "Actions",
+    times: (count: number): string => `${count} times`,
+    none: "No failures.",
+    retry: "Retry",
+    discard: "Discard",
+    confirm: "Confirm discard",
+    cancel: "Cancel",
+    busy: "The request is in progress",
+    subject: ({ kind, name, transition, machine, id }: WorkFailure): string =>
+      `${kind} ${name ?? transition ?? ""} of ${machine}/${id}`,
+    done: {
+      retry: (subject: string): string => `Queued the ${subject} for a retry.`,
+      discard: (subject: string): string => `Discarded the ${subject}.`,
+    },
+    unknownOutcome: (action: FailureAction, subject: string): string =>
+      `The node did not respond. The request to ${action} the ${subject} may have been applied.`,
+  },
+
   registers: {
     title: "Registers in this node's store",
     subtitle: "The local state of this node. An accepted value is not necessarily chosen. Values are not shown.",
     prefix: "Key prefix",
     prefixHint: "kv/ or machine/",
-    limit: "Rows",
     key: "Key",
     kind: "State",
     promised: "Promised",
@@ -178,10 +241,6 @@ export const words = {
     size: "Size",
     none: "No registers.",
     noneWith: (prefix: string): string => `No registers with the prefix ${prefix}.`,
-    next: "Next page",
-    first: "First page",
-    isFirst: "This is the first page",
-    isLast: "This is the last page",
     page: (from: string | undefined): string => (from === undefined ? "From the beginning" : `After ${from}`),
     kinds: { value: "value", deleted: "deleted", promise: "promise only" } as Readonly<Record<string, string>>,
     collections: {

@@ -1,0 +1,138 @@
+import type { JSX } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { Button, Panel } from "../ui/controls.tsx";
+import { relativeTime } from "./format.ts";
+import { Choice, Pager, Problem, TableHead } from "./list-controls.tsx";
+import { type FailureAction, type WorkFailure, failuresAt, resolveFailure } from "./machine-api.ts";
+import { browserHost } from "./polling.ts";
+import { usePolled } from "./use-polled.ts";
+import { words } from "./words.ts";
+import { failedCall } from "./work-text.ts";
+
+const text = words.failures;
+const kinds = ["", "alarm", "message", "effect"];
+const limit = 10;
+const actionTimeoutMs = 10_000;
+
+/** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
+export function FailuresPanel({
+  base,
+  machines,
+}: {
+  readonly base: string;
+  readonly machines: readonly string[];
+}): JSX.Element {
+  const [filter, setFilter] = useState({ machine: "", kind: "" });
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const [outcome, setOutcome] = useState<{ readonly isDone: boolean; readonly message: string }>();
+  const outcomeLine = useRef<HTMLParagraphElement>(null);
+  const query = { ...filter, limit, after: cursors.at(-1) };
+  const {
+    value: page,
+    problem,
+    refresh,
+  } = usePolled(JSON.stringify([base, query]), (signal) => failuresAt(base, query, signal));
+  const change = (changes: Partial<typeof filter>): void => {
+    setFilter({ ...filter, ...changes });
+    setCursors([]);
+  };
+  const act = async (failure: WorkFailure, action: FailureAction): Promise<void> => {
+    const subject = text.subject(failure);
+    try {
+      const answer = await resolveFailure(base, failure.failureId, action, AbortSignal.timeout(actionTimeoutMs));
+      const isDone = answer.kind === "ok";
+      setOutcome({ isDone, message: isDone ? text.done[action](subject) : words.refused(answer.detail) });
+    } catch {
+      setOutcome({ isDone: false, message: text.unknownOutcome(action, subject) });
+    }
+    // The row with the focused button is about to disappear.
+    outcomeLine.current?.focus();
+    refresh();
+  };
+  const { machine, kind } = filter;
+  return (
+    <Panel label={text.title} class="live-panel live-wide">
+      <form class="live-query" onSubmit={(event) => event.preventDefault()}>
+        <Choice
+          label={words.instances.machine}
+          value={machine}
+          values={[...new Set(["", ...machines, machine])]}
+          onValue={(value) => change({ machine: value })}
+        />
+        <Choice label={text.kind} value={kind} values={kinds} onValue={(value) => change({ kind: value })} />
+      </form>
+      <p ref={outcomeLine} role="status" tabIndex={-1} class={outcome?.isDone === false ? "live-warn" : "live-note"}>
+        {outcome?.message ?? text.subtitle}
+      </p>
+      <Problem problem={problem} />
+      {page === undefined && problem === undefined && <p class="live-note">{words.pages.loading}</p>}
+      {page?.items.length === 0 && (
+        <p>{cursors.length > 0 || page.next !== undefined ? words.pages.empty : text.none}</p>
+      )}
+      {page !== undefined && page.items.length > 0 && (
+        <table role="table" class="live-table live-failures" aria-label={text.title}>
+          <TableHead names={[text.instance, text.work, text.cause, text.failed, text.actions]} />
+          <tbody role="rowgroup">
+            {page.items.map((failure) => (
+              <FailureRow key={failure.failureId} failure={failure} onAction={(action) => act(failure, action)} />
+            ))}
+          </tbody>
+        </table>
+      )}
+      {(cursors.length > 0 || page?.next !== undefined) && (
+        <Pager cursors={cursors} next={page?.next} onCursors={setCursors} />
+      )}
+    </Panel>
+  );
+}
+
+function FailureRow({
+  failure,
+  onAction,
+}: {
+  readonly failure: WorkFailure;
+  readonly onAction: (action: FailureAction) => Promise<void>;
+}): JSX.Element {
+  const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
+  const { machine, id, kind, reason, message, failedAtMs, count } = failure;
+  const run = (action: FailureAction): void => {
+    setStep("busy");
+    void onAction(action).then(() => setStep("idle"));
+  };
+  const busy = step === "busy" ? text.busy : undefined;
+  const named = (label: string) => ({ label, name: `${label}: ${text.subject(failure)}`, reason: busy });
+  // Confirmation swaps the buttons' positions, so that a double click cannot discard a failure.
+  const isConfirming = step === "confirming";
+  return (
+    <tr role="row">
+      <th scope="row" role="rowheader" class="mono">
+        {machine}/{id}
+      </th>
+      <td role="cell" data-name={text.work} class="live-long">
+        {kind} <span class="mono">{failedCall(failure)}</span>
+      </td>
+      <td role="cell" data-name={text.cause} class="live-long">
+        {message}
+        <small>{reason}</small>
+      </td>
+      <td role="cell" data-name={text.failed}>
+        <time title={new Date(failedAtMs).toLocaleString()}>
+          {relativeTime(Math.min(0, failedAtMs - browserHost.now()))}
+        </time>
+        {count > 1 && <small>{text.times(count)}</small>}
+      </td>
+      <td role="cell" class="live-actions">
+        <Button
+          {...named(isConfirming ? text.confirm : text.retry)}
+          kind={isConfirming ? "danger" : "plain"}
+          onPress={() => run(isConfirming ? "discard" : "retry")}
+        />
+        <Button
+          {...named(isConfirming ? text.cancel : text.discard)}
+          kind={isConfirming ? "plain" : "danger"}
+          onPress={() => setStep(isConfirming ? "idle" : "confirming")}
+        />
+      </td>
+    </tr>
+  );
+}

@@ -1,0 +1,120 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Panel } from "../ui/controls.tsx";
+import { jsonText } from "./format.ts";
+import { InstanceDetails } from "./InstanceDetails.tsx";
+import { Choice, Pager, PrefixField, Problem, TableHead } from "./list-controls.tsx";
+import { type Instance, instancesAt } from "./machine-api.ts";
+import { usePolled } from "./use-polled.ts";
+import { words } from "./words.ts";
+
+const text = words.instances;
+const limits = ["10", "25", "100"];
+const summaryLengthMax = 160;
+
+/** A paginated list of the instances of one machine. It polls one page, and the pending work of one open instance. */
+export function InstancesPanel({
+  base,
+  machines,
+}: {
+  readonly base: string;
+  readonly machines: readonly string[];
+}): JSX.Element {
+  const [filter, setFilter] = useState({ machine: machines[0] ?? "", prefix: "", limit: 10 });
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const [openId, setOpenId] = useState<string>();
+  const query = { ...filter, after: cursors.at(-1) };
+  const { value: page, problem } = usePolled(JSON.stringify([base, query]), (signal) =>
+    instancesAt(base, query, signal),
+  );
+  const change = (changes: Partial<typeof filter>): void => {
+    setFilter({ ...filter, ...changes });
+    setCursors([]);
+    setOpenId(undefined);
+  };
+  const { machine, prefix, limit } = filter;
+  return (
+    <Panel label={text.title} class="live-panel live-wide">
+      <form class="live-query" onSubmit={(event) => event.preventDefault()}>
+        {/* The selected machine stays in the list if a reload removes it. */}
+        <Choice
+          label={text.machine}
+          value={machine}
+          values={[...new Set([...machines, machine])]}
+          onValue={(value) => change({ machine: value })}
+        />
+        <PrefixField label={text.prefix} value={prefix} onValue={(value) => change({ prefix: value })} />
+        <Choice
+          label={words.pages.limit}
+          value={String(limit)}
+          values={limits}
+          onValue={(value) => change({ limit: Number(value) })}
+        />
+      </form>
+      <Problem problem={problem} />
+      {page === undefined && problem === undefined && <p class="live-note">{words.pages.loading}</p>}
+      {page?.items.length === 0 && (
+        <p>{cursors.length > 0 || page.next !== undefined ? words.pages.empty : text.none(machine, prefix)}</p>
+      )}
+      {page !== undefined && page.items.length > 0 && (
+        <table role="table" class="live-table live-instances" aria-label={text.title}>
+          <TableHead names={[text.id, text.state, text.pending, text.version]} />
+          <tbody role="rowgroup">
+            {page.items.map((instance) => (
+              <InstanceRows
+                key={instance.id}
+                instance={instance}
+                onToggle={() => setOpenId(instance.id === openId ? undefined : instance.id)}
+                details={
+                  instance.id === openId ? (
+                    <InstanceDetails base={base} machine={machine} instance={instance} />
+                  ) : undefined
+                }
+              />
+            ))}
+          </tbody>
+        </table>
+      )}
+      <Pager cursors={cursors} next={page?.next} onCursors={setCursors} />
+    </Panel>
+  );
+}
+
+function InstanceRows({
+  instance: { id, state, version, pending },
+  details,
+  onToggle,
+}: {
+  readonly instance: Instance;
+  /** Undefined while the instance is collapsed. */
+  readonly details: JSX.Element | undefined;
+  readonly onToggle: () => void;
+}): JSX.Element {
+  return (
+    <>
+      <tr role="row">
+        <th scope="row" role="rowheader">
+          <button type="button" class="live-disclosure mono" aria-expanded={details !== undefined} onClick={onToggle}>
+            {id}
+          </button>
+        </th>
+        <td role="cell" data-name={text.state} class="mono live-long">
+          {jsonText(state, summaryLengthMax)}
+        </td>
+        <td role="cell" data-name={text.pending}>
+          {text.counts(pending)}
+        </td>
+        <td role="cell" data-name={text.version}>
+          {version}
+        </td>
+      </tr>
+      {details !== undefined && (
+        <tr role="row">
+          <td role="cell" colSpan={4} class="live-long live-details">
+            {details}
+          </td>
+        </tr>
+      )}
+    </>
+  );
+}

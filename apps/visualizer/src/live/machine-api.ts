@@ -1,0 +1,190 @@
+import { type Fields, fieldsOf } from "./decode.ts";
+import { type Answer, ask, jsonOf, optionalText } from "./node-api.ts";
+
+/** A page of a list, and the cursor of the next page. */
+export interface ListPage<Item> {
+  readonly items: readonly Item[];
+  readonly next: string | undefined;
+}
+
+/** An instance of a state machine (`/v1/machines/{machine}`). */
+export interface Instance {
+  readonly id: string;
+  readonly state: unknown;
+  readonly version: number;
+  readonly pending: Readonly<Record<keyof PendingWork, number>>;
+}
+
+export interface InstancesQuery {
+  readonly machine: string;
+  readonly prefix: string;
+  readonly after: string | undefined;
+  readonly limit: number;
+}
+
+/** The pending work of an instance (`/v1/machines/{machine}/{id}/pending`). Times are Unix times in milliseconds. */
+export interface PendingWork {
+  readonly alarms: readonly {
+    readonly name: string;
+    readonly atMs: number;
+    readonly transition: string;
+    readonly input: unknown;
+  }[];
+  readonly messages: readonly {
+    readonly machine: string;
+    readonly id: string;
+    readonly transition: string;
+    readonly sentAtMs: number;
+    readonly input: unknown;
+  }[];
+  readonly effects: readonly {
+    readonly name: string;
+    readonly type: string;
+    readonly isRunning: boolean;
+    readonly attempt: number;
+    readonly attempts: number;
+    /** When the effect becomes ready, or the deadline of its running attempt. */
+    readonly atMs: number;
+    readonly error: string | undefined;
+    readonly input: unknown;
+  }[];
+}
+
+/** A failed alarm, message or effect (`/v1/failures`). */
+export interface WorkFailure {
+  readonly failureId: string;
+  readonly kind: string;
+  readonly machine: string;
+  readonly id: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly failedAtMs: number;
+  /** How often it has failed. */
+  readonly count: number;
+  readonly name: string | undefined;
+  readonly transition: string | undefined;
+  /** The receiver of a message. */
+  readonly to: { readonly machine: string; readonly id: string } | undefined;
+  readonly type: string | undefined;
+  readonly input: unknown;
+}
+
+/** An empty `machine` or `kind` selects all. */
+export interface FailuresQuery {
+  readonly machine: string;
+  readonly kind: string;
+  readonly after: string | undefined;
+  readonly limit: number;
+}
+
+export type FailureAction = "retry" | "discard";
+
+/** Fetches a page of instances with the counts of their pending work, in one request. */
+export function instancesAt(
+  base: string,
+  { machine, ...query }: InstancesQuery,
+  signal: AbortSignal,
+): Promise<Answer<ListPage<Instance>>> {
+  const url = `${base}v1/machines/${encodeURIComponent(machine)}?${parametersOf({ ...query, pending: "true" })}`;
+  return ask(url, signal, async (response) => pageIn(fieldsOf(await jsonOf(response)), "machines", instanceIn));
+}
+
+export function pendingAt(
+  base: string,
+  machine: string,
+  id: string,
+  signal: AbortSignal,
+): Promise<Answer<PendingWork>> {
+  const url = `${base}v1/machines/${encodeURIComponent(machine)}/${encodeURIComponent(id)}/pending`;
+  return ask(url, signal, async (response) => pendingIn(fieldsOf(await jsonOf(response))));
+}
+
+export function failuresAt(
+  base: string,
+  query: FailuresQuery,
+  signal: AbortSignal,
+): Promise<Answer<ListPage<WorkFailure>>> {
+  const url = `${base}v1/failures?${parametersOf({ ...query })}`;
+  return ask(url, signal, async (response) => pageIn(fieldsOf(await jsonOf(response)), "failures", failureIn));
+}
+
+/** Retries or discards a failure. If it rejects, the outcome is unknown. */
+export function resolveFailure(
+  base: string,
+  failureId: string,
+  action: FailureAction,
+  signal: AbortSignal,
+): Promise<Answer<undefined>> {
+  const url = `${base}v1/failures/${encodeURIComponent(failureId)}`;
+  const none = async (): Promise<undefined> => undefined;
+  return action === "retry" ? ask(`${url}/retry`, signal, none, "POST") : ask(url, signal, none, "DELETE");
+}
+
+function parametersOf(query: Readonly<Record<string, string | number | undefined>>): URLSearchParams {
+  return new URLSearchParams(
+    Object.entries(query).flatMap(([name, value = ""]) => (value === "" ? [] : [[name, String(value)]])),
+  );
+}
+
+function pageIn<Item>(fields: Fields, name: string, itemIn: (item: Fields) => Item): ListPage<Item> {
+  return { items: fields.list(name).map(itemIn), next: optionalText(fields, "next") };
+}
+
+function instanceIn(fields: Fields): Instance {
+  // A voter with an older release does not report the counts.
+  const counts = fields.has("pending") ? fields.fields("pending") : undefined;
+  const count = (name: string): number => counts?.number(name) ?? 0;
+  return {
+    id: fields.text("id"),
+    state: fields.json("state"),
+    version: fields.number("version"),
+    pending: { alarms: count("alarms"), messages: count("messages"), effects: count("effects") },
+  };
+}
+
+function pendingIn(fields: Fields): PendingWork {
+  return {
+    alarms: fields.list("alarms").map((alarm) => ({
+      name: alarm.text("name"),
+      atMs: Date.parse(alarm.text("at")),
+      transition: alarm.text("transition"),
+      input: alarm.json("input"),
+    })),
+    messages: fields.list("messages").map((message) => ({
+      machine: message.text("machine"),
+      id: message.text("id"),
+      transition: message.text("transition"),
+      sentAtMs: Date.parse(message.text("sentAt")),
+      input: message.json("input"),
+    })),
+    effects: fields.list("effects").map((effect) => ({
+      name: effect.text("name"),
+      type: effect.text("type"),
+      isRunning: effect.text("status") === "running",
+      attempt: effect.number("attempt"),
+      attempts: effect.number("attempts"),
+      atMs: Date.parse(effect.text("at")),
+      error: optionalText(effect, "error"),
+      input: effect.json("input"),
+    })),
+  };
+}
+
+function failureIn(fields: Fields): WorkFailure {
+  const to = fields.has("to") ? fields.fields("to") : undefined;
+  return {
+    failureId: fields.text("failureId"),
+    kind: fields.text("kind"),
+    machine: fields.text("machine"),
+    id: fields.text("id"),
+    reason: optionalText(fields, "code") ?? fields.text("reason"),
+    message: fields.text("message"),
+    failedAtMs: Date.parse(fields.text("failedAt")),
+    count: fields.number("count"),
+    name: optionalText(fields, "name"),
+    transition: optionalText(fields, "transition"),
+    to: to && { machine: to.text("machine"), id: to.text("id") },
+    type: optionalText(fields, "type"),
+    input: fields.json("input"),
+  };
+}

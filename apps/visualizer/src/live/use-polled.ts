@@ -1,0 +1,47 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Answer } from "./node-api.ts";
+import { type Polling, browserHost, startPolling } from "./polling.ts";
+import { words } from "./words.ts";
+
+const everyMs = 2_000;
+/** Longer than the node's default request timeout, so that the node reports the cause. */
+const deadlineMs = 10_000;
+/** After a slow response the page pauses for this multiple of its latency, which bounds its load on a busy node. */
+const pauseFactor = 4;
+
+export interface Polled<Value> {
+  /** The last successful response for the current key. */
+  readonly value: Value | undefined;
+  /** Why the last request failed. */
+  readonly problem: string | undefined;
+  /** Polls immediately. */
+  readonly refresh: () => void;
+}
+
+/** Polls a request that needs a quorum. `key` identifies the request; a new key starts over. */
+export function usePolled<Value>(key: string, ask: (signal: AbortSignal) => Promise<Answer<Value>>): Polled<Value> {
+  const [last, setLast] = useState<{
+    readonly key: string;
+    readonly value?: Value | undefined;
+    readonly problem?: string;
+  }>();
+  const polling = useRef<Polling | undefined>(undefined);
+  useEffect(() => {
+    const fail = (problem: string): void =>
+      setLast((before) => ({ key, value: before?.key === key ? before.value : undefined, problem }));
+    const started = startPolling({
+      host: browserHost,
+      everyMs,
+      deadlineMs,
+      pauseFactor,
+      ask,
+      onAnswer: (answer) =>
+        answer.kind === "ok" ? setLast({ key, value: answer.value }) : fail(words.refused(answer.detail)),
+      onFailure: () => fail(words.noResponse),
+    });
+    polling.current = started;
+    return () => started.stop();
+  }, [key]);
+  const current = last?.key === key ? last : undefined;
+  return { value: current?.value, problem: current?.problem, refresh: () => polling.current?.again() };
+}

@@ -1,0 +1,50 @@
+import { jsonText, relativeTime } from "./format.ts";
+import type { PendingWork, WorkFailure } from "./machine-api.ts";
+
+const inputLengthMax = 160;
+
+/** One alarm, message or effect: what it calls, and its progress. */
+export interface WorkLine {
+  readonly call: string;
+  readonly status: string;
+}
+
+/** Describes the pending work of an instance at the time `nowMs`. */
+export function workLines(
+  { alarms, messages, effects }: PendingWork,
+  nowMs: number,
+): Readonly<Record<keyof PendingWork, readonly WorkLine[]>> {
+  return {
+    alarms: alarms.map(({ name, transition, input, atMs }) => ({
+      call: `${name}: ${callText(transition, input)}`,
+      status: `due ${relativeTime(atMs - nowMs)}`,
+    })),
+    messages: messages.map(({ machine, id, transition, input, sentAtMs }) => ({
+      call: `${machine}/${id}: ${callText(transition, input)}`,
+      status: `sent ${relativeTime(Math.min(0, sentAtMs - nowMs))}`,
+    })),
+    effects: effects.map((effect) => ({
+      call: `${effect.name}: ${callText(effect.type, effect.input)}`,
+      status: `${effectStatus(effect, nowMs)}${effect.error === undefined ? "" : `; last error: ${effect.error}`}`,
+    })),
+  };
+}
+
+/** Describes the work that failed, in the form of {@link WorkLine.call}. */
+export function failedCall({ name, to, type, transition, input }: WorkFailure): string {
+  const subject = to === undefined ? name : `${to.machine}/${to.id}`;
+  const call = callText(transition ?? type ?? "", input);
+  return subject === undefined ? call : `${subject}: ${call}`;
+}
+
+function effectStatus({ isRunning, attempt, attempts, atMs }: PendingWork["effects"][number], nowMs: number): string {
+  if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${relativeTime(atMs - nowMs)}`;
+  const next = `attempt ${attempt + 1} of ${attempts}`;
+  return attempt > 0 && atMs > nowMs
+    ? `${next} starts ${relativeTime(atMs - nowMs)}`
+    : `${next} is waiting for a worker`;
+}
+
+function callText(name: string, input: unknown): string {
+  return `${name}(${jsonText(input, inputLengthMax)})`;
+}
