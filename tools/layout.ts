@@ -155,6 +155,7 @@ const applications: readonly Folder[] = [
       "http",
       "start",
       "embedded",
+      "dev",
       "cli",
       "integration",
     ],

@@ -109,10 +109,11 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   });
 }
 
-/** Retries the work that waits for code, which would otherwise take several seconds. */
-function afterReload({ failureLog, alarms }: Services): void {
-  alarms.retryNow();
+/** Work that waits for code would otherwise be retried only after several seconds. */
+function afterReload({ failureLog, alarms, messages }: Services): void {
   failureLog.reset();
+  alarms.retryNow();
+  messages.retryNow();
 }
 
 function printResult(result: LoadResult): void {

@@ -182,7 +182,9 @@ export class MachineProcess {
         const why = signal === "SIGABRT" ? "memory" : "death";
         this.events?.ended(wasLoaded ? why : "start");
         // During the node's startup, the caller reports the error.
-        if (!wasLoaded && this.events !== undefined) this.#log.error(`cannot run state machines: ${message}`);
+        if (wasLoaded || this.events === undefined) return;
+        // Ctrl-C also reaches a process that has not installed its signal handlers yet.
+        if (signal !== "SIGINT") this.#log.error(`cannot run state machines: ${message}`);
       };
       const stopChecking = this.#checkLoad(timeoutMs, supervisor, fail);
       this.#process.on("error", (error) => fail(`cannot start the machine process: ${error.message}`));

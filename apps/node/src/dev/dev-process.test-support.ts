@@ -1,0 +1,101 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Client, connect } from "@quorate/client";
+import { expect, onTestFinished } from "vitest";
+
+const main = fileURLToPath(new URL("../main.ts", import.meta.url));
+const freePorts = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
+
+/** A temporary directory with a user's files. It is deleted after the test. */
+export class Project {
+  readonly directory: string = realpathSync(mkdtempSync(join(tmpdir(), "quorate-project-")));
+
+  constructor(files: Readonly<Record<string, string>>) {
+    onTestFinished(() => rmSync(this.directory, { recursive: true, force: true }));
+    for (const [name, content] of Object.entries(files)) this.write(name, content);
+  }
+
+  path(name: string): string {
+    return join(this.directory, name);
+  }
+
+  write(name: string, content: string): void {
+    mkdirSync(dirname(this.path(name)), { recursive: true });
+    writeFileSync(this.path(name), content);
+  }
+
+  /** Starts `quorate dev` on free ports, and waits until it is ready. */
+  async dev(...words: readonly string[]): Promise<DevProcess> {
+    const dev = new DevProcess(this.directory, ["dev", ...words, ...freePorts]);
+    await dev.next("Press Ctrl-C");
+    return dev;
+  }
+}
+
+/** A `quorate` process that runs from source. It is stopped after the test. */
+export class DevProcess {
+  /** Both stdout and stderr. */
+  output = "";
+  readonly exitCode: Promise<unknown>;
+  readonly #child: ChildProcess;
+  #consumed = 0;
+  #client: Client | undefined;
+
+  constructor(cwd: string, words: readonly string[]) {
+    // In its own process group, as in a terminal.
+    this.#child = spawn(process.execPath, ["--conditions=@quorate/source", main, ...words], { cwd, detached: true });
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
+    }
+    this.exitCode = once(this.#child, "close").then(([code]: unknown[]) => code);
+    onTestFinished(async () => {
+      this.#client?.close();
+      this.#child.kill("SIGTERM");
+      await this.exitCode;
+    });
+  }
+
+  get client(): Client {
+    return (this.#client ??= connect({ endpoints: [this.printed("gRPC")] }));
+  }
+
+  /** A value in the banner. */
+  printed(label: "gRPC" | "REST" | "Live" | "Data"): string {
+    return new RegExp(`^${label}: +(\\S+)`, "m").exec(this.output)?.[1] ?? "";
+  }
+
+  /** Waits for this text in the output after the previous match. */
+  async next(text: string): Promise<void> {
+    await expect.poll(() => this.output.slice(this.#consumed)).toContain(text);
+    this.#consumed = this.output.indexOf(text, this.#consumed) + text.length;
+  }
+
+  /** Sends one REST request, without retries, and returns the body of the response. */
+  async rest(path: string, body?: object): Promise<Record<string, unknown>> {
+    const request = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
+    const text = await (await fetch(`${this.printed("REST")}/v1/${path}`, request)).text();
+    return JSON.parse(text || "{}") as Record<string, unknown>;
+  }
+
+  /** Runs a transition of the instance "MACHINE/ID", and returns its output or the reason for the error. */
+  async execute(instance: string, transition: string): Promise<unknown> {
+    const { output, reason } = await this.rest(`machines/${instance}/execute`, { transition });
+    return reason ?? output;
+  }
+
+  /** The process IDs of the machine processes. */
+  children(): readonly number[] {
+    const { pid } = this.#child;
+    return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number);
+  }
+
+  /** Signals the process group, as Ctrl-C does, and resolves with the exit code. */
+  interrupt(): Promise<unknown> {
+    process.kill(-Number(this.#child.pid), "SIGINT");
+    return this.exitCode;
+  }
+}
