@@ -190,6 +190,11 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "docs/guides/machines.md": {
     blocks: {
       "quorate execute": { before: "start_node --machines counter.ts", prints: /2\n$/ },
+      // The node of the previous example has the default ports.
+      "quorate dev": {
+        replace: ["counter.ts", "counter.ts --listen-url http://127.0.0.1:0 --listen-http-url http://127.0.0.1:0"],
+        prints: /loaded counter/,
+      },
       "migrate:": {
         prelude: `${importDefineMachine}
           const order = defineMachine({ name: "order", initial: {}, transitions: { pay: { apply: (state) => ({ state }) } },`,

@@ -4,9 +4,9 @@ set -euo pipefail
 # Without --fail, an HTTP error would pass.
 curl() { command curl --silent --show-error --fail "$@"; }
 
-# A reader runs `quorate start` and `quorate watch` in another terminal, unless the example appends `&`.
+# A reader runs `quorate start`, `quorate dev` and `quorate watch` in another terminal, unless the example appends `&`.
 quorate() {
-  if [[ $1 != start && $1 != watch ]]; then command quorate "$@"
+  if [[ $1 != start && $1 != dev && $1 != watch ]]; then command quorate "$@"
   elif [[ $BASHPID != "$$" ]]; then exec quorate "$@"
   else background_until . quorate "$@"
   fi
