@@ -43,7 +43,7 @@ it("refuses more alarms than travel with a state", () => {
           alarms: Object.fromEntries(
             Array.from({ length: count }, (_, index) => [
               `${index}`,
-              { at: 1, transition: "set", input: "x".repeat(length) as unknown },
+              { at: 1, transition: "set", input: JSON.parse(`"${"x".repeat(length)}"`) as unknown },
             ]),
           ),
         }),
