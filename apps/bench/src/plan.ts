@@ -4,6 +4,7 @@ import { changeCell, changedKeys } from "./scenarios/change.ts";
 import { faultsCell } from "./scenarios/faults.ts";
 import { handoverCell, reclaimCell } from "./scenarios/locks.ts";
 import { membersCell } from "./scenarios/members.ts";
+import { idleCell, messageCell, messagings } from "./scenarios/messages.ts";
 import { repairCell } from "./scenarios/repair.ts";
 import { replicationCell } from "./scenarios/replication.ts";
 import { keyCounts, scaleCell } from "./scenarios/scale.ts";
@@ -55,6 +56,7 @@ const whole: readonly Cell[] = [
   ...listedKeys.map(listCell),
   ...watcherCounts.map(watchCell),
   ...transfers.map(transferCell),
+  ...messagings.map(messageCell),
   ...applications.map(applicationCell),
   starvationCell(),
   witnessCell(),
@@ -90,6 +92,7 @@ function cellsOf(mode: Mode): readonly Cell[] {
         membersCell(),
         handoverCell(),
         reclaimCell(100_000),
+        idleCell(100_000),
         ...keyCounts.map(scaleCell),
         ...changedKeys.map(changeCell),
         ...[SMALL, 4 * KIBIBYTE, 256 * KIBIBYTE].flatMap((valueBytes) => [

@@ -49,6 +49,14 @@ const workMetrics: Readonly<Record<System, Readonly<Record<keyof Work, string>>>
   },
 };
 
+/** The sum of a metric over all nodes and labels. Throws if no node reports it. */
+export async function totalOf(cluster: StoreCluster, metric: string): Promise<number> {
+  const text = (await scrape(cluster)).join("\n");
+  if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
+  const lines = text.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, "gm"));
+  return lines.reduce((total, [, value]) => total + Number(value), 0);
+}
+
 function scrape({ nodes }: StoreCluster): Promise<string[]> {
   return Promise.all(
     nodes.map(async ({ metricsUrl }) => {

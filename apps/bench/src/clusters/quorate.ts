@@ -10,6 +10,8 @@ export interface QuorateOptions {
   readonly hasWitness?: boolean;
   /** Routes peer traffic through these relays. By default the nodes connect directly. */
   readonly relays?: Relays;
+  /** The state machine that the nodes load. Default: `tally`. */
+  readonly machine?: "tally" | "mailbox";
 }
 
 export interface QuorateCluster extends StoreCluster {
@@ -19,14 +21,14 @@ export interface QuorateCluster extends StoreCluster {
   again(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
 }
 
-const machine = fileURLToPath(new URL(`../machines/tally${extname(import.meta.url)}`, import.meta.url));
-const FLAGS = ["--machines", machine, "--log-level", "warn"];
 const READY_WITHIN_MS = 60_000;
 const UNREPAIRED = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
-export async function startQuorate({ members, hasWitness = false, relays }: QuorateOptions): Promise<QuorateCluster> {
-  const cluster = await createCluster({ flags: FLAGS });
+export async function startQuorate(options: QuorateOptions): Promise<QuorateCluster> {
+  const { members, hasWitness = false, relays, machine = "tally" } = options;
+  const file = fileURLToPath(new URL(`../machines/${machine}${extname(import.meta.url)}`, import.meta.url));
+  const cluster = await createCluster({ flags: ["--machines", file, "--log-level", "warn"] });
   const nodes: StoreNode[] = [];
   const start = async (
     name: string,

@@ -2,6 +2,7 @@ import { changeId } from "../scenarios/change.ts";
 import { faults, faultsId } from "../scenarios/faults.ts";
 import { handoverContender, handoverId } from "../scenarios/locks.ts";
 import { membersContender, membersId } from "../scenarios/members.ts";
+import { idleId, messageContenders, messagings } from "../scenarios/messages.ts";
 import { repairId } from "../scenarios/repair.ts";
 import { scaleContender, scaleId } from "../scenarios/scale.ts";
 import { nearestMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
@@ -143,6 +144,22 @@ export const scenarioTargets: readonly Target[] = [
   ...sharedTargets,
   ...manyKeysTargets,
   ...wideAreaTargets,
+  ...messagings.map(
+    ({ id, title }): Target => ({
+      measure: `messages vs two-key transactions: ${title}`,
+      sense: "at least",
+      required: 0.5,
+      unit: "x",
+      values: multiple(id, [messageContenders.messages, "perSecond"], [messageContenders.transactions, "perSecond"]),
+    }),
+  ),
+  {
+    measure: "100,000 idle instances: Paxos rounds",
+    sense: "at most",
+    required: 0,
+    unit: "/s",
+    values: (results) => of(results, idleId, "quorate", "roundsPerSecond"),
+  },
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
     sense: "at most",

@@ -1,4 +1,5 @@
 import { limits } from "../limits/cell.ts";
+import { idleId } from "../scenarios/messages.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { duration, percent, rate, times } from "./numbers.ts";
 import type { Results } from "./results.ts";
@@ -91,7 +92,7 @@ export function errorText(results: Results): string {
 }
 
 function isThroughput(cell: string): boolean {
-  return /^(put|get|modify|mixed|hot|list|txn|shared|app)\//.test(cell);
+  return /^(put|get|modify|mixed|hot|list|txn|shared|app|messages)\//.test(cell) && cell !== idleId;
 }
 
 /** Metrics that every load has, but that are secondary in these cells. They appear only in the JSON. */

@@ -1,7 +1,7 @@
 import { type Change, type Contents, type Current, type Decision, type Resolution, Unready } from "@quorate/replica";
 import type { DueBy } from "../alarms/catch-up.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
-import { type NamedAlarm, type PendingMessage, parseTag } from "../transitions/tag.ts";
+import { type NamedAlarm, type PendingMessage, parseTag, withState } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { InstanceDraft } from "./instance-draft.ts";
 import { receiverOf } from "./routes.ts";
@@ -131,6 +131,11 @@ async function receive(
     const { delivery, message, change } = item;
     const earlier = obstacles.get(delivery);
     if (earlier?.kind === "rejected" && earlier.rejected.at(-1)?.message !== items[index - 1]?.message) continue;
+    // Deleting an instance cancels its effects, including a result that is being retried.
+    if (message.effect !== undefined && withState(draft.current) === undefined) {
+      if (earlier === undefined) delivered.add(message.key);
+      continue;
+    }
     // Machines that run in this process evaluate synchronously.
     if (index > 0 && !hasWaited && isLate()) return postpone(index, Promise.resolve());
     const alarm = dueAlarmOf(draft.current, dueBy(delivery.receiver));

@@ -21,7 +21,7 @@ export interface Script {
   readonly reject?: string;
   readonly delete?: true;
   readonly alarm?: readonly [afterMs: number, script: Script];
-  /** Sends this script, with one hop less, to each of these instances. `ID` in an id stands for the own id. */
+  /** Sends this script, with one hop less, to each of these instances. `ID` in an id stands for the own id; `OTHER` alternates between x and y. */
   readonly forward?: readonly [hops: number, ...ids: string[]];
 }
 
@@ -46,7 +46,7 @@ export const actor: AnyMachine = defineMachine({
           ),
           ...(hops === 0
             ? []
-            : ids.map((to) => call(to.replace("ID", id), { ...script, forward: [hops - 1, ...ids] }))),
+            : ids.map((to) => call(to === "OTHER" ? (id === "x" ? "y" : "x") : to.replace("ID", id), { ...script, forward: [hops - 1, ...ids] }))),
         ];
         const [afterMs, later] = script.alarm ?? [];
         return {

@@ -1,0 +1,185 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, QuorateError, connect } from "@quorate/client";
+import type { StoreCluster } from "../clusters/cluster.ts";
+import { totalOf, workOf } from "../clusters/counters.ts";
+import { cpuSecondsOf } from "../clusters/process.ts";
+import { startQuorate } from "../clusters/quorate.ts";
+import type { Sample } from "../samples/sample.ts";
+import type { Cell } from "../workloads/cell.ts";
+
+/** A workload in which each request makes one instance send a message to another. */
+export interface Messaging {
+  readonly id: string;
+  readonly title: string;
+  readonly senders: number;
+  readonly receivers: number;
+  readonly wantsReply: boolean;
+}
+
+/** The message workloads. */
+export const messagings: readonly Messaging[] = [
+  { id: "messages/spread", title: "10,000 receivers", senders: 10_000, receivers: 10_000, wantsReply: false },
+  { id: "messages/hot", title: "5 receivers", senders: 10_000, receivers: 5, wantsReply: false },
+  { id: "messages/replies", title: "5 receivers that reply", senders: 10_000, receivers: 5, wantsReply: true },
+  { id: "messages/hot-senders", title: "5 senders", senders: 5, receivers: 10_000, wantsReply: false },
+];
+
+/** The names of the two loads in the results. */
+export const messageContenders = { messages: "quorate messages", transactions: "quorate transactions" } as const;
+
+/** The name of the cell that measures idle instances. */
+export const idleId = "messages/idle";
+
+const IN_FLIGHT = 64;
+const DRAINED_WITHIN_MS = 120_000;
+const POLL_MS = 25;
+const IDLE_MS = 10_000;
+/** Longer than a member waits before it takes over a message, or collects a deleted register. */
+const SETTLE_MS = 5_000;
+
+type Operation = (client: Client) => Promise<unknown>;
+
+/** Compares messages, from the request that sends one until it is applied, with transactions on the same two keys. */
+export function messageCell({ id, title, senders, receivers, wantsReply }: Messaging): Cell {
+  const pick = (prefix: string, count: number): string => `${prefix}${Math.floor(Math.random() * count)}`;
+  const send: Operation = (client) =>
+    client.machine("mailbox", pick("s", senders)).execute("send", { to: pick("r", receivers), wantsReply });
+  const transact: Operation = (client) =>
+    client.txn({ then: [pick("s", senders), pick("r", receivers)].map((key) => ({ put: { key, value: "1" } })) });
+  return {
+    id,
+    title: `messages and two-key transactions with ${title}, ${IN_FLIGHT} in flight`,
+    run: ({ repetitions, measureMs, warmUpMs, jitWarmUpMs, note }) =>
+      withCluster(async (cluster, clients) => {
+        const loads = [
+          { contender: messageContenders.messages, operation: send, each: wantsReply ? 2 : 1 },
+          { contender: messageContenders.transactions, operation: transact, each: 1 },
+        ];
+        for (const { operation } of loads) await measure(cluster, clients, operation, 1, warmUpMs + jitWarmUpMs);
+        const samples: Sample[] = [];
+        for (let repetition = 1; repetition <= repetitions; repetition++) {
+          for (const { contender, operation, each } of loads) {
+            const sample = { contender, repetition, ...(await measure(cluster, clients, operation, each, measureMs)) };
+            note(sample);
+            samples.push(sample);
+          }
+        }
+        return samples;
+      }),
+  };
+}
+
+/** Measures an idle cluster before and after this many instances have sent and received a message. */
+export function idleCell(instances: number): Cell {
+  return {
+    id: idleId,
+    title: `work of an idle cluster with ${instances} instances`,
+    run: ({ note, say }) =>
+      withCluster(async (cluster, clients) => {
+        const empty = await idleUsage(cluster);
+        say(`creating ${instances} instances`);
+        let next = 0;
+        await inParallel(clients, async (client) => {
+          while (next < instances) {
+            const [from, to] = [`i${next++}`, `i${next++}`];
+            await client.machine("mailbox", from).execute("send", { to, wantsReply: true });
+          }
+        });
+        await drained(cluster);
+        const samples = [
+          { contender: "quorate, empty", repetition: 1, metrics: empty, errors: {} },
+          { contender: "quorate", repetition: 1, metrics: await idleUsage(cluster), errors: {} },
+        ];
+        for (const sample of samples) note(sample);
+        return samples;
+      }),
+  };
+}
+
+async function idleUsage(cluster: StoreCluster): Promise<Sample["metrics"]> {
+  await sleep(SETTLE_MS);
+  const operations = () => totalOf(cluster, "quorate_proposer_requests_total");
+  const before = await operations();
+  const { rounds, cpuSeconds, seconds } = await usageOf(cluster, () => sleep(IDLE_MS));
+  return {
+    roundsPerSecond: rounds / seconds,
+    operationsPerSecond: ((await operations()) - before) / seconds,
+    cpuPerSecondMs: (1_000 * cpuSeconds) / seconds,
+  };
+}
+
+/** Runs a closed loop for `ms`. The time includes the delivery of all messages that it has sent. */
+async function measure(
+  cluster: StoreCluster,
+  clients: readonly Client[],
+  operation: Operation,
+  each: number,
+  ms: number,
+): Promise<Pick<Sample, "metrics" | "errors">> {
+  const errors: Record<string, number> = {};
+  let [count, drainMs] = [0, 0];
+  const { rounds, syncs, cpuSeconds, seconds } = await usageOf(cluster, async () => {
+    const endsAt = performance.now() + ms;
+    await inParallel(clients, async (client) => {
+      while (performance.now() < endsAt) {
+        try {
+          await operation(client);
+          count += each;
+        } catch (error) {
+          if (!(error instanceof QuorateError)) throw error;
+          errors[error.reason] = (errors[error.reason] ?? 0) + 1;
+        }
+      }
+    });
+    drainMs = await drained(cluster);
+  });
+  const metrics = {
+    perSecond: count / seconds,
+    drainMs,
+    nodeMicros: (1_000_000 * cpuSeconds) / count,
+    rounds: rounds / count,
+    syncs: syncs / count,
+    failed: Object.values(errors).reduce((sum, one) => sum + one, 0),
+  };
+  return { metrics, errors };
+}
+
+/** Waits until no node has an undelivered message, and resolves with the time that took. */
+async function drained(cluster: StoreCluster): Promise<number> {
+  const startedAt = performance.now();
+  while ((await totalOf(cluster, "quorate_machine_messages_pending")) > 0) {
+    if (performance.now() - startedAt > DRAINED_WITHIN_MS) throw new Error("messages were not delivered in 2 minutes");
+    await sleep(POLL_MS);
+  }
+  return performance.now() - startedAt;
+}
+
+async function usageOf(
+  cluster: StoreCluster,
+  task: () => Promise<void>,
+): Promise<Readonly<Record<"rounds" | "syncs" | "cpuSeconds" | "seconds", number>>> {
+  const pids = cluster.nodes.map(({ pid }) => pid);
+  const [before, cpuBefore, startedAt] = [await workOf(cluster), await cpuSecondsOf(pids), performance.now()];
+  await task();
+  const seconds = (performance.now() - startedAt) / 1_000;
+  const [after, cpuSeconds] = [await workOf(cluster), (await cpuSecondsOf(pids)) - cpuBefore];
+  return { rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
+}
+
+async function inParallel(clients: readonly Client[], task: (client: Client) => Promise<void>): Promise<void> {
+  await Promise.all(Array.from({ length: IN_FLIGHT }, (_, index) => task(clients[index % clients.length] as Client)));
+}
+
+/** Runs a measurement on a new cluster of three, with one client per node. */
+async function withCluster<Result>(
+  run: (cluster: StoreCluster, clients: readonly Client[]) => Promise<Result>,
+): Promise<Result> {
+  const cluster = await startQuorate({ members: 3, machine: "mailbox" });
+  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
+  try {
+    return await run(cluster, clients);
+  } finally {
+    for (const client of clients) client.close();
+    await cluster.close();
+  }
+}

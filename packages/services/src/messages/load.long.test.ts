@@ -1,0 +1,194 @@
+import { describe, expect, it, vi } from "vitest";
+import { Actors, type Script, sandboxedActor } from "./cluster.test-support.ts";
+
+const names = ["a", "b", "c"] as const;
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+
+/** Runs a script while delivery is suspended, so that outboxes stay full. */
+async function withoutDelivery(actors: Actors, prepare: () => Promise<unknown>): Promise<void> {
+  actors.cluster.node("a").messages.stop();
+  await prepare();
+  await actors.cluster.stop("a");
+  await actors.cluster.start("a");
+}
+
+describe("R33: a receiver blocks only its own messages", () => {
+  it("while it is slow, and is not locked meanwhile", async () => {
+    const { promise: gate, resolve: open } = Promise.withResolvers<void>();
+    const machines = sandboxedActor((id) => (id === "slow" ? gate : undefined));
+    const actors = await Actors.start(["a"], () => ({ machines }));
+    const startedAt = actors.cluster.now();
+    await actors.run("s", { send: ["slow", "fast"].map((id) => [id, { note: "1" }]) });
+    await actors.received("fast", 1);
+    await actors.run("s", { send: [["fast", { note: "2" }]] });
+    expect(await actors.received("fast", 2)).toEqual(["1", "2"]);
+    expect(await actors.notes("slow")).toEqual([]);
+    expect(actors.cluster.now() - startedAt).toBeLessThan(300);
+    open();
+    expect(await actors.received("slow", 1)).toEqual(["1"]);
+  });
+
+  it("and a slow message is applied although clients keep changing its receiver", async () => {
+    const machines = sandboxedActor((_, [first]) => (first?.note === "slow" ? actors.cluster.sleep(90) : undefined));
+    const actors: Actors = await Actors.start(["a"], () => ({ machines }));
+    await actors.run("s", { send: [["r", { note: "slow" }]] });
+    await actors.cluster.until(async () => {
+      await actors.run("r", { note: "client" });
+      return (await actors.notes("r")).includes("slow");
+    });
+    expect((await actors.notes("r")).length).toBeLessThan(30);
+  });
+
+  it("and a message whose transition is killed becomes a failure", async () => {
+    const killed = { kind: "rejected", message: "killed", isMistake: true, isFinal: true, isLate: false } as const;
+    const machines = sandboxedActor(async (_, inputs) =>
+      inputs[0]?.note === "endless" ? [{ ...killed, isUntried: false }] : undefined,
+    );
+    const actors = await Actors.start(["a"], () => ({ machines }));
+    await actors.run("s", { send: ["endless", "next"].map((note) => ["r", { note }]) });
+    expect(await actors.received("r", 1)).toEqual(["next"]);
+    expect(await actors.failures()).toMatchObject([{ cause: { reason: "TRANSITION_FAILED" } }]);
+  });
+
+  it("while it is full, and receives them when it has room", async () => {
+    const { promise: gate, resolve: open } = Promise.withResolvers<void>();
+    const machines = sandboxedActor((id) => (id === "stuck" ? gate : undefined));
+    const actors = await Actors.start(["a"], () => ({ machines }));
+    await actors.run("full", { send: [["stuck", {}, 1_000]] });
+    await actors.run("s", { send: [["full", { note: "sends", send: [["stuck", {}]] }]] });
+    await actors.run("t", { send: [["full", { note: "sends nothing" }]] });
+    await actors.cluster.sleep(20_000);
+    expect(await actors.notes("full")).toEqual(["sends nothing"]);
+    open();
+    expect(await actors.received("full", 2)).toEqual(["sends nothing", "sends"]);
+    expect(await actors.failures()).toEqual([]);
+  });
+
+  it("and a pair that is too large for one transaction becomes a failure", async () => {
+    const actors = await Actors.start(["a"]);
+    await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(600_000) })));
+    await actors.run("s", { send: ["large", "small"].map((id) => [id, { note: "1" }]) });
+    await actors.drained("a");
+    expect(await actors.notes("small")).toEqual(["1"]);
+    expect(await actors.failures()).toMatchObject([{ cause: { reason: "VALUE_TOO_LARGE" } }]);
+  });
+});
+
+describe("R33: full instances that wait for each other", () => {
+  it.each([[["x"]], [["x", "y"]], [["x", "y", "z"]]])("deliver every message: %j", async (ring) => {
+    const actors = await Actors.start(["a"]);
+    const fill = (id: string, index: number) => {
+      const [next = "", afterNext = ""] = [1, 2].map((step) => ring[(index + step) % ring.length]);
+      return actors.run(id, { send: [[next, { send: [[afterNext, { note: "" }]] }, 1_000]] });
+    };
+    await withoutDelivery(actors, () => Promise.all(ring.map(fill)));
+    for (const id of ring) expect(await actors.received(id, 1_000)).toHaveLength(1_000);
+    expect(await actors.failures()).toEqual([]);
+  });
+
+  it("fail messages at a limited rate if their outboxes grow without end", async () => {
+    const actors = await Actors.start(["a"]);
+    await actors.run("x", { forward: [1_000, "ID", "ID"] });
+    await actors.cluster.until(async () => (await actors.failures()).length > 0);
+    await actors.cluster.sleep(2_000);
+    const failures = await actors.failures();
+    expect(failures[0]?.cause).toMatchObject({ reason: "OVERLOADED", message: expect.stringContaining("deadlock") });
+    expect(failures.length).toBeLessThan(20);
+    expect(actors.cluster.node("a").workCounters.messagesPending).toBeLessThanOrEqual(2_000);
+  });
+});
+
+describe("R33: a message loop", () => {
+  it.each<[string, Script]>([
+    ["to itself", { forward: [1e9, "ID"] }],
+    ["between two instances", { send: [["y", { forward: [1e9, "OTHER"] }]] }],
+    ["that doubles its instances", { forward: [30, "ID0", "ID1"] }],
+  ])("%s does not starve clients, alarms or other messages", async (_, script) => {
+    const machines = sandboxedActor(() => actors.cluster.sleep(10));
+    const actors: Actors = await Actors.start(names, () => ({ machines }));
+    const { cluster } = actors;
+    await actors.run("x", script);
+    await cluster.until(
+      () => cluster.node("a").workCounters.messagesDelivered > (script.forward?.[0] === 30 ? 2_000 : 30),
+    );
+    const startedAt = cluster.now();
+    await Promise.all(names.map((name) => actors.run("x", { note: "client" }, name)));
+    await actors.run("timer", { alarm: [0, { note: "alarm" }] });
+    await actors.run("chain", { note: "hop", forward: [3, "ID."] });
+    await actors.received("chain...", 1);
+    const floodMs = cluster.now() - startedAt;
+    await actors.received("timer", 1);
+    expect(floodMs).toBeLessThan(1_500);
+  });
+});
+
+describe("R33: a cluster", () => {
+  it("leaves a receiver that all nodes send to to one of them", async () => {
+    const machines = sandboxedActor(() => actors.cluster.sleep(2));
+    const actors: Actors = await Actors.start(names, () => ({ machines }));
+    const caller = async (number: number): Promise<void> => {
+      for (const index of range(40)) {
+        const id = `s${number}.${index}`;
+        await actors.run(id, { send: [["hot", { note: id, send: [[id, { note: "reply" }]] }]] }, names[number % 3]);
+        await actors.cluster.sleep(20);
+      }
+    };
+    await Promise.all(range(15).map(caller));
+    await actors.drained(...names);
+    expect(new Set(await actors.notes("hot")).size).toBe(600);
+    const delivered = names.map((name) => actors.cluster.node(name).workCounters.messagesDelivered);
+    expect(delivered.reduce((sum, each) => sum + each)).toBe(1_200);
+    expect(Math.max(...delivered)).toBeGreaterThan(900);
+  });
+
+  it("delivers through the member that has the receiver's code", async () => {
+    const actors = await Actors.start(names, (name) => (name === "c" ? {} : { machines: new Map() }));
+    actors.via = "c";
+    actors.cluster.node("c").messages.stop();
+    await actors.run("s", { send: [["r", { note: "1" }]] });
+    await actors.cluster.stop("c");
+    await actors.cluster.sleep(5_000);
+    await actors.cluster.start("c");
+    expect(await actors.received("r", 1)).toEqual(["1"]);
+  });
+
+  it("delivers after all members have been replaced", async () => {
+    const actors = await Actors.start(["a"]);
+    actors.cluster.node("a").messages.stop();
+    await actors.run("s", { send: [["r", { note: "1" }]] });
+    await actors.cluster.start("b");
+    await actors.cluster.reconfigure("a", ["b"]);
+    actors.via = "b";
+    expect(await actors.received("r", 1)).toEqual(["1"]);
+  });
+
+  it("applies each message once and in order while nodes restart", async () => {
+    const machines = sandboxedActor(() => actors.cluster.sleep(5));
+    const actors: Actors = await Actors.start(names, () => ({ machines }));
+    for (const round of range(9)) {
+      const name = names[round % 3] as string;
+      const send = range(30).map((index) => [`r${index % 3}`, { note: String(30 * round + index) }] as const);
+      await actors.run("s", { send }, name);
+      await actors.cluster.sleep(round);
+      await actors.cluster.stop(name);
+      await actors.cluster.start(name);
+    }
+    await actors.drained(...names);
+    for (const receiver of range(3)) {
+      expect(await actors.received(`r${receiver}`, 90)).toEqual(range(90).map((index) => String(3 * index + receiver)));
+    }
+  });
+
+  it("does nothing for instances without undelivered messages", async () => {
+    const actors = await Actors.start(names);
+    await Promise.all(range(300).map((index) => actors.run(`s${index}`, { send: [[`r${index}`, { note: "1" }]] })));
+    await actors.drained(...names);
+    const spies = names.flatMap((name) =>
+      (["read", "change", "transact"] as const).map((method) => vi.spyOn(actors.cluster.node(name).replica(), method)),
+    );
+    await actors.cluster.sleep(20_000);
+    expect(
+      spies.flatMap(({ mock }) => mock.calls.map(([key]) => String(key))).filter((key) => key.includes("actor")),
+    ).toEqual([]);
+  });
+});
