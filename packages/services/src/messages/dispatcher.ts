@@ -162,6 +162,8 @@ export class MessageDispatcher {
 
   #enqueue(route: Route): void {
     if (route.stage === "ready") return;
+    const pauseMs = route.pausedUntilMs - this.#clock.now();
+    if (pauseMs > 0) return this.#wait(route, pauseMs);
     if (this.#leave(route)) return;
     this.#timers.clear(route.name);
     route.stage = "ready";
@@ -252,10 +254,11 @@ export class MessageDispatcher {
       return this.#enqueue(route);
     }
     if (nowMs - route.blockedSinceMs < deadlockMs) return this.#backOff(route);
+    // The pause limits the rate at which an endless loop produces failures.
+    route.pausedUntilMs = nowMs + retryMsMin;
     const cause = { reason: "OVERLOADED", message: "deadlock: the receiver's outbox is full and waits for the sender" };
     recordFailure(node, route.sender, { kind: "message", message }, cause, nowMs + node.requestTimeoutMs)
       .catch((error: unknown) => logUnexpected(node, route, error))
-      // The delay limits the rate at which an endless loop produces failures.
       .finally(() => route.stage === "active" && this.#wait(route, retryMsMin));
   }
 

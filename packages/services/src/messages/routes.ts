@@ -56,6 +56,8 @@ export class Route {
   /** Since when the receiver has been too full for the first message. */
   blockedSinceMs: number | undefined;
   mayOverfill = false;
+  /** No delivery starts before this time. */
+  pausedUntilMs = 0;
   /** When, by {@link Routes.mark}, the local store last showed the route, and its last message then. */
   storedAt = 0;
   storedLast = "";
