@@ -46,7 +46,12 @@ export const actor: AnyMachine = defineMachine({
           ),
           ...(hops === 0
             ? []
-            : ids.map((to) => call(to === "OTHER" ? (id === "x" ? "y" : "x") : to.replace("ID", id), { ...script, forward: [hops - 1, ...ids] }))),
+            : ids.map((to) =>
+                call(to === "OTHER" ? (id === "x" ? "y" : "x") : to.replace("ID", id), {
+                  ...script,
+                  forward: [hops - 1, ...ids],
+                }),
+              )),
         ];
         const [afterMs, later] = script.alarm ?? [];
         return {

@@ -102,23 +102,33 @@ describe("R33: a message loop", () => {
   it.each<[string, Script]>([
     ["to itself", { forward: [1e9, "ID"] }],
     ["between two instances", { send: [["y", { forward: [1e9, "OTHER"] }]] }],
-    ["that doubles its instances", { forward: [30, "ID0", "ID1"] }],
   ])("%s does not starve clients, alarms or other messages", async (_, script) => {
     const machines = sandboxedActor(() => actors.cluster.sleep(10));
     const actors: Actors = await Actors.start(names, () => ({ machines }));
     const { cluster } = actors;
     await actors.run("x", script);
-    await cluster.until(
-      () => cluster.node("a").workCounters.messagesDelivered > (script.forward?.[0] === 30 ? 2_000 : 30),
-    );
+    await cluster.until(() => cluster.node("a").workCounters.messagesDelivered > 10);
     const startedAt = cluster.now();
     await Promise.all(names.map((name) => actors.run("x", { note: "client" }, name)));
-    await actors.run("timer", { alarm: [0, { note: "alarm" }] });
-    await actors.run("chain", { note: "hop", forward: [3, "ID."] });
-    await actors.received("chain...", 1);
-    const floodMs = cluster.now() - startedAt;
-    await actors.received("timer", 1);
-    expect(floodMs).toBeLessThan(1_500);
+    await actors.run("s", { send: [["x", { note: "message", alarm: [0, { note: "alarm" }] }]] });
+    expect(await actors.received("x", 5)).toEqual(["client", "client", "client", "message", "alarm"]);
+    expect(cluster.now() - startedAt).toBeLessThan(1_500);
+  });
+
+  it("that doubles its instances does not make other messages wait for its backlog", async () => {
+    const delivered = (): number => actors.cluster.node("a").workCounters.messagesDelivered;
+    const { promise: arrived, resolve } = Promise.withResolvers<number>();
+    const machines = sandboxedActor((id) => {
+      if (id === "chain...") resolve(delivered());
+      return actors.cluster.sleep(10);
+    });
+    const actors: Actors = await Actors.start(["a"], () => ({ machines }));
+    await actors.run("x", { forward: [12, "ID0", "ID1"] });
+    while (delivered() < 800) await actors.cluster.sleep(1);
+    await actors.run("chain", { forward: [3, "ID."] });
+    const before = delivered();
+    // In order of arrival, the three hops would wait for at least 800, 1,600 and 3,200 messages.
+    expect((await arrived) - before).toBeLessThan(2_000);
   });
 });
 
