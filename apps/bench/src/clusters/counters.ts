@@ -54,7 +54,7 @@ export async function totalOf(cluster: StoreCluster, metric: string): Promise<nu
   const text = (await scrape(cluster)).join("\n");
   if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
   const lines = text.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, "gm"));
-  return lines.reduce((total, [, value]) => total + Number(value), 0);
+  return [...lines].reduce((total, [, value]) => total + Number(value), 0);
 }
 
 function scrape({ nodes }: StoreCluster): Promise<string[]> {

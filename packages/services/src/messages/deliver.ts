@@ -138,7 +138,7 @@ export class BatchDelivery {
 
   /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
   #follow(deliveries: readonly Prepared[], { obstacles, delivered, overfilled }: Applied, stalls: number): void {
-    const hasProgressed = ({ changes }: Prepared): boolean => changes.keys().some((key) => delivered.has(key));
+    const hasProgressed = ({ changes }: Prepared): boolean => [...changes.keys()].some((key) => delivered.has(key));
     for (const [receiver, group] of Map.groupBy(deliveries, (delivery) => delivery.receiver)) {
       const [slow, due]: [Prepared[], Prepared[]] = [[], []];
       let ready = Promise.resolve();
