@@ -114,6 +114,7 @@ const libraries: readonly Folder[] = [
       "failures",
       "alarms",
       "machines",
+      "messages",
       "effects",
       "txn",
       "watch",
