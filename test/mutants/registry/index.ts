@@ -10,6 +10,7 @@ import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
 import { durability } from "./durability.ts";
+import { effects } from "./effects.ts";
 import { failover } from "./failover.ts";
 import { failures } from "./failures.ts";
 import { forwarding } from "./forwarding.ts";
@@ -62,6 +63,7 @@ export const mutants: readonly Mutant[] = [
   ...wholeTransactions,
   ...machines,
   ...lifecycle,
+  ...effects,
   ...failures,
   ...transactions,
   ...relay,

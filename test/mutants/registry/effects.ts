@@ -1,0 +1,74 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const folder = "packages/services/src/effects";
+const [results, poll] = [`${folder}/results.ts`, `${folder}/poll.ts`];
+const [resultTests, pollTests] = [`${folder}/results.long.test.ts`, `${folder}/poll.long.test.ts`];
+
+/** Mutants of how effects are claimed and their results applied. */
+export const effects: readonly Mutant[] = [
+  {
+    name: "effect-result-applied-twice",
+    rule: "R34",
+    breaks: "a result runs its transition without checking, in the same change, that the effect is pending",
+    rewrites: [{ file: results, from: "current === undefined || pending === undefined", to: "current === undefined" }],
+    killer: scripted(resultTests, "is applied once"),
+  },
+  {
+    name: "effect-result-before-alarm",
+    rule: "R34",
+    breaks: "the result of an effect overtakes a due alarm",
+    rewrites: [{ file: results, from: "dueAlarmOf(current, dueBy)", to: "dueAlarmOf(current, undefined)" }],
+    killer: scripted(resultTests, "comes after a due alarm"),
+  },
+  {
+    name: "stale-attempt-fails-effect",
+    rule: "R34",
+    breaks: "the error of an attempt that has timed out ends the next attempt",
+    rewrites: [{ file: results, from: "each.claim === claim", to: "each.claim !== undefined" }],
+    killer: scripted(resultTests, "cannot end a later attempt"),
+  },
+  {
+    name: "effect-queue-overtaken",
+    rule: "R34",
+    breaks: "an effect is claimed while an earlier one in its queue is pending",
+    rewrites: [{ file: `${folder}/attempts.ts`, from: "isFirst && claim === undefined", to: "claim === undefined" }],
+    killer: scripted(pollTests, "one at a time and in order"),
+  },
+  {
+    name: "effect-cancelled-by-unchosen-value",
+    rule: "R34",
+    breaks: "a poll reports a cancellation that only the local store shows",
+    rewrites: [{ file: poll, from: "all.some((each) => each.claim === claim)", to: "all.length < 0" }],
+    killer: scripted(pollTests, "a value that was not chosen"),
+  },
+  {
+    name: "missed-effect-not-announced",
+    rule: "R34",
+    breaks: "a worker never gets an effect whose write its node has missed",
+    rewrites: [{ file: `${folder}/effect-index.ts`, from: "if (waiting.length > 0)", to: "if (waiting.length < 0)" }],
+    killer: scripted(pollTests, "its node has missed"),
+  },
+  {
+    name: "lost-claim-uses-attempt",
+    rule: "R34",
+    breaks: "a claim whose response was lost counts as an attempt",
+    rewrites: [{ file: `${folder}/attempts.ts`, from: "attempt: effect.attempt - 1", to: "attempt: effect.attempt" }],
+    killer: scripted(pollTests, "whose response was lost"),
+  },
+  {
+    name: "dead-worker-keeps-claim",
+    rule: "R34",
+    breaks: "the claim of a worker whose lease has expired lasts until its timeout",
+    rewrites: [{ file: results, from: "(await isWorkerAlive(node, worker, deadline))", to: "deadline > 0" }],
+    killer: scripted(pollTests, "ends it within seconds"),
+  },
+  {
+    name: "worker-sees-forbidden-effect",
+    rule: "R27",
+    breaks: "a worker receives the effects of instances that it may not execute",
+    rewrites: [
+      { file: `${folder}/ready-queues.ts`, from: '  if (!rights.allows("execute", offer.register)) return;\n', to: "" },
+    ],
+    killer: scripted(pollTests, "sees only the instances"),
+  },
+];
