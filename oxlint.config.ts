@@ -156,7 +156,7 @@ const config: OxlintConfig = {
     },
     // Suites of tests that take the runner as an argument.
     { files: ["packages/*/src/testing/**"], rules: { "eslint/max-lines-per-function": "off" } },
-    { files: ["tools/**", "test/**", "apps/demo/**"], rules: { "eslint/no-console": "off" } },
+    { files: ["tools/**", "test/**", "apps/demo/**", "examples/**"], rules: { "eslint/no-console": "off" } },
     {
       // They have to run on any Node.
       files: ["**/*.cjs"],

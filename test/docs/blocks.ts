@@ -15,7 +15,7 @@ export interface Block {
 
 /** The code blocks of every hand-written page of the manual and of every README, by path. */
 export function readPages(): ReadonlyMap<string, readonly Block[]> {
-  const paths = globSync(["README.md", "docs/**/*.md", "{apps,deploy,packages,protos}/**/README.md"], {
+  const paths = globSync(["README.md", "docs/**/*.md", "{apps,deploy,examples,packages,protos}/**/README.md"], {
     cwd: root,
     exclude: (path) => /(^|\/)(node_modules|dist)$/.test(path),
   });

@@ -203,6 +203,20 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       },
     },
   },
+  "docs/guides/testing.md": {
+    setup: `cp "$REPOSITORY/examples/shop/src/shop.ts" .`,
+    blocks: { "await simulate(": { prints: /^seed \d+ failed in the invariant: the card was charged \d times/m } },
+  },
+  "examples/shop/README.md": {
+    blocks: {
+      "vitest run": { prints: /\b6 passed/ },
+      "quorate dev": {
+        replace: ["node worker.ts &", "node worker.ts >worker.log &"],
+        after: "await_output mail worker.log $!; cat worker.log",
+        prints: /is paid\n[^]*^charge 900 cents to 4242\nmail to buyer@example.com: Order \w+ is paid$/m,
+      },
+    },
+  },
   "docs/guides/transactions.md": {
     setup: `${copyIcbm}\nstart_node --machines icbm.ts`,
     blocks: {

@@ -32,7 +32,7 @@ async function succeed(command: string, args: readonly string[], cwd: string): P
 
 beforeAll(async () => {
   await succeed(process.execPath, ["tools/pack/whole.ts", join(clone, "packed")], root);
-  symlinkSync(join(root, "protos"), join(clone, "protos"));
+  for (const name of ["examples", "protos"]) symlinkSync(join(root, name), join(clone, name));
   mkdirSync(shared);
   writeFileSync(join(shared, "package.json"), "{}");
   // Without bundled copies of each other, the packages install several times faster.
@@ -79,8 +79,8 @@ for (const { page, steps } of pages) {
       }
     }
 
-    // An installation takes seconds. The manual's run as written; a README's reuses the one in the shared project.
-    const npm = page.startsWith("docs/") ? "" : `npm() { install_from_shared "$@"; }`;
+    // An installation takes seconds. Those of the manual and the examples run as written; a README's reuses the one in the shared project.
+    const npm = /^(docs|examples)\//.test(page) ? "" : `npm() { install_from_shared "$@"; }`;
     if (installs.length > 0) await follow([], `echo {} >package.json\n${npm}`, installs);
     const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;
     const others = steps.filter((step) => !installs.includes(step));

@@ -49,6 +49,7 @@ export interface Order {
   readonly problem?: string;
 }
 
+const newOrder: Order = { status: "new", sku: "", count: 0, email: "", totalCents: 0, expiresAt: 0 };
 const paymentWindowMs = 30 * 60_000;
 
 function requireStatus({ status }: Order, expected: Order["status"]): void {
@@ -62,7 +63,7 @@ function mail({ email }: Order, subject: string) {
 /** An order holds its articles for 30 minutes. If it is not paid by then, it returns them. */
 export const order = defineMachine({
   name: "order",
-  initial: { status: "new", sku: "", count: 0, email: "", totalCents: 0, expiresAt: 0 } as Order,
+  initial: newOrder,
   transitions: {
     place: {
       input: z.object({ sku: z.string().min(1), count, email: z.email() }),

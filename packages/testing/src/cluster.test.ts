@@ -189,12 +189,13 @@ it("rejects pending and later waits when it is closed", async () => {
 });
 
 it("rejects invalid arguments with their cause", async () => {
-  const invalid = (options: object) => expect(testCluster({ machines: [], ...options })).rejects;
-  await invalid({ node: 3 }).toThrow('unknown option "node"');
-  await invalid({ nodes: 0 }).toThrow("nodes must be an integer between 1 and 7, got 0");
-  await invalid({ seed: 1.5 }).toThrow("seed must be a non-negative integer, got 1.5");
-  await invalid({ machines: ["timer"] }).toThrow("machines[0] must be a result of defineMachine, got 'timer'");
-  await invalid({ machines: [timer, { ...timer }] }).toThrow("distinct names");
+  const invalid = (options: object, message: string) =>
+    expect(testCluster({ machines: [], ...options })).rejects.toThrow(message);
+  await invalid({ node: 3 }, 'unknown option "node"');
+  await invalid({ nodes: 0 }, "nodes must be an integer between 1 and 7, got 0");
+  await invalid({ seed: 1.5 }, "seed must be a non-negative integer, got 1.5");
+  await invalid({ machines: ["timer"] }, "machines[0] must be a result of defineMachine, got 'timer'");
+  await invalid({ machines: [timer, { ...timer }] }, "distinct names");
   const cluster = await start();
   for (const duration of ["30", "30 minutes", "", "-1s", -1, Number.NaN]) {
     await expect(cluster.advance(duration)).rejects.toThrow('a string such as "30m"');

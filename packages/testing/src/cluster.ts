@@ -1,8 +1,8 @@
-import type { Client } from "@quorate/client";
+import type { Client, Worker } from "@quorate/client";
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { TestNode } from "./node.ts";
 import { type ClusterOptions, check, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
-import type { Worker, WorkerProcess } from "./worker.ts";
+import type { WorkerProcess } from "./worker.ts";
 import { World } from "./world.ts";
 
 /** The options of {@link testCluster}. */

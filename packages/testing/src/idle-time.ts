@@ -1,5 +1,5 @@
 import { leasePrefix } from "@quorate/services/internal";
-import type { NodeProcess } from "./node.ts";
+import type { TestNode } from "./node.ts";
 import { dueTimes } from "./pending-work.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -14,7 +14,7 @@ export interface IdleHost {
   readonly time: Timeline;
   /** The maximum latency of a message. */
   readonly latencyMs: number;
-  readonly nodes: () => readonly NodeProcess[];
+  readonly nodes: readonly TestNode[];
   /** Whether time runs at full speed, and no client call or handler is in progress. */
   readonly maySkip: () => boolean;
   /** The IDs of the leases that clients renew; undefined if a client with a lease cannot renew it. */
@@ -70,7 +70,7 @@ export class IdleTime {
     }
     if (skipMs < checkMs || !Number.isFinite(skipMs)) return;
     time.skip(Math.floor(skipMs) - 1);
-    for (const { services, leases } of nodes()) {
+    for (const { services, leases } of nodes.flatMap(({ running }) => running ?? [])) {
       // Restarts the countdown, as the renewals that were skipped would have.
       for (const register of renewed) {
         services.leaseExpiry.stored(register, undefined);
@@ -81,9 +81,10 @@ export class IdleTime {
 
   *#timesLeft(renewed: ReadonlySet<string>): Generator<number> {
     const { time, nodes } = this.#host;
-    for (const node of nodes()) {
+    for (const node of nodes) {
+      if (node.running === undefined) continue;
       for (const atMs of dueTimes(node)) yield atMs - time.wallMs;
-      for (const [register, { atMs, ttlMs }] of node.services.leaseExpiry.ages.entries()) {
+      for (const [register, { atMs, ttlMs }] of node.running.services.leaseExpiry.ages.entries()) {
         if (!renewed.has(register)) yield atMs + ttlMs - time.elapsedMs;
       }
     }

@@ -21,8 +21,6 @@ export interface NodeHost {
 /** One process of a node. */
 export interface NodeProcess extends Server {
   readonly services: Services;
-  /** The tags of the instances in the local store, by register. They hold the alarms, messages and effects. */
-  readonly tags: ReadonlyMap<string, string>;
   /** The leases in the local store, by register. */
   readonly leases: ReadonlyMap<string, Current>;
 }
@@ -33,6 +31,8 @@ export class TestNode {
   readonly url: string;
   /** Undefined while the node is down or starting. */
   running: NodeProcess | undefined;
+  /** The tags of the instances on the disk, by register. They hold the alarms, messages and effects. */
+  readonly tags: Map<string, string> = new Map();
   readonly #host: NodeHost;
   readonly #disk = createMemoryDisk();
   #ageLog = "";
@@ -68,7 +68,7 @@ export class TestNode {
       append: async (lines) => void (this.#ageLog += [...lines].join("")),
       replace: async (lines) => void (this.#ageLog = [...lines].join("")),
     });
-    const [tags, leases] = [new Map<string, string>(), new Map<string, Current>()];
+    const leases = new Map<string, Current>();
     const revisions = new Map<string, string>();
     const { attention } = services.replicaOptions;
     const stored: typeof attention.stored = (register, current, isOwn) => {
@@ -76,7 +76,7 @@ export class TestNode {
       // A promise is a write too, and a node without a quorum makes them forever.
       const isChange = revisions.get(register) !== current?.revision;
       assign(revisions, register, current?.revision);
-      if (register.startsWith(machinePrefix)) assign(tags, register, current?.tag);
+      if (register.startsWith(machinePrefix)) assign(this.tags, register, current?.tag);
       if (register.startsWith(leasePrefix)) assign(leases, register, current && copyOf(current));
       attention.stored(register, current, isOwn);
       if (isChange && !isRenewal && owner.alive) onWrite();
@@ -99,7 +99,7 @@ export class TestNode {
     if (!owner.alive) return;
     services.start(replica);
     const connection = inProcessConnection(new RpcServer(services), { isServing: () => services.health.isServing });
-    this.running = { process: owner, services, tags, leases, call: (...args) => connection.call(...args) };
+    this.running = { process: owner, services, leases, call: (...args) => connection.call(...args) };
   }
 }
 

@@ -50,7 +50,7 @@ export function clusterOptionsOf(
 ): Pick<WorldOptions, "machines" | "nodes" | "startMs" | "log"> {
   checkNames(options, ["machines", "nodes", "now", "log", ...others]);
   const { machines, nodes = 3, now = Date.UTC(2030, 0), log = errorsOnly } = options;
-  check(Array.isArray(machines as unknown), "machines must be an array of machine definitions", machines);
+  check(Array.isArray(options.machines), "machines must be an array of machine definitions", machines);
   const named = new Map<string, AnyMachine>();
   for (const [index, machine] of machines.entries()) {
     check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);

@@ -1,5 +1,7 @@
+import type { Services } from "@quorate/services";
 import { type Tag, machinePrefix, parseTag } from "@quorate/services/internal";
-import type { NodeProcess } from "./node.ts";
+import type { TestNode } from "./node.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** Selects the work to wait for. */
 export interface Awaited {
@@ -15,25 +17,37 @@ export interface Awaited {
 const readMs = 1_000;
 
 /** Describes one alarm, message or effect that is still pending; undefined if there is none. */
-export async function pendingWork(nodes: readonly NodeProcess[], awaited: Awaited): Promise<string | undefined> {
-  const reader = nodes.find(({ services }) => services.health.isServing)?.services;
+export async function pendingWork(
+  time: Timeline,
+  nodes: readonly TestNode[],
+  awaited: Awaited,
+): Promise<string | undefined> {
+  const reader = nodes.map(({ running }) => running?.services).find((services) => services?.health.isServing);
   for (const node of nodes) {
     for (const [register, tag] of node.tags) {
       const local = describe(register, parseTag(tag), awaited);
       if (local === undefined) continue;
       // One store may be out of date, so a quorum decides.
-      const read = await reader
-        ?.replica()
-        .read(register, reader.clock.now() + readMs)
-        .then(
-          (current) => parseTag(current?.tag),
-          () => undefined,
-        );
+      const read = reader && (await readTag(time, reader, register));
       const found = read === undefined ? `${local}, and the cluster has no quorum` : describe(register, read, awaited);
       if (found !== undefined) return found;
     }
   }
   return undefined;
+}
+
+/** Resolves with undefined if the read fails. It needs its own timer, because the node may crash meanwhile. */
+function readTag(time: Timeline, { replica, clock }: Services, register: string): Promise<Tag | undefined> {
+  return new Promise((resolve) => {
+    const cancel = time.afterElapsed(readMs, () => resolve(undefined));
+    void replica()
+      .read(register, clock.now() + readMs)
+      .then(
+        (current) => resolve(parseTag(current?.tag)),
+        () => resolve(undefined),
+      )
+      .finally(cancel);
+  });
 }
 
 function describe(
@@ -60,7 +74,7 @@ function describe(
 }
 
 /** The Unix times at which the work in a node's store is due. */
-export function* dueTimes({ tags }: NodeProcess): Generator<number> {
+export function* dueTimes({ tags }: TestNode): Generator<number> {
   for (const tag of tags.values()) {
     const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
     for (const { at } of [...Object.values(alarms), ...outbox, ...effects]) yield at;

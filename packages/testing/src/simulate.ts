@@ -45,9 +45,7 @@ export class SimulationError extends Error {
     super(reportOf(seed, phase, faults, cause), { cause });
     this.name = "SimulationError";
     this.seed = seed;
-    // The message lists them already, and test runners print every enumerable property.
     this.faults = faults;
-    Object.defineProperty(this, "faults", { enumerable: false });
   }
 }
 

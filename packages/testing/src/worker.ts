@@ -1,11 +1,8 @@
-import type { Client } from "@quorate/client";
+import { QuorateError, type WorkOptions, type Worker } from "@quorate/client";
 import type { AnyHandlers, AnyMachine, EffectContext, EffectHandler } from "@quorate/machine";
+import type { Logger } from "@quorate/services";
 import type { ClientProcess } from "./client-process.ts";
 import type { RealIo } from "./real-io.ts";
-
-export interface Worker extends AsyncDisposable {
-  close(): Promise<void>;
-}
 
 /** Runs around each handler, to inject faults. */
 export type Intercept = (
@@ -16,6 +13,7 @@ export type Intercept = (
 
 /** What a worker needs from its cluster. */
 export interface WorkerHost {
+  readonly log: Logger;
   readonly realIo: RealIo;
   readonly spawn: (name: string) => ClientProcess;
   readonly kill: (process: ClientProcess) => void;
@@ -27,7 +25,7 @@ export interface WorkerHost {
 export interface Work {
   readonly machine: AnyMachine | string;
   readonly handlers: AnyHandlers | undefined;
-  readonly options: { readonly signal?: AbortSignal | undefined } | undefined;
+  readonly options: WorkOptions | undefined;
 }
 
 /** The real worker in a simulated process of its own, which can crash and restart. */
@@ -41,7 +39,7 @@ export class WorkerProcess {
   isRecovering = false;
   readonly #host: WorkerHost;
   readonly #work: Work;
-  readonly #handlers: AnyHandlers;
+  readonly #handlers: ReadonlyMap<string, EffectHandler>;
   #current: { readonly process: ClientProcess; readonly worker: Worker; readonly crash: AbortController } | undefined;
   #starts = 0;
   #isClosed = false;
@@ -50,13 +48,13 @@ export class WorkerProcess {
     this.name = name;
     this.#host = host;
     this.#work = work;
-    this.#handlers = { ...(typeof work.machine === "string" ? {} : work.machine?.handlers), ...work.handlers };
-    const close = async (): Promise<void> => {
+    this.#handlers = handlersOf(work);
+    const close: Worker["close"] = async (options) => {
       this.#isClosed = true;
-      if (this.#current !== undefined) await host.drive(this.#current.worker.close());
+      if (this.#current !== undefined) await host.drive(this.#current.worker.close(options));
       this.crash();
     };
-    this.handle = { close, [Symbol.asyncDispose]: close };
+    this.handle = { close, [Symbol.asyncDispose]: () => close() };
     this.start();
   }
 
@@ -70,10 +68,7 @@ export class WorkerProcess {
     const own = this.#work.machine;
     const isUp = this.process?.isIsolated === false || this.isRecovering;
     return (
-      isUp &&
-      !this.#isStopped &&
-      machine === (typeof own === "string" ? own : own.name) &&
-      Object.hasOwn(this.#handlers, type)
+      isUp && !this.#isStopped && machine === (typeof own === "string" ? own : own.name) && this.#handlers.has(type)
     );
   }
 
@@ -83,16 +78,9 @@ export class WorkerProcess {
     const { machine, options } = this.#work;
     const process = this.#host.spawn(`${this.name} start ${++this.#starts}`);
     const crash = new AbortController();
-    // The client reports a value that is not a function.
-    const handlers = Object.entries(this.#handlers).map(([type, handler]) => [
-      type,
-      typeof handler === "function" ? this.#observed(handler, crash.signal) : handler,
-    ]);
-    const worker = (process.client as Client & { work(...args: unknown[]): Worker }).work(
-      machine,
-      Object.fromEntries(handlers),
-      options,
-    );
+    const handlers = [...this.#handlers].map(([type, handler]) => [type, this.#observed(handler, crash.signal)]);
+    const onError = options?.onError ?? this.#logError;
+    const worker = process.client.work(machine as string, Object.fromEntries(handlers), { ...options, onError });
     this.#current = { process, worker, crash };
   }
 
@@ -109,6 +97,14 @@ export class WorkerProcess {
     return this.#isClosed || this.#work.options?.signal?.aborted === true;
   }
 
+  /** A test expects an unreachable cluster or a call of `reject`. Any other error may be a bug in a handler. */
+  readonly #logError: NonNullable<WorkOptions["onError"]> = (err, attempt) => {
+    const level = err instanceof QuorateError || (err as Error | undefined)?.name === "Refusal" ? "warn" : "error";
+    const subject =
+      attempt === undefined ? "a poll" : `attempt ${attempt.attempt} of effect "${attempt.name}" of ${attempt.id}`;
+    this.#host.log[level](`${this.name}: ${subject} failed: ${String(err)}`);
+  };
+
   #observed(handler: EffectHandler, crashed: AbortSignal): EffectHandler {
     return async (input, given) => {
       const signal = AbortSignal.any([given.signal, crashed]);
@@ -120,11 +116,20 @@ export class WorkerProcess {
         crashed.throwIfAborted();
         return await this.#host.realIo.track(() => handler(input, context), signal);
       };
-      return await this.#host.intercept(this, context, run).finally(async () => {
+      try {
+        return await this.#host.intercept(this, context, run);
+      } finally {
         end();
         // A crashed worker reports neither a result nor an error.
         if (crashed.aborted) await new Promise(() => {});
-      });
+      }
     };
   }
+}
+
+function handlersOf({ machine, handlers = {} }: Work): ReadonlyMap<string, EffectHandler> {
+  const all = new Map(Object.entries(typeof machine === "string" ? {} : (machine.handlers ?? {})));
+  for (const [type, handler] of Object.entries(handlers))
+    if (handler !== undefined) all.set(type, handler.bind(handlers));
+  return all;
 }

@@ -1,5 +1,5 @@
 import type { Client } from "@quorate/client";
-import type { AnyMachine } from "@quorate/machine";
+import type { AnyHandlers, AnyMachine } from "@quorate/machine";
 import type { NodeId } from "@quorate/replica";
 import { type Logger, inlineMachines } from "@quorate/services";
 import { Network, type Stream, noFaults, streamOf } from "@quorate/simulator/services";
@@ -7,7 +7,7 @@ import { ClientNetwork, type SimulatedConnection } from "./client-network.ts";
 import { ClientProcess } from "./client-process.ts";
 import { Driver } from "./driver.ts";
 import { IdleTime } from "./idle-time.ts";
-import { type NodeProcess, TestNode } from "./node.ts";
+import { TestNode } from "./node.ts";
 import { observedClient } from "./observed-client.ts";
 import { pendingWork } from "./pending-work.ts";
 import { Timeline } from "./timeline.ts";
@@ -77,7 +77,7 @@ export class World {
     this.#idle = new IdleTime({
       time,
       latencyMs,
-      nodes: () => this.#running(),
+      nodes: this.nodes,
       maySkip: () =>
         this.driver.isFast &&
         this.#calls + this.faults === 0 &&
@@ -93,7 +93,7 @@ export class World {
     for (const node of this.nodes) node.start();
     await this.sleep(1);
     const members = this.nodes.map(({ name, url }) => ({ node: name as NodeId, address: url }));
-    const forming = this.#running().at(0)?.services.replica().formWith({ members, token: "test" });
+    const forming = this.nodes[0]?.running?.services.replica().formWith({ members, token: "test" });
     await Promise.all([forming && this.driver.drive(forming), this.sleep(bootMs - 1)]);
     if (!this.isWhole) {
       throw new Error(`internal error: the test cluster did not form within ${bootMs} ms of virtual time`);
@@ -189,17 +189,21 @@ export class World {
     const beganAtMs = time.elapsedMs;
     // A transaction is invisible in the stores for a few round trips.
     const quietMs = 1 + 8 * this.#options.latencyMs;
-    for (;;) {
+    for (let last = "it is still being written to"; ; ) {
       this.checkOpen();
-      const pending = await pendingWork(this.#running(), {
+      const checkedAtMs = time.elapsedMs;
+      const pending = await pendingWork(time, this.nodes, {
         dueAtMs: time.wallMs,
         includesRetries,
         isHandled: (machine, type) => workers.some((worker) => worker.handles(machine, type)),
         isRunning: (id) =>
           !this.driver.realIo.isPending && workers.some(({ running }) => [...running.values()].includes(id)),
       });
+      // Work that moved from one instance to another during the check may have been missed.
+      if (pending === undefined && this.#idle.quietMs >= quietMs + time.elapsedMs - checkedAtMs) return undefined;
+      last = pending ?? last;
       const waitedMs = time.elapsedMs - beganAtMs;
-      if (waitedMs >= limitMs || (pending === undefined && this.#idle.quietMs >= quietMs)) return pending;
+      if (waitedMs >= limitMs + (pending === undefined ? quietMs + 1 : 0)) return last;
       await this.sleep(
         pending === undefined ? quietMs : Math.min(limitMs - waitedMs, 1_000, Math.ceil(10 + waitedMs / 10)),
       );
@@ -208,11 +212,13 @@ export class World {
 
   #observed(client: Client): Client {
     const work = (machine: Work["machine"], handlers: Work["handlers"], options: Work["options"]): unknown => {
-      this.checkOpen();
+      // The real client validates the arguments. With an aborted signal, its worker never polls.
+      client.work(machine as string, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
       const worker = new WorkerProcess(
         `worker ${this.workers.length + 1}`,
         { machine, handlers, options },
         {
+          log: this.#options.log,
           realIo: this.driver.realIo,
           spawn: (name) => this.#spawn(name),
           kill: (process) => this.#kill(process),
@@ -248,10 +254,6 @@ export class World {
   #touch(): void {
     this.#idle.touch();
     this.onActivity();
-  }
-
-  #running(): readonly NodeProcess[] {
-    return this.nodes.flatMap(({ running }) => running ?? []);
   }
 
   #renewedLeases(): readonly string[] | undefined {

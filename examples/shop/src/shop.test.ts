@@ -1,0 +1,129 @@
+import type { Client } from "@quorate/client";
+import { type SimulatedCluster, type TestCluster, simulate, testCluster } from "@quorate/testing";
+import { describe, expect, it } from "vitest";
+import { type Payments, orderHandlers } from "./handlers.ts";
+import { article, order } from "./shop.ts";
+
+const machines = [article, order];
+
+/** Supplies 5 packs of tea, and starts a worker whose charges and mail are recorded. */
+async function openShop({ client }: TestCluster, adapt = (payments: Payments) => payments) {
+  const charges = new Map<string, number>();
+  const mail: string[] = [];
+  const payments: Payments = {
+    async charge(card, cents, idempotencyKey) {
+      if (card === "declined") return undefined;
+      charges.set(idempotencyKey, cents);
+      return `charge-${idempotencyKey}`;
+    },
+  };
+  const worker = client.work(
+    order,
+    orderHandlers(adapt(payments), { send: async (_, subject) => void mail.push(subject) }),
+  );
+  await client.machine(article, "tea").execute("supply", { count: 5, priceCents: 450 });
+  return { charges, mail, worker };
+}
+
+const place = (client: Client, id: string, count: number) =>
+  client.machine(order, id).execute("place", { sku: "tea", count, email: "buyer@example.com" });
+const pay = (client: Client, id: string, card = "4242") => client.machine(order, id).execute("pay", { card });
+const statusOf = async (client: Client, id: string) => (await client.machine(order, id).get()).state.status;
+const stockOf = async (client: Client) => (await client.machine(article, "tea").get()).state.stock;
+
+describe("an order", () => {
+  it("expires after 30 minutes, returns its stock and sends mail", async () => {
+    await using cluster = await testCluster({ machines });
+    const { client } = cluster;
+    const { mail } = await openShop(cluster);
+    await place(client, "1", 2);
+    await cluster.settle();
+
+    await cluster.advance("29m");
+    expect([await statusOf(client, "1"), await stockOf(client)]).toEqual(["open", 3]);
+    await cluster.advance("1m");
+    expect([await statusOf(client, "1"), await stockOf(client)]).toEqual(["expired", 5]);
+    expect(mail).toEqual(["Order 1 has expired"]);
+  });
+
+  it("that is paid keeps its stock, although a node and the worker were down", async () => {
+    await using cluster = await testCluster({ machines });
+    const { client } = cluster;
+    const { charges, mail, worker } = await openShop(cluster);
+    await place(client, "1", 2);
+    await cluster.settle();
+
+    cluster.crash("n1");
+    cluster.crash(worker);
+    await pay(client, "1");
+    await cluster.advance("1h");
+    expect(await statusOf(client, "1")).toBe("paying");
+    cluster.restart(worker);
+    await cluster.settle();
+    expect([await statusOf(client, "1"), await stockOf(client)]).toEqual(["paid", 3]);
+    expect([...charges.values()]).toEqual([900]);
+    expect(mail).toEqual(["Order 1 is paid"]);
+  });
+
+  it("whose card is declined stays open until it expires", async () => {
+    await using cluster = await testCluster({ machines });
+    const { client } = cluster;
+    await openShop(cluster);
+    await place(client, "1", 2);
+    await cluster.settle();
+
+    await pay(client, "1", "declined");
+    await cluster.settle();
+    expect((await client.machine(order, "1").get()).state).toMatchObject({
+      status: "open",
+      problem: "the card was declined",
+    });
+    await cluster.advance("30m");
+    await expect(pay(client, "1")).rejects.toMatchObject({ refusal: { code: "WRONG_STATUS" } });
+  });
+
+  it("for more than the stock is sold out", async () => {
+    await using cluster = await testCluster({ machines });
+    await openShop(cluster);
+    await place(cluster.client, "1", 6);
+    await cluster.settle();
+    expect([await statusOf(cluster.client, "1"), await stockOf(cluster.client)]).toEqual(["sold-out", 5]);
+  });
+});
+
+describe("under faults", () => {
+  const ids = ["1", "2", "3"];
+
+  /** Three orders compete for the stock. Some of the successful ones are paid, and the others expire. */
+  async function scenario(cluster: SimulatedCluster, adapt?: (payments: Payments) => Payments) {
+    const { client } = cluster;
+    const { charges } = await openShop(cluster, adapt);
+    await Promise.all(ids.map((id) => place(client, id, 2)));
+    await cluster.settle();
+    for (const id of ids) {
+      if ((await statusOf(client, id)) === "open" && cluster.random() < 0.7) await pay(client, id);
+    }
+    await cluster.advance("31m");
+    return charges;
+  }
+
+  async function invariant({ client }: SimulatedCluster, charges: ReadonlyMap<string, number>) {
+    const statuses = await Promise.all(ids.map((id) => statusOf(client, id)));
+    const paid = statuses.filter((status) => status === "paid").length;
+    expect(await stockOf(client), "stock").toBe(5 - 2 * paid);
+    expect(charges.size, "charges").toBe(paid);
+  }
+
+  it("stock is conserved, and each paid order is charged once", async () => {
+    await simulate({ machines, seeds: 10, scenario, invariant });
+  });
+
+  it("a charge that ignores the effect ID is made twice", async () => {
+    const ignoringEffectId = (payments: Payments): Payments => {
+      let requests = 0;
+      return { charge: (card, cents) => payments.charge(card, cents, `request-${++requests}`) };
+    };
+    const simulation = simulate({ machines, scenario: (cluster) => scenario(cluster, ignoringEffectId), invariant });
+    await expect(simulation).rejects.toThrow(/^seed \d+ failed in the invariant: charges: expected/);
+  });
+});

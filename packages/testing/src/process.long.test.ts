@@ -1,0 +1,37 @@
+import { spawnSync } from "node:child_process";
+import { expect, it } from "vitest";
+
+const imports = `
+  import assert from "node:assert/strict";
+  import { test } from "node:test";
+  import { testCluster } from ${JSON.stringify(new URL("index.ts", import.meta.url))};
+  import { job } from ${JSON.stringify(new URL("job.test-support.ts", import.meta.url))};`;
+
+function run(program: string): string {
+  const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", imports + program];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: 50_000 });
+  expect(status, stdout + stderr).toBe(0);
+  return stdout;
+}
+
+it("works in node:test, and leaves no handle behind", () => {
+  const output = run(`
+    test("a job", async () => {
+      await using cluster = await testCluster({ machines: [job] });
+      cluster.client.work(job, { run: () => new Promise((resolve) => setTimeout(resolve, 50, 7)) });
+      await cluster.client.lock("held");
+      await cluster.client.machine(job, "a").execute("start");
+      await cluster.advance("30m");
+      assert.equal((await cluster.client.machine(job, "a").get()).state, "done in attempt 7");
+    });`);
+  expect(output).toMatch(/pass 1/);
+});
+
+it("keeps the process alive for a pending watch, but not for a cluster that was not closed", () => {
+  const output = run(`
+    const { client } = await testCluster({ machines: [job] });
+    await client.put("key", "value", { ttlMs: 1_000 });
+    for await (const { type } of client.watch("key")) if (type === "delete") break;
+    console.log("expired");`);
+  expect(output).toBe("expired\n");
+});
