@@ -1,4 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
+import { system } from "../auth/caller.ts";
+import { withCaller } from "../auth/context.ts";
+import { execute } from "../machines/execute.ts";
 import { Actors, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
 const notes = (...all: string[]) => all.map((note): [string, Script] => ["r", { note }]);
@@ -61,6 +64,19 @@ describe("R33: a message", () => {
     await actors.cluster.stop("c");
     await actors.drained("a", "b");
     expect(await actors.notes("r")).toEqual(["1"]);
+  });
+
+  it("becomes a failure if its user may not execute the receiver", async () => {
+    const actors = await Actors.start(["a"]);
+    const node = actors.cluster.node("a");
+    vi.spyOn(node.access, "mayExecute").mockImplementation(async (by, on) => by === "ann" && !on.endsWith("secret"));
+    const input: Script = { send: [["secret", { note: "1" }, 2], ...notes("2")] };
+    const ann = withCaller(node, { ...system, actor: "ann" });
+    await execute(ann, { machine: "actor", id: "s", transition: "run", input }, node.clock.now() + 5_000);
+    await actors.drained("a");
+    expect([await actors.notes("secret"), await actors.notes("r")]).toEqual([[], ["2"]]);
+    const denied = { cause: { reason: "PERMISSION_DENIED" } };
+    expect(await actors.failures()).toMatchObject([denied, denied]);
   });
 
   it("is found after a restart", async () => {

@@ -1,3 +1,4 @@
+import type { NodeId } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { Actors, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
@@ -170,6 +171,23 @@ describe("R33: a cluster", () => {
     await actors.cluster.reconfigure("a", ["b"]);
     actors.via = "b";
     expect(await actors.received("r", 1)).toEqual(["1"]);
+  });
+
+  it("with a witness delivers after the voter that wrote the message has failed", async () => {
+    const actors = await Actors.start(["a", "b"]);
+    const { cluster } = actors;
+    await cluster.start("w");
+    const target = ["a", "b", "w"].map((name) => ({
+      node: name as NodeId,
+      address: name,
+      ...(name === "w" && { role: "witness" as const }),
+    }));
+    await cluster.reconfigure("a", ["a", "b", "w"], { target });
+    cluster.node("b").messages.stop();
+    await actors.run("s", { send: [["r", { note: "1" }]] }, "b");
+    await cluster.stop("b");
+    await actors.drained("a", "w");
+    expect(await actors.notes("r")).toEqual(["1"]);
   });
 
   it("applies each message once and in order while nodes restart", async () => {

@@ -1,0 +1,70 @@
+import type { Change, Current } from "@quorate/replica";
+import { expect, it } from "vitest";
+import { type PendingMessage, encodeTag, parseTag } from "../transitions/tag.ts";
+import type { Ran } from "../transitions/transition-result.ts";
+import { applyMessages } from "./apply.ts";
+
+const [sender, receiver] = ["machine/m/s", "machine/m/r"];
+
+function messageOf(key: string, fields: Partial<PendingMessage> = {}): PendingMessage {
+  return { machine: "m", id: "r", transition: "t", key, at: 0, code: "", ...fields };
+}
+
+/** Applies the messages with the `prepared` keys, each of which appends its key to the receiver's state. `no` rejects. */
+async function deliver(outbox: readonly PendingMessage[], prepared: readonly string[]) {
+  const appending =
+    (key: string): Change<Ran> =>
+    (current) =>
+      key === "no"
+        ? { kind: "keep", output: { kind: "rejected", message: "no" } }
+        : {
+            kind: "write",
+            payload: Buffer.from(Buffer.from(current?.payload ?? []).toString() + key),
+            output: { kind: "applied", output: "null" },
+          };
+  const changes = new Map(prepared.map((key) => [key, appending(key)]));
+  const stored: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: encodeTag({ outbox }) };
+  const { writes, tags, output } = await applyMessages(
+    [{ sender, receiver, changes, mayOverfill: false }],
+    new Map([
+      [sender, stored],
+      [receiver, undefined],
+    ]),
+    { dueBy: () => undefined, valueBytesMax: 1024 ** 2, isLate: () => false, waitFor: async () => true },
+  );
+  const { outbox: left = [] } = parseTag(writes.has(sender) ? tags?.get(sender) : stored.tag);
+  expect(output.outboxes.get(sender)).toEqual(left);
+  return { state: writes.get(receiver)?.toString(), left: left.map(({ key }) => key) };
+}
+
+it("R33: removes a message from its sender in the transaction that applies it", async () => {
+  expect(await deliver([messageOf("a")], ["a"])).toEqual({ state: "a", left: [] });
+});
+
+it("R33: stops at a rejected message, which another node could still apply", async () => {
+  const keys = ["a", "no", "b"];
+  expect(
+    await deliver(
+      keys.map((key) => messageOf(key)),
+      keys,
+    ),
+  ).toEqual({ state: "a", left: ["no", "b"] });
+});
+
+it("R33: applies only the prepared messages that are still in the outbox, in its order", async () => {
+  expect(await deliver([messageOf("b"), messageOf("c")], ["c", "a", "b"])).toEqual({ state: "bc", left: [] });
+});
+
+it("R33: does not let a message overtake one that was not prepared", async () => {
+  const outbox = ["a", "b", "c"].map((key) => messageOf(key));
+  expect(await deliver(outbox, ["a", "c"])).toEqual({ state: "a", left: ["b", "c"] });
+});
+
+it("R33: is not held up by messages to other receivers", async () => {
+  expect(await deliver([messageOf("a", { id: "x" }), messageOf("b")], ["b"])).toEqual({ state: "b", left: ["a"] });
+});
+
+it("drops the retried result of an effect whose instance was deleted", async () => {
+  const result = messageOf("a", { effect: { name: "mail", id: "e1" } });
+  expect(await deliver([result], ["a"])).toEqual({ state: undefined, left: [] });
+});

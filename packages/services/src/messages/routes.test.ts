@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import type { PendingMessage } from "../transitions/tag.ts";
+import { Routes } from "./routes.ts";
+
+const sender = "machine/m/s";
+const outbox = (...keys: string[]): PendingMessage[] =>
+  keys.map((key) => ({ machine: "m", id: "r", transition: "t", key, at: 0, code: "" }));
+
+/** The number of routes after a delivery of "a" that left the outbox empty, while the store reported `meanwhile`. */
+function routesAfter(meanwhile?: readonly PendingMessage[]): number {
+  const routes = new Routes({ advanced: () => {}, removed: () => {} });
+  routes.stored(sender, outbox("a"), 0, true);
+  const startedAt = routes.mark();
+  if (meanwhile !== undefined) routes.stored(sender, meanwhile, 0, true);
+  routes.confirmed(sender, [], { startedAt, delivered: new Set(["a"]), isOwn: true });
+  return [...routes.all].length;
+}
+
+it("forgets a route whose messages were all delivered", () => {
+  expect(routesAfter()).toBe(0);
+  expect(routesAfter(outbox("a"))).toBe(0);
+});
+
+it("R33: keeps a route that the store reported with a newer message before the delivery returned", () => {
+  expect(routesAfter(outbox("b"))).toBe(1);
+});
