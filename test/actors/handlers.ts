@@ -1,0 +1,31 @@
+import { type EffectContext, type EffectHandlers, reject } from "@quorate/machine";
+import type { order } from "./machines.ts";
+
+/** One attempt of an effect. `name` is also the effect's type. */
+export interface EffectRun {
+  readonly order: string;
+  readonly name: string;
+  readonly effectId: string;
+}
+
+/** The handlers of a worker. They call `onRun` first, so that a crash cannot hide an attempt that has a result. */
+export function handlersOf(onRun: (run: EffectRun) => void): EffectHandlers<typeof order> {
+  const begin = async (name: string, { id, effectId }: EffectContext, longestMs: number): Promise<void> => {
+    onRun({ order: id, name, effectId });
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * longestMs));
+  };
+  return {
+    async charge({ fate }, context) {
+      // The slow charges race with the expiry, which cancels them.
+      await begin("charge", context, fate === "expired" ? 400 : 40);
+      if (fate === "declined") reject("DECLINED");
+      if (fate === "flaky" && context.attempt < 3) throw new Error("the payment provider is down");
+      return { effectId: context.effectId };
+    },
+    async mail({ fate }, context) {
+      await begin("mail", context, 40);
+      if (fate === "bounced" && Math.random() < 0.5) throw new Error("the mail bounced");
+      return { effectId: context.effectId };
+    },
+  };
+}

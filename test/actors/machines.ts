@@ -1,0 +1,223 @@
+import { type InstanceContext, type Message, defineMachine, effectError, message, reject } from "@quorate/machine";
+import { z } from "zod";
+
+// A shop whose machines record every message and effect result that they apply. Unlike an application, they never
+// ignore a duplicate, so that `audit.ts` can see it.
+
+/** The stock of every article before the first order. */
+export const initialStock = 1_000;
+
+/** What happens to an order. `held` and `reviewed` cause a failure that an operator must retry; `bounced` may. */
+export const fates = ["paid", "flaky", "declined", "expired", "soldOut", "bounced", "held", "reviewed"] as const;
+
+const placement = z.object({ sku: z.string(), count: z.number(), fate: z.enum(fates), isDeleted: z.boolean() });
+export type Placement = z.infer<typeof placement>;
+
+/** Every message except `review` carries its number among those from its sender to its receiver, starting at 1. */
+const numbered = z.object({ from: z.string(), number: z.number(), count: z.number() });
+export type Numbered = z.infer<typeof numbered>;
+
+const orderState = z.object({
+  status: z.enum(["new", "placed", "reserved", "paid", "declined", "expired", "soldOut"]),
+  placement: placement.nullable(),
+  /** The units that the order has received from its article and not passed on. */
+  held: z.number(),
+  sent: z.number(),
+  received: z.array(z.number()),
+  /** The effect results, with the id from the context and the id that the handler returned. */
+  results: z.array(z.object({ name: z.string(), id: z.string(), returned: z.string().nullable() })),
+  isAllowed: z.boolean(),
+  isClosed: z.boolean(),
+});
+export type Order = z.infer<typeof orderState>;
+
+/** What an article knows about one order. `archived` is the last state of an order that deleted itself. */
+export interface Customer {
+  sent: number;
+  received: number[];
+  reviews: number;
+  isAllowed?: true;
+  archived?: Order;
+}
+
+export interface Article {
+  stock: number;
+  sold: number;
+  orders: Record<string, Customer>;
+}
+
+const newArticle: Article = { stock: initialStock, sold: 0, orders: {} };
+const newOrder: Order = {
+  status: "new",
+  placement: null,
+  held: 0,
+  sent: 0,
+  received: [],
+  results: [],
+  isAllowed: false,
+  isClosed: false,
+};
+
+function customerOf(state: Article, id: string): Customer {
+  return (state.orders[id] ??= { sent: 0, received: [], reviews: 0 });
+}
+
+function receivedBy(state: Article, { from, number }: Numbered): Article {
+  customerOf(state, from).received.push(number);
+  return state;
+}
+
+function toOrder(state: Article, sku: string, id: string, name: "quote" | "reserved" | "soldOut", count = 0): Message {
+  return message(order, id, name, { from: sku, number: ++customerOf(state, id).sent, count });
+}
+
+export const article = defineMachine({
+  name: "article",
+  initial: newArticle,
+  transitions: {
+    reserve: {
+      internal: true,
+      input: numbered,
+      apply(state, input, { id }) {
+        const count = input.count <= state.stock ? input.count : 0;
+        state.stock -= count;
+        const send = [
+          toOrder(state, id, input.from, "quote"),
+          toOrder(state, id, input.from, count > 0 ? "reserved" : "soldOut", count),
+        ];
+        return { state: receivedBy(state, input), send };
+      },
+    },
+    note: { internal: true, input: numbered, apply: (state, input) => ({ state: receivedBy(state, input) }) },
+    sell: {
+      internal: true,
+      input: numbered,
+      apply: (state, input) => ({ state: { ...receivedBy(state, input), sold: state.sold + input.count } }),
+    },
+    restock: {
+      internal: true,
+      input: numbered,
+      apply: (state, input) => ({ state: { ...receivedBy(state, input), stock: state.stock + input.count } }),
+    },
+    archive: {
+      internal: true,
+      input: numbered.extend({ order: orderState }),
+      apply(state, input) {
+        customerOf(state, input.from).archived = input.order;
+        return { state: receivedBy(state, input) };
+      },
+    },
+    review: {
+      internal: true,
+      input: z.string(),
+      apply(state, from) {
+        const customer = customerOf(state, from);
+        if (customer.isAllowed !== true) reject("NOT_ALLOWED");
+        customer.reviews++;
+        return { state };
+      },
+    },
+    allow: {
+      input: z.string(),
+      apply(state, from) {
+        customerOf(state, from).isAllowed = true;
+        return { state };
+      },
+    },
+  },
+});
+
+const policy = { timeoutMs: 1_500, retry: { attempts: 4, delayMs: 20, maxDelayMs: 200 } };
+const receipt = z.object({ effectId: z.string() });
+
+/** A transition that reaches an order after its deletion finds no placement, and leaves a state that the audit reports. */
+function placementOf(state: Order): Placement {
+  return state.placement ?? { sku: "none", count: 0, fate: "paid", isDeleted: false };
+}
+
+function toArticle(state: Order, id: string, name: "reserve" | "note" | "sell" | "restock", count = 0): Message {
+  return message(article, placementOf(state).sku, name, { from: id, number: ++state.sent, count });
+}
+
+/** Passes on the units that the order holds, and sends the final mail. */
+function settled(state: Order, id: string, status: Order["status"]) {
+  const { fate } = placementOf(state);
+  const send = [toArticle(state, id, status === "paid" ? "sell" : "restock", state.held)];
+  const retry = fate === "bounced" ? { attempts: 1 } : policy.retry;
+  const mail = { type: "mail", input: { fate }, onDone: "mailed", ...policy, retry } as const;
+  return { state: { ...state, status, held: 0 }, send, effects: { mail, charge: null } };
+}
+
+function withResult(state: Order, { effect }: InstanceContext, returned: string | null): Order {
+  state.results.push({ name: effect?.name ?? "", id: effect?.id ?? "", returned });
+  return state;
+}
+
+function withReceived(state: Order, { number, count }: Numbered): Order {
+  return { ...state, held: state.held + count, received: [...state.received, number] };
+}
+
+export const order = defineMachine({
+  name: "order",
+  initial: newOrder,
+  transitions: {
+    place: {
+      input: placement,
+      apply(old, input, { id }) {
+        const state: Order = { ...old, status: "placed", placement: input };
+        const review = input.fate === "reviewed" ? [message(article, input.sku, "review", id)] : [];
+        const send = [toArticle(state, id, "note"), ...review, toArticle(state, id, "reserve", input.count)];
+        return { state, send };
+      },
+    },
+    quote: { internal: true, input: numbered, apply: (state, input) => ({ state: withReceived(state, input) }) },
+    soldOut: {
+      internal: true,
+      input: numbered,
+      apply: (state, input, { id }) => settled(withReceived(state, input), id, "soldOut"),
+    },
+    reserved: {
+      internal: true,
+      input: numbered,
+      apply(state, input) {
+        const { fate } = placementOf(state);
+        return {
+          state: { ...withReceived(state, input), status: "reserved" },
+          effects: { charge: { type: "charge", input: { fate }, onDone: "paid", onError: "declined", ...policy } },
+          alarms: { expire: fate === "expired" ? { afterMs: 150, transition: "expire" } : null },
+        };
+      },
+    },
+    paid: {
+      internal: true,
+      input: receipt,
+      apply: (state, { effectId }, context) => ({
+        ...settled(withResult(state, context, effectId), context.id, "paid"),
+        alarms: { expire: null },
+      }),
+    },
+    declined: {
+      internal: true,
+      input: effectError,
+      apply: (state, _, context) => ({
+        ...settled(withResult(state, context, null), context.id, "declined"),
+        alarms: { expire: null },
+      }),
+    },
+    expire: { internal: true, apply: (state, _, { id }) => settled(state, id, "expired") },
+    mailed: {
+      internal: true,
+      input: receipt,
+      apply(old, { effectId }, context) {
+        const { sku, fate, isDeleted } = placementOf(old);
+        if (fate === "held" && !old.isAllowed) reject("NOT_ALLOWED");
+        const state = { ...withResult(old, context, effectId), isClosed: true };
+        if (!isDeleted) return { state };
+        const input = { from: context.id, number: ++state.sent, count: 0, order: state };
+        return { delete: true, send: [message(article, sku, "archive", input)] };
+      },
+    },
+    // A repeated call must not create the order again after its deletion.
+    allow: { apply: (state) => ({ state: { ...state, isAllowed: state.status !== "new" } }) },
+  },
+});
