@@ -2,6 +2,7 @@ import { runDeletedKeys } from "./deleted-keys.ts";
 import { runDiskImages } from "./disk-images.ts";
 import { keepEvidence } from "./evidence.ts";
 import { readOptions, usage, UsageError } from "./options.ts";
+import { runOrders } from "./orders.ts";
 import { reportInWords } from "./report.ts";
 import { runChaos } from "./run.ts";
 
@@ -34,6 +35,15 @@ async function main(): Promise<number> {
       for (const problem of problems) console.log(`violation: ${problem}`);
       console.log(`seed ${seed}: ${problems.length} violations`);
       return problems.length === 0 ? 0 : 1;
+    }
+    case "orders": {
+      console.log(`seed ${seed}, ${what.orders} orders`);
+      const reports = Object.entries(await runOrders({ ...what, seed, echo }));
+      for (const [cluster, { violations, orders }] of reports) {
+        for (const violation of violations) console.log(`violation: ${violation}`);
+        console.log(`${cluster} cluster: ${orders} orders, ${violations.length} violations`);
+      }
+      return reports.every(([, { violations }]) => violations.length === 0) ? 0 : 1;
     }
     case "deleted-keys": {
       console.log(`seed ${seed}, ${what.keys} deleted keys`);

@@ -11,6 +11,7 @@ describe("the command line of chaos", () => {
     expect(readOptions(["--witness"]).what).toEqual({ kind: "chaos", minutes: 5, witness: true });
     expect(readOptions(["--disk-images"]).what).toEqual({ kind: "disk-images" });
     expect(readOptions(["--deleted-keys", "1000"]).what).toEqual({ kind: "deleted-keys", keys: 1000 });
+    expect(readOptions(["--orders", "10", "--secure"]).what).toEqual({ kind: "orders", orders: 10, isSecure: true });
   });
 
   it.each([
@@ -20,6 +21,8 @@ describe("the command line of chaos", () => {
     ["--deleted-keys", "1.5"],
     ["--disk-images", "--minutes=1"],
     ["--disk-images", "--witness"],
+    ["--orders=5", "--witness"],
+    ["--secure", "--minutes=1"],
     ["--no-such-flag"],
   ])("refuses %s %s", (...argv) => {
     expect(() => readOptions(argv)).toThrow(UsageError);

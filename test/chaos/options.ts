@@ -6,6 +6,7 @@ export type What =
   | { readonly kind: "chaos"; readonly minutes: number; readonly witness?: true; readonly autopilot?: true }
   | { readonly kind: "disk-images" }
   | { readonly kind: "deleted-keys"; readonly keys: number }
+  | { readonly kind: "orders"; readonly orders: number; readonly isSecure: boolean }
   | { readonly kind: "help" };
 
 /** The parsed command line. */
@@ -23,7 +24,8 @@ export class UsageError extends Error {
 /** The usage text. */
 export const usage: string = `usage: npm run chaos -- [--minutes N] [--witness | --autopilot] [--seed N] [--quiet]
        npm run chaos -- --disk-images [--seed N]
-       npm run chaos -- --deleted-keys N`;
+       npm run chaos -- --deleted-keys N
+       npm run chaos -- --orders N [--secure] [--seed N] [--quiet]`;
 
 const MINUTES_DEFAULT = 5;
 
@@ -31,9 +33,9 @@ const MINUTES_DEFAULT = 5;
 export function readOptions(argv: readonly string[]): Options {
   const values = parsed(argv);
   const common = { seed: seedOf(values.seed), quiet: values.quiet };
-  const chosen = [values.minutes, values["deleted-keys"], values["disk-images"] || undefined];
+  const chosen = [values.minutes, values["deleted-keys"], values.orders, values["disk-images"] || undefined];
   if (chosen.filter((one) => one !== undefined).length > 1) {
-    throw new UsageError("choose one of --minutes, --disk-images and --deleted-keys");
+    throw new UsageError("choose one of --minutes, --disk-images, --deleted-keys and --orders");
   }
   if (values.witness && (values["disk-images"] || values["deleted-keys"] !== undefined)) {
     throw new UsageError("--witness cannot be combined with --disk-images or --deleted-keys");
@@ -42,6 +44,13 @@ export function readOptions(argv: readonly string[]): Options {
     throw new UsageError("--autopilot cannot be combined with --witness, --disk-images or --deleted-keys");
   }
   if (values.help) return { ...common, what: { kind: "help" } };
+  if (values.orders !== undefined) {
+    if (values.witness || values.autopilot) throw new UsageError("--orders cannot be combined with --witness or --autopilot");
+    const orders = positive("--orders", values.orders);
+    if (!Number.isInteger(orders)) throw new UsageError(`--orders must be an integer, got ${orders}`);
+    return { ...common, what: { kind: "orders", orders, isSecure: values.secure } };
+  }
+  if (values.secure) throw new UsageError("--secure requires --orders");
   if (values["disk-images"]) return { ...common, what: { kind: "disk-images" } };
   if (values["deleted-keys"] !== undefined) {
     const keys = positive("--deleted-keys", values["deleted-keys"]);
@@ -71,6 +80,8 @@ function parsed(argv: readonly string[]) {
         seed: { type: "string" },
         "disk-images": { type: "boolean", default: false },
         "deleted-keys": { type: "string" },
+        orders: { type: "string" },
+        secure: { type: "boolean", default: false },
         quiet: { type: "boolean", default: false },
         help: { type: "boolean", default: false },
       },

@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { runOrders } from "./orders.ts";
+import { readSeed } from "./random.ts";
+
+const seed = readSeed(process.env["SEED"]);
+
+// A short run. `npm run chaos -- --orders 10000` runs the full test.
+it.each([
+  { orders: 300, isSecure: false, how: "in plaintext" },
+  { orders: 120, isSecure: true, how: "with TLS, authentication and workers behind a standby" },
+])(
+  `applies each message and effect result once under faults and after a restore, $how (SEED=${seed})`,
+  { timeout: 600_000 },
+  async ({ orders, isSecure }) => {
+    const { original, restored } = await runOrders({ orders, seed, isSecure, echo: console.log });
+    expect(original).toMatchObject({ violations: [], orders });
+    expect(restored.violations).toEqual([]);
+    expect(restored.orders).toBeGreaterThanOrEqual(orders / 2);
+    for (const event of ["nodeKills", "workerKills", "replacements", "retried messages", "retried effects", "expired"]) {
+      expect(original.counts[event], event).toBeGreaterThan(0);
+    }
+    // Otherwise the backup held no pending work.
+    expect(restored.counts["effects"]).toBeGreaterThan(0);
+  },
+);

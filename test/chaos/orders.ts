@@ -1,0 +1,156 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, QuorateError } from "@quorate/client";
+import { Audit } from "../actors/audit.ts";
+import { order } from "../actors/machines.ts";
+import { drawPlacement, retryFailures, snapshotOf } from "../actors/operations.ts";
+import { eventually, inParallel } from "../cluster/support/bed.ts";
+import { ShopCluster } from "./orders-cluster.ts";
+import { type Random, seeded } from "./random.ts";
+
+/** The options of {@link runOrders}. */
+export interface OrdersOptions {
+  readonly orders: number;
+  readonly seed: number;
+  /** Uses TLS and authentication, and connects the workers through a standby. */
+  readonly isSecure: boolean;
+  readonly echo: (line: string) => void;
+}
+
+/** What happened on one cluster. */
+export interface ShopReport {
+  readonly violations: readonly string[];
+  readonly orders: number;
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+const ordersPerArticle = 50;
+const width = 32;
+/** The run fails if the shop makes no progress for this long. */
+const stallMs = 120_000;
+/** Orders are placed in batches. The nodes suffer one fault during each, and one worker is killed. */
+const batchMax = 400;
+const batchesMin = 6;
+
+/**
+ * Places orders while nodes and workers are killed and voters are replaced. Then restores a backup that was taken
+ * halfway, and lets the new cluster finish the pending work under the same faults. Both are audited.
+ */
+export async function runOrders(options: OrdersOptions): Promise<Record<"original" | "restored", ShopReport>> {
+  const random = seeded(options.seed);
+  const first = await ShopCluster.create(random.fork(), options.isSecure);
+  const second = await ShopCluster.create(random.fork(), options.isSecure);
+  let current = first;
+  try {
+    await first.start();
+    const shop = new Shop(first, [], (line) => options.echo(`original: ${line}`));
+    const backup = await shop.placeAll(options.orders, random);
+    const original = await shop.finish(true);
+    await first.stop();
+
+    current = second;
+    await second.start({ file: backup.file, token: first.token });
+    const copy = new Shop(second, backup.placed, (line) => options.echo(`restored: ${line}`));
+    await Promise.all([second.killNode().then(() => second.replaceVoter()), second.killWorker()]);
+    return { original, restored: await copy.finish(false) };
+  } catch (error) {
+    options.echo(current.logs());
+    throw error;
+  } finally {
+    await Promise.all([first.close(), second.close()]);
+  }
+}
+
+/** The customers, operator and auditor of one cluster. */
+class Shop {
+  readonly #cluster: ShopCluster;
+  readonly #placed: string[];
+  readonly #echo: (line: string) => void;
+  readonly #violations = new Set<string>();
+  readonly #counts: Record<string, number> = {};
+  readonly #startedAt = performance.now();
+
+  constructor(cluster: ShopCluster, placed: readonly string[], echo: (line: string) => void) {
+    this.#cluster = cluster;
+    this.#placed = [...placed];
+    this.#echo = (line) => echo(`${line} (${((performance.now() - this.#startedAt) / 1_000).toFixed(0)} s)`);
+  }
+
+  /** Resolves with the backup and the orders that it must contain. */
+  async placeAll(orders: number, random: Random): Promise<{ file: string; placed: readonly string[] }> {
+    const cluster = this.#cluster;
+    const batches = Math.max(batchesMin, Math.ceil(orders / batchMax));
+    const articles = Math.ceil(orders / ordersPerArticle);
+    const backup = { file: "", placed: this.#placed };
+    for (let batch = 0; batch < batches; batch++) {
+      const client = cluster.client();
+      const [from, to] = [Math.floor((batch * orders) / batches), Math.floor(((batch + 1) * orders) / batches)];
+      const ids = Array.from({ length: to - from }, (_, index) => `o${from + index}`);
+      const placing = inParallel(ids, width, async (id) => {
+        const [placement, idempotencyKey] = [drawPlacement((limit) => random.below(limit), articles), id];
+        const place = () => client.machine(order, id).execute("place", placement, { idempotencyKey });
+        await eventually(`the placement of ${id}`, stallMs, place);
+        this.#placed.push(id);
+      });
+      const disturb = async (): Promise<void> => {
+        await sleep(random.between(100, 700));
+        if (batch !== Math.floor(batches / 2)) {
+          await Promise.all([batch % 4 === 1 ? cluster.replaceVoter() : cluster.killNode(), cluster.killWorker()]);
+          return;
+        }
+        backup.placed = [...this.#placed];
+        backup.file = await cluster.saveBackup();
+      };
+      await Promise.all([placing, disturb(), this.#retry(client)]);
+      const audit = await this.#audit(client, false);
+      this.#echo(`${to} orders placed; pending ${JSON.stringify(audit.pending)}`);
+      client.close();
+    }
+    return backup;
+  }
+
+  /** Retries failures until no work is left. `knowsRuns` is false if some results came from another cluster's workers. */
+  async finish(knowsRuns: boolean): Promise<ShopReport> {
+    const client = this.#cluster.client();
+    for (let [mostClosed, progressAt] = [-1, 0]; ; await sleep(1_000)) {
+      await this.#retry(client);
+      const audit = await this.#audit(client, knowsRuns);
+      const left = audit.unfinished();
+      const closed = [...audit.orders.values()].filter(({ isClosed }) => isClosed).length;
+      if (closed > mostClosed) [mostClosed, progressAt] = [closed, performance.now()];
+      if (left !== undefined && performance.now() - progressAt > stallMs) this.#violations.add(`no progress: ${left}`);
+      if (left !== undefined && this.#violations.size === 0) {
+        this.#echo(`${closed} orders closed; pending ${JSON.stringify(audit.pending)}`);
+        continue;
+      }
+      for (const { status } of audit.orders.values()) this.#count(status);
+      const runs = this.#cluster.runs();
+      const effects = { effects: new Set(runs.map(({ effectId }) => effectId)).size, attempts: runs.length };
+      const counts = { ...this.#cluster.counts, ...effects, ...this.#counts };
+      this.#echo(`${closed} orders closed; ${JSON.stringify(counts)}`);
+      return { violations: [...this.#violations], orders: audit.orders.size, counts };
+    }
+  }
+
+  async #retry(client: Client): Promise<void> {
+    await retryFailures(
+      client,
+      (kind) => this.#count(`retried ${kind}s`),
+      (problem) => this.#violations.add(problem),
+    ).catch((error: unknown) => {
+      // The next round retries what is still listed.
+      if (!(error instanceof QuorateError)) throw error;
+    });
+  }
+
+  async #audit(client: Client, knowsRuns: boolean): Promise<Audit> {
+    this.#cluster.checkAlive();
+    const audit = new Audit(await eventually("a snapshot", stallMs, () => snapshotOf(client)));
+    const observed = { placed: this.#placed, ...(knowsRuns ? { runs: this.#cluster.runs() } : {}) };
+    for (const { invariant, detail } of audit.findings(observed)) this.#violations.add(`${invariant}: ${detail}`);
+    return audit;
+  }
+
+  #count(event: string): void {
+    this.#counts[event] = (this.#counts[event] ?? 0) + 1;
+  }
+}

@@ -1,0 +1,170 @@
+import type { BackupEntry } from "@quorate/client";
+import type { Stream } from "@quorate/simulator/services";
+import { Audit, type Observed } from "../../actors/audit.ts";
+import { type EffectRun, handlersOf } from "../../actors/handlers.ts";
+import { order } from "../../actors/machines.ts";
+import { drawPlacement, retryFailures, snapshotOf } from "../../actors/operations.ts";
+import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { sleep } from "../globals.ts";
+
+/** A backup that was taken while the shop was running, and the orders that it must contain. */
+export interface ShopBackup {
+  readonly entries: readonly BackupEntry[];
+  readonly placed: readonly string[];
+}
+
+const ordersMax = 16;
+
+/** Runs the shop of test/actors: orders and articles that exchange messages, with effects on workers that crash. */
+export class ActorWorkload {
+  /** The backup with the most pending work. */
+  backup: ShopBackup | undefined;
+  readonly #context: Context;
+  readonly #stream: Stream;
+  readonly #createProcess: (name: string) => ClientProcess;
+  readonly #articles: number;
+  readonly #placed: string[];
+  readonly #notPlaced: string[] = [];
+  /** Undefined in a restored cluster, where some results come from the workers of the original. */
+  readonly #runs: EffectRun[] | undefined;
+  readonly #workers = new Map<ClientProcess, { close(): Promise<void> }>();
+  #orders = 0;
+  #workersStarted = 0;
+  #pendingInBackup = 0;
+
+  constructor(context: Context, createProcess: (name: string) => ClientProcess, restored?: ShopBackup) {
+    this.#context = context;
+    this.#createProcess = createProcess;
+    this.#stream = context.simulation.stream.fork("actor workload");
+    this.#articles = this.#stream.pick([1, 1, 3]);
+    this.#placed = [...(restored?.placed ?? [])];
+    this.#runs = restored === undefined ? [] : undefined;
+  }
+
+  /** Places orders until the workload ends. An order without an idempotency key is never repeated. */
+  async place(process: ClientProcess): Promise<void> {
+    const [context, stream] = [this.#context, this.#stream];
+    while (!context.isOver() && this.#orders < ordersMax) {
+      const id = `o${++this.#orders}`;
+      const placement = drawPlacement((limit) => stream.below(limit), this.#articles);
+      const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
+      for (let left = key === undefined ? 1 : 3; left > 0; left--) {
+        try {
+          const options = { ...drawOptions(context, stream, process), ...key };
+          await process.client.machine(order, id).execute("place", placement, options);
+          this.#placed.push(id);
+          break;
+        } catch (error) {
+          if (outcomeOf(context, error) === "not-applied" && key === undefined) this.#notPlaced.push(id);
+        }
+      }
+      await sleep(stream.between(1, 200));
+    }
+  }
+
+  /** Keeps two workers running, and crashes, freezes or closes one at a time until the workload ends. */
+  async work(): Promise<void> {
+    const { simulation, isOver, count } = this.#context;
+    const stream = this.#stream;
+    const meanMs = stream.pick([150, 500, 2_000]);
+    for (;;) {
+      while (this.#workers.size < 2) this.#startWorker();
+      await simulation.time.sleep(stream.between(1, 2 * meanMs));
+      if (isOver()) return;
+      const process = stream.pick([...this.#workers.keys()]);
+      if (process.paused) continue;
+      const fault = stream.pick(["crash", "crash", "freeze", "close"] as const);
+      count(`worker ${fault}`);
+      if (fault === "close") void this.#closeWorker(process);
+      else if (fault === "crash") {
+        process.alive = false;
+        this.#workers.delete(process);
+      } else {
+        process.paused = true;
+        // The longest outlasts the timeout of an attempt.
+        simulation.time.after(stream.between(1, 2_500), () => simulation.time.resume(process));
+      }
+    }
+  }
+
+  /** Retries failures until the workload ends. Several operators race for the same ones. */
+  async operate(process: ClientProcess): Promise<void> {
+    while (!this.#context.isOver()) {
+      await sleep(this.#stream.between(50, 600));
+      await this.#retry(process);
+    }
+  }
+
+  /** Takes and audits backups until the workload ends. */
+  async backUp(process: ClientProcess): Promise<void> {
+    while (!this.#context.isOver()) {
+      await sleep(this.#stream.between(100, 900));
+      const placed = [...this.#placed];
+      const entries = await this.#snapshot(process);
+      if (entries === undefined) continue;
+      const audit = this.#audit(entries, { placed });
+      const pending = Object.values(audit.pending).reduce((sum, count) => sum + count);
+      for (const [kind, count] of Object.entries(audit.pending)) {
+        if (count > 0) this.#context.count(`backup with ${kind}`);
+      }
+      if (pending > this.#pendingInBackup) [this.backup, this.#pendingInBackup] = [{ entries, placed }, pending];
+    }
+  }
+
+  /** Retries the failures and audits the shop. Describes the work that is left, or returns undefined if there is none. */
+  async unfinished(process: ClientProcess): Promise<string | undefined> {
+    await this.#retry(process);
+    const entries = await this.#snapshot(process);
+    if (entries === undefined) return "no backup succeeds";
+    const runs = this.#runs && { runs: this.#runs };
+    const audit = this.#audit(entries, { placed: this.#placed, notPlaced: this.#notPlaced, ...runs });
+    const left = audit.unfinished();
+    if (left === undefined) for (const { status } of audit.orders.values()) this.#context.count(`order ${status}`);
+    return left;
+  }
+
+  /** Closes the workers. */
+  async stop(): Promise<void> {
+    await Promise.all([...this.#workers.keys()].map((process) => this.#closeWorker(process)));
+  }
+
+  #startWorker(): void {
+    const process = this.#createProcess(`worker${++this.#workersStarted}`);
+    const handlers = handlersOf((run) => {
+      this.#runs?.push(run);
+      this.#context.count(`effect ${run.name}`);
+    });
+    const options = { concurrency: this.#stream.pick([1, 4, 16]), onError: () => {} };
+    this.#workers.set(
+      process,
+      process.spawn(() => process.client.work(order, handlers, options)),
+    );
+  }
+
+  #closeWorker(process: ClientProcess): Promise<void> {
+    const worker = this.#workers.get(process)!;
+    this.#workers.delete(process);
+    return process.spawn(() => worker.close().finally(() => process.client.close()));
+  }
+
+  async #retry({ client }: ClientProcess): Promise<void> {
+    const { simulation, count } = this.#context;
+    await retryFailures(
+      client,
+      (kind) => count(`retried ${kind}`),
+      (problem) => simulation.watch.accuse("only rejected work is listed as a failure", "R35", problem),
+    ).catch((error: unknown) => outcomeOf(this.#context, error));
+  }
+
+  #snapshot({ client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
+    return snapshotOf(client).catch((error: unknown) => void outcomeOf(this.#context, error));
+  }
+
+  #audit(entries: readonly BackupEntry[], observed: Observed): Audit {
+    const audit = new Audit(entries);
+    for (const { invariant, rule, detail } of audit.findings(observed)) {
+      this.#context.simulation.watch.accuse(invariant, rule, detail);
+    }
+    return audit;
+  }
+}
