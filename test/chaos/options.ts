@@ -45,7 +45,8 @@ export function readOptions(argv: readonly string[]): Options {
   }
   if (values.help) return { ...common, what: { kind: "help" } };
   if (values.orders !== undefined) {
-    if (values.witness || values.autopilot) throw new UsageError("--orders cannot be combined with --witness or --autopilot");
+    if (values.witness || values.autopilot)
+      throw new UsageError("--orders cannot be combined with --witness or --autopilot");
     const orders = positive("--orders", values.orders);
     if (!Number.isInteger(orders)) throw new UsageError(`--orders must be an integer, got ${orders}`);
     return { ...common, what: { kind: "orders", orders, isSecure: values.secure } };

@@ -16,7 +16,14 @@ it.each([
     expect(original).toMatchObject({ violations: [], orders });
     expect(restored.violations).toEqual([]);
     expect(restored.orders).toBeGreaterThanOrEqual(orders / 2);
-    for (const event of ["nodeKills", "workerKills", "replacements", "retried messages", "retried effects", "expired"]) {
+    for (const event of [
+      "nodeKills",
+      "workerKills",
+      "replacements",
+      "retried messages",
+      "retried effects",
+      "expired",
+    ]) {
       expect(original.counts[event], event).toBeGreaterThan(0);
     }
     // Otherwise the backup held no pending work.

@@ -14,6 +14,7 @@ import {
 } from "@quorate/services/internal";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
+import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
 import { type Plan, zoneOf } from "./plan.ts";
@@ -29,6 +30,8 @@ export interface RestLockRequest {
   readonly lease: string;
   readonly waitMs: number;
 }
+
+const machines = [account, article, order];
 
 export function urlOf(node: string): string {
   return `http://${node}:2380`;
@@ -68,7 +71,10 @@ export class Nodes {
       clock,
       random: stream.fork("random"),
       log: { debug: ignore, info: ignore, warn: ignore, error },
-      machines: sandboxMs === 0 ? inlineMachines([account]) : sandboxed(account, delay),
+      machines:
+        sandboxMs === 0
+          ? inlineMachines(machines)
+          : new Map(machines.flatMap((machine) => [...sandboxed(machine, delay)])),
       requestTimeoutMs,
       zone: layout && zoneOf(layout, name),
       connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),

@@ -8,6 +8,8 @@ import { History } from "./history.ts";
 import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
+import { restoreShop } from "./restore.ts";
+import { ActorWorkload, type ShopBackup, runsShop } from "./workloads/actors.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
 import { LockQueueWorkload } from "./workloads/lock-queue.ts";
 import { LockWorkload } from "./workloads/locks.ts";
@@ -42,6 +44,23 @@ const nodesMax = 11;
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
   const run = new Run(seed, traceEvents);
+  const first = await resultOf(run);
+  if (first.violation !== undefined || run.backup === undefined) return first;
+  const second = await resultOf(new Run(seed, traceEvents, run.backup));
+  const { violation } = second;
+  const counts: Record<string, number> = { ...first.counts, "backup restored": 1 };
+  for (const [name, count] of Object.entries(second.counts)) counts[name] = (counts[name] ?? 0) + count;
+  return {
+    seed,
+    violation: violation && { ...violation, detail: `in the restored cluster: ${violation.detail}` },
+    hash: second.hash,
+    virtualMs: first.virtualMs + second.virtualMs,
+    counts,
+    trace: violation === undefined ? first.trace : second.trace,
+  };
+}
+
+async function resultOf(run: Run): Promise<RunResult> {
   const onRejection = (error: unknown): void => run.fail(error);
   // From here on the run continues in microtasks, as `drainMicrotasks` requires.
   await new Promise(setImmediate);
@@ -73,14 +92,19 @@ class Run {
   readonly #context: Context;
   readonly #autopilot: AutopilotScenario | undefined;
   readonly #counts: Record<string, number> = {};
+  readonly #shop: ActorWorkload | undefined;
+  /** The backup that this run starts from. No services run until it is loaded. */
+  #restoring: ShopBackup | undefined;
   #isOver = false;
 
-  constructor(seed: number, traceEvents: number) {
+  constructor(seed: number, traceEvents: number, restored?: ShopBackup) {
     const plan = planOf(seed);
-    const simulation = new Simulation(seed, {
+    const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
       plan: plan.cluster,
       guestOf: (name, clock) =>
-        this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.observed(replica) ?? replica),
+        this.#restoring !== undefined
+          ? { opened: () => {} }
+          : this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.observed(replica) ?? replica),
       addressOf: urlOf,
       settle: drainMicrotasks,
       traceEvents,
@@ -93,6 +117,13 @@ class Run {
     this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url), inProcess);
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
+    this.#restoring = restored;
+    this.#shop = runsShop(seed) ? new ActorWorkload(this.#context, (name) => this.#process(name), restored) : undefined;
+  }
+
+  /** A backup of the shop with pending work, if the run took one. */
+  get backup(): ShopBackup | undefined {
+    return this.#shop?.backup;
   }
 
   async play(): Promise<void> {
@@ -125,6 +156,8 @@ class Run {
   async #script(globals: VirtualGlobals): Promise<void> {
     const [plan, simulation, context] = [this.#plan, this.#simulation, this.#context];
     const { time, stream } = simulation;
+    if (this.#restoring !== undefined)
+      await restoreShop(simulation, this.#restoring, () => (this.#restoring = undefined));
     for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
     const processes = Array.from({ length: plan.clients }, (_, index) => this.#process(`c${index + 1}`));
     const spawn = (count: number, first: number, work: (process: ClientProcess) => Promise<void>): Promise<void>[] =>
@@ -151,6 +184,7 @@ class Run {
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
       ...spawn(bank.tellers, 0, (process) => bank.work(process)),
       ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.audit(process)),
+      this.#shop?.run(processes),
       simulation.changeMembers(),
       faults.inject(),
       this.#runAutopilot(),
@@ -169,6 +203,7 @@ class Run {
 
     const auditor = this.#process("auditor");
     await auditor.spawn(async () => {
+      await this.#drainShop(auditor);
       await store.readAll(auditor);
       await store.checkUnusedKeys(auditor);
       if (plan.producers > 0) await log.check(auditor);
@@ -187,6 +222,13 @@ class Run {
     bank.stop();
     await Promise.all(watching);
     await this.#checkResources([...processes, auditor], globals);
+  }
+
+  async #drainShop(auditor: ClientProcess): Promise<void> {
+    const shop = this.#shop;
+    if (shop === undefined) return;
+    await this.#eventually("all messages, effects and alarms finish", () => shop.unfinished(auditor));
+    await shop.stop();
   }
 
   async #runAutopilot(): Promise<void> {

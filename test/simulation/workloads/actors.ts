@@ -15,6 +15,11 @@ export interface ShopBackup {
 
 const ordersMax = 16;
 
+/** One seed in eleven runs the shop beside its other workloads, and so does every seed from 1,000,000 to 1,999,999. */
+export function runsShop(seed: number): boolean {
+  return seed % 11 === 7 || Math.floor(seed / 1_000_000) === 1;
+}
+
 /** Runs the shop of test/actors: orders and articles that exchange messages, with effects on workers that crash. */
 export class ActorWorkload {
   /** The backup with the most pending work. */
@@ -41,11 +46,41 @@ export class ActorWorkload {
     this.#runs = restored === undefined ? [] : undefined;
   }
 
+  /** Runs the customers, workers, operators and backups until the workload ends. */
+  async run(processes: readonly ClientProcess[]): Promise<void> {
+    const [first, last] = [processes.at(0)!, processes.at(-1)!];
+    await Promise.all([
+      ...[first, last].flatMap((process) => [
+        process.spawn(() => this.#place(process)),
+        process.spawn(() => this.#operate(process)),
+      ]),
+      last.spawn(() => this.#backUp(last)),
+      this.#work(),
+    ]);
+  }
+
+  /** Retries the failures and audits the shop. Describes the work that is left, or returns undefined if there is none. */
+  async unfinished(process: ClientProcess): Promise<string | undefined> {
+    await this.#retry(process);
+    const entries = await this.#snapshot(process);
+    if (entries === undefined) return "no backup succeeds";
+    const runs = this.#runs && { runs: this.#runs };
+    const audit = this.#audit(entries, { placed: this.#placed, notPlaced: this.#notPlaced, ...runs });
+    const left = audit.unfinished();
+    if (left === undefined) for (const { status } of audit.orders.values()) this.#context.count(`order ${status}`);
+    return left;
+  }
+
+  /** Closes the workers. */
+  async stop(): Promise<void> {
+    await Promise.all([...this.#workers.keys()].map((process) => this.#closeWorker(process)));
+  }
+
   /** Places orders until the workload ends. An order without an idempotency key is never repeated. */
-  async place(process: ClientProcess): Promise<void> {
+  async #place(process: ClientProcess): Promise<void> {
     const [context, stream] = [this.#context, this.#stream];
     while (!context.isOver() && this.#orders < ordersMax) {
-      const id = `o${++this.#orders}`;
+      const id = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
       const placement = drawPlacement((limit) => stream.below(limit), this.#articles);
       const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
       for (let left = key === undefined ? 1 : 3; left > 0; left--) {
@@ -63,7 +98,7 @@ export class ActorWorkload {
   }
 
   /** Keeps two workers running, and crashes, freezes or closes one at a time until the workload ends. */
-  async work(): Promise<void> {
+  async #work(): Promise<void> {
     const { simulation, isOver, count } = this.#context;
     const stream = this.#stream;
     const meanMs = stream.pick([150, 500, 2_000]);
@@ -88,7 +123,7 @@ export class ActorWorkload {
   }
 
   /** Retries failures until the workload ends. Several operators race for the same ones. */
-  async operate(process: ClientProcess): Promise<void> {
+  async #operate(process: ClientProcess): Promise<void> {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(50, 600));
       await this.#retry(process);
@@ -96,7 +131,7 @@ export class ActorWorkload {
   }
 
   /** Takes and audits backups until the workload ends. */
-  async backUp(process: ClientProcess): Promise<void> {
+  async #backUp(process: ClientProcess): Promise<void> {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(100, 900));
       const placed = [...this.#placed];
@@ -109,23 +144,6 @@ export class ActorWorkload {
       }
       if (pending > this.#pendingInBackup) [this.backup, this.#pendingInBackup] = [{ entries, placed }, pending];
     }
-  }
-
-  /** Retries the failures and audits the shop. Describes the work that is left, or returns undefined if there is none. */
-  async unfinished(process: ClientProcess): Promise<string | undefined> {
-    await this.#retry(process);
-    const entries = await this.#snapshot(process);
-    if (entries === undefined) return "no backup succeeds";
-    const runs = this.#runs && { runs: this.#runs };
-    const audit = this.#audit(entries, { placed: this.#placed, notPlaced: this.#notPlaced, ...runs });
-    const left = audit.unfinished();
-    if (left === undefined) for (const { status } of audit.orders.values()) this.#context.count(`order ${status}`);
-    return left;
-  }
-
-  /** Closes the workers. */
-  async stop(): Promise<void> {
-    await Promise.all([...this.#workers.keys()].map((process) => this.#closeWorker(process)));
   }
 
   #startWorker(): void {
