@@ -1,4 +1,5 @@
 import type { BackupEntry, Client } from "@quorate/client";
+import { collect } from "../chaos/load/collect.ts";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
 
 /** Draws an order for one of `articles` articles. `below` returns an integer below its argument. */
@@ -10,7 +11,7 @@ export function drawPlacement(below: (limit: number) => number, articles: number
 
 /** Reads all registers in one consistent snapshot. */
 export async function snapshotOf(client: Client): Promise<readonly BackupEntry[]> {
-  return (await Array.fromAsync((await client.backup()).entries)).flat();
+  return (await collect((await client.backup()).entries)).flat();
 }
 
 /**
@@ -22,7 +23,7 @@ export async function retryFailures(
   onRetry: (kind: string) => void,
   onUnexpected: (problem: string) => void,
 ): Promise<void> {
-  const failures = await Array.fromAsync(client.failures.list());
+  const failures = await collect(client.failures.list());
   const retry = async (failure: (typeof failures)[number]): Promise<void> => {
     if (failure.kind === "message" && failure.transition === "review" && failure.to !== undefined) {
       await client.machine(article, failure.to.id).execute("allow", failure.id);
