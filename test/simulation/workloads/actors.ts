@@ -152,7 +152,7 @@ export class ActorWorkload {
       this.#runs?.push(run);
       this.#context.count(`effect ${run.name}`);
     });
-    const options = { concurrency: this.#stream.pick([1, 4, 16]), onError: () => {} };
+    const options = { concurrency: this.#stream.pick([1, 4, 16]), ttlMs: this.#stream.pick([1_000, 5_000]), onError: () => {} };
     this.#workers.set(
       process,
       process.spawn(() => process.client.work(order, handlers, options)),
