@@ -15,6 +15,8 @@ export interface Observed {
   readonly placed: Iterable<string>;
   /** The orders whose placement was reported as `not-applied`. */
   readonly notPlaced?: Iterable<string>;
+  /** The orders whose failed review an operator has tried to discard, and whether the call is known to have done so. */
+  readonly discards?: ReadonlyMap<string, "discarded" | "unknown">;
   /** Every attempt that a worker has started. Omitted if some are not known, as for a restored cluster. */
   readonly runs?: Iterable<EffectRun>;
 }
@@ -40,6 +42,8 @@ export class Audit {
   readonly pending = { messages: 0, effects: 0, alarms: 0, failures: 0, stateless: 0 };
   /** By "SENDER RECEIVER". Order ids and SKUs differ. */
   readonly #inFlight = new Map<string, InFlight[]>();
+  /** The number of reviews and reminders that are pending or listed as failures, by order. */
+  readonly #rejectable = new Map<string, number>();
   readonly #findings: Finding[] = [];
   #example = "";
 
@@ -67,7 +71,7 @@ export class Audit {
   }
 
   /** Returns all violations. Call it once. */
-  findings({ placed, notPlaced = [], runs }: Observed): readonly Finding[] {
+  findings({ placed, notPlaced = [], discards, runs }: Observed): readonly Finding[] {
     for (const id of placed) if (!this.orders.has(id)) this.#report("no acknowledged order is lost", "R33", id);
     for (const id of notPlaced) if (this.orders.has(id)) this.#report("a not-applied order has no effect", "R16", id);
     this.#checkStock();
@@ -76,9 +80,9 @@ export class Audit {
         if (!this.orders.has(id)) this.#report("every message has a sender", "R33", `${sku} knows the missing ${id}`);
       }
     }
-    const isFinished = this.unfinished() === undefined;
     for (const [id, order] of this.orders) {
-      this.#checkMessages(id, order, isFinished);
+      this.#checkMessages(id, order);
+      this.#checkFailures(id, order, discards?.get(id));
       this.#checkResults(id, order);
     }
     if (runs !== undefined) this.#checkRuns(runs);
@@ -86,7 +90,9 @@ export class Audit {
   }
 
   #read({ key, value, tag }: BackupEntry): void {
-    const [space, machine, id = ""] = key.split("/");
+    const [space, machine, id = "", failure = ""] = key.split("/");
+    const addRejectable = () => this.#rejectable.set(id, (this.#rejectable.get(id) ?? 0) + 1);
+    if (space === "failure" && !failure.startsWith("effect")) addRejectable();
     if (space === "failure") this.pending.failures++;
     if (space !== "machine" || (machine !== "article" && machine !== "order")) return;
     const text = new TextDecoder().decode(value);
@@ -97,9 +103,11 @@ export class Audit {
     this.#example = `${key} ${tag.slice(0, 1_000)}`;
     const { alarms = {}, effects = [], outbox = [] } = JSON.parse(tag) as StoredTag;
     this.pending.alarms += Object.keys(alarms).length;
+    if ("remind" in alarms) addRejectable();
     this.pending.effects += effects.length;
     this.pending.messages += outbox.length;
     for (const { id: to, transition, input } of outbox) {
+      if (transition === "review") addRejectable();
       if (transition === "review" || transition === "mailed") continue;
       const pair = `${id} ${to}`;
       this.#inFlight.set(pair, [...this.#between(pair), { ...(JSON.parse(input) as Numbered), transition }]);
@@ -123,7 +131,7 @@ export class Audit {
     }
   }
 
-  #checkMessages(id: string, order: Order, isFinished: boolean): void {
+  #checkMessages(id: string, order: Order): void {
     const sku = order.placement?.sku ?? "none";
     const customer = this.articles.get(sku)?.orders[id] ?? { sent: 0, received: [], reviews: 0 };
     for (const [from, to, sent, received] of [
@@ -140,10 +148,17 @@ export class Audit {
     if (order.sent > (order.placement?.isDeleted === true ? 4 : 3) || customer.sent > 2) {
       this.#report("each order is placed and settled once", "R33, R34", `${id}: ${JSON.stringify(order)}`);
     }
-    const reviews = order.placement?.fate === "reviewed" ? 1 : 0;
-    if (customer.reviews > reviews || (isFinished && customer.reviews < reviews)) {
-      this.#report("a retried message is applied once", "R35", `${id} has ${customer.reviews} reviews`);
-    }
+  }
+
+  /** A review or reminder is applied, pending, listed as a failure or discarded: exactly one of these. */
+  #checkFailures(id: string, { placement, reminders }: Order, discard: "discarded" | "unknown" | undefined): void {
+    const { reviews = 0 } = this.articles.get(placement?.sku ?? "none")?.orders[id] ?? {};
+    const waiting = this.#rejectable.get(id) ?? 0;
+    const total = reviews + reminders + waiting + (discard === "discarded" ? 1 : 0);
+    const expected = placement?.fate === "reviewed" || placement?.fate === "reminded" ? 1 : 0;
+    if (total === expected || (discard === "unknown" && total === 0)) return;
+    const detail = `${id}: ${reviews + reminders} applied, ${waiting} pending or listed, discard ${discard}`;
+    this.#report("rejected work is applied, listed or discarded once", "R35", detail);
   }
 
   #checkResults(id: string, { status, isClosed, results }: Order): void {

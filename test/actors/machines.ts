@@ -7,8 +7,18 @@ import { z } from "zod";
 /** The stock of every article before the first order. */
 export const initialStock = 1_000;
 
-/** What happens to an order. `held` and `reviewed` cause a failure that an operator must retry; `bounced` may. */
-export const fates = ["paid", "flaky", "declined", "expired", "soldOut", "bounced", "held", "reviewed"] as const;
+/** What happens to an order. The last three cause a failure that an operator must retry; `bounced` may. */
+export const fates = [
+  "paid",
+  "flaky",
+  "declined",
+  "expired",
+  "soldOut",
+  "bounced",
+  "held",
+  "reviewed",
+  "reminded",
+] as const;
 
 const placement = z.object({ sku: z.string(), count: z.number(), fate: z.enum(fates), isDeleted: z.boolean() });
 export type Placement = z.infer<typeof placement>;
@@ -26,6 +36,7 @@ const orderState = z.object({
   received: z.array(z.number()),
   /** The effect results, with the id from the context and the id that the handler returned. */
   results: z.array(z.object({ name: z.string(), id: z.string(), returned: z.string().nullable() })),
+  reminders: z.number(),
   isAllowed: z.boolean(),
   isClosed: z.boolean(),
 });
@@ -54,6 +65,7 @@ const newOrder: Order = {
   sent: 0,
   received: [],
   results: [],
+  reminders: 0,
   isAllowed: false,
   isClosed: false,
 };
@@ -167,8 +179,15 @@ export const order = defineMachine({
         const state: Order = { ...old, status: "placed", placement: input };
         const review = input.fate === "reviewed" ? [message(article, input.sku, "review", id)] : [];
         const send = [toArticle(state, id, "note"), ...review, toArticle(state, id, "reserve", input.count)];
-        return { state, send };
+        if (input.fate !== "reminded") return { state, send };
+        return { state, send, alarms: { remind: { afterMs: 50, transition: "remind" } } };
       },
+    },
+    remind: {
+      internal: true,
+      apply: (state) => ({
+        state: state.isAllowed ? { ...state, reminders: state.reminders + 1 } : reject("NOT_ALLOWED"),
+      }),
     },
     quote: { internal: true, input: numbered, apply: (state, input) => ({ state: withReceived(state, input) }) },
     soldOut: {

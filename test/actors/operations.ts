@@ -1,4 +1,4 @@
-import type { BackupEntry, Client } from "@quorate/client";
+import type { BackupEntry, Client, Failure } from "@quorate/client";
 import { collect } from "../chaos/load/collect.ts";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
 
@@ -6,7 +6,8 @@ import { type Placement, article, fates, initialStock, order } from "./machines.
 export function drawPlacement(below: (limit: number) => number, articles: number): Placement {
   const fate = fates[below(fates.length)]!;
   const count = fate === "soldOut" ? initialStock + 1 : 1 + below(3);
-  return { sku: `a${below(articles)}`, count, fate, isDeleted: below(2) === 0 };
+  // The alarm of a deleted order cannot be retried.
+  return { sku: `a${below(articles)}`, count, fate, isDeleted: fate !== "reminded" && below(2) === 0 };
 }
 
 /** Reads all registers in one consistent snapshot. */
@@ -14,25 +15,27 @@ export async function snapshotOf(client: Client): Promise<readonly BackupEntry[]
   return (await collect((await client.backup()).entries)).flat();
 }
 
-/**
- * Removes the cause of every listed failure and retries it, as an operator would. Calls `onRetry` with its kind, or
- * `onUnexpected` if the workload does not explain it.
- */
-export async function retryFailures(
-  client: Client,
-  onRetry: (kind: string) => void,
-  onUnexpected: (problem: string) => void,
-): Promise<void> {
+/** Receives what {@link retryFailures} does. */
+export interface Operator {
+  /** Called with the kind of a failure that this call has retried. */
+  readonly onRetry: (kind: string) => void;
+  /** Called for a failure that the workload does not explain. */
+  readonly onUnexpected: (problem: string) => void;
+  /** May discard the failed review of an order, concurrently with its retry. */
+  readonly onReview?: (orderId: string, failureId: string) => Promise<void>;
+}
+
+/** Removes the cause of every listed failure and retries it, as an operator would. */
+export async function retryFailures(client: Client, { onRetry, onUnexpected, onReview }: Operator): Promise<void> {
   const failures = await collect(client.failures.list());
-  const retry = async (failure: (typeof failures)[number]): Promise<void> => {
-    if (failure.kind === "message" && failure.transition === "review" && failure.to !== undefined) {
-      await client.machine(article, failure.to.id).execute("allow", failure.id);
-    } else if (failure.kind === "effect" && failure.name === "mail") {
-      await client.machine(order, failure.id).execute("allow");
-    } else {
-      return onUnexpected(`unexpected failure ${JSON.stringify(failure)}`);
-    }
-    if (await client.failures.retry(failure.failureId)) onRetry(failure.kind);
+  const retry = async (failure: Failure): Promise<void> => {
+    const { kind, id, name, to, failureId } = failure;
+    const isReview = failure.transition === "review" && to !== undefined;
+    if (isReview) await client.machine(article, to.id).execute("allow", id);
+    else if (name === "mail" || name === "remind") await client.machine(order, id).execute("allow");
+    else return onUnexpected(`unexpected failure ${JSON.stringify(failure)}`);
+    const [, isRetried] = await Promise.all([isReview && onReview?.(id, failureId), client.failures.retry(failureId)]);
+    if (isRetried) onRetry(kind);
   };
   for (let start = 0; start < failures.length; start += 16) {
     const results = await Promise.allSettled(failures.slice(start, start + 16).map(retry));

@@ -22,6 +22,7 @@ it.each([
       "replacements",
       "retried messages",
       "retried effects",
+      "retried alarms",
       "expired",
     ]) {
       expect(original.counts[event], event).toBeGreaterThan(0);

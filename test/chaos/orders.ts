@@ -132,11 +132,10 @@ class Shop {
   }
 
   async #retry(client: Client): Promise<void> {
-    await retryFailures(
-      client,
-      (kind) => this.#count(`retried ${kind}s`),
-      (problem) => this.#violations.add(problem),
-    ).catch((error: unknown) => {
+    await retryFailures(client, {
+      onRetry: (kind) => this.#count(`retried ${kind}s`),
+      onUnexpected: (problem) => this.#violations.add(problem),
+    }).catch((error: unknown) => {
       // The next round retries what is still listed.
       if (!(error instanceof QuorateError)) throw error;
     });

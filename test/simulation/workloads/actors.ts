@@ -7,10 +7,13 @@ import { drawPlacement, retryFailures, snapshotOf } from "../../actors/operation
 import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 
+type Discards = Map<string, "discarded" | "unknown">;
+
 /** A backup that was taken while the shop was running, and the orders that it must contain. */
 export interface ShopBackup {
   readonly entries: readonly BackupEntry[];
   readonly placed: readonly string[];
+  readonly discards: Discards;
 }
 
 const ordersMax = 16;
@@ -29,6 +32,7 @@ export class ActorWorkload {
   readonly #createProcess: (name: string) => ClientProcess;
   readonly #articles: number;
   readonly #placed: string[];
+  readonly #discards: Discards;
   readonly #notPlaced: string[] = [];
   /** Undefined in a restored cluster, where some results come from the workers of the original. */
   readonly #runs: EffectRun[] | undefined;
@@ -43,6 +47,7 @@ export class ActorWorkload {
     this.#stream = context.simulation.stream.fork("actor workload");
     this.#articles = this.#stream.pick([1, 1, 3]);
     this.#placed = [...(restored?.placed ?? [])];
+    this.#discards = new Map(restored?.discards);
     this.#runs = restored === undefined ? [] : undefined;
   }
 
@@ -65,7 +70,12 @@ export class ActorWorkload {
     const entries = await this.#snapshot(process);
     if (entries === undefined) return "no backup succeeds";
     const runs = this.#runs && { runs: this.#runs };
-    const audit = this.#audit(entries, { placed: this.#placed, notPlaced: this.#notPlaced, ...runs });
+    const audit = this.#audit(entries, {
+      placed: this.#placed,
+      notPlaced: this.#notPlaced,
+      discards: this.#discards,
+      ...runs,
+    });
     const left = audit.unfinished();
     if (left === undefined) for (const { status } of audit.orders.values()) this.#context.count(`order ${status}`);
     return left;
@@ -137,12 +147,15 @@ export class ActorWorkload {
       const placed = [...this.#placed];
       const entries = await this.#snapshot(process);
       if (entries === undefined) continue;
-      const audit = this.#audit(entries, { placed });
+      // A discard may have happened before or after the snapshot.
+      const discards: Discards = new Map([...this.#discards.keys()].map((id) => [id, "unknown"]));
+      const audit = this.#audit(entries, { placed, discards });
       const pending = Object.values(audit.pending).reduce((sum, count) => sum + count);
       for (const [kind, count] of Object.entries(audit.pending)) {
         if (count > 0) this.#context.count(`backup with ${kind}`);
       }
-      if (pending > this.#pendingInBackup) [this.backup, this.#pendingInBackup] = [{ entries, placed }, pending];
+      if (pending > this.#pendingInBackup)
+        [this.backup, this.#pendingInBackup] = [{ entries, placed, discards }, pending];
     }
   }
 
@@ -152,7 +165,11 @@ export class ActorWorkload {
       this.#runs?.push(run);
       this.#context.count(`effect ${run.name}`);
     });
-    const options = { concurrency: this.#stream.pick([1, 4, 16]), ttlMs: this.#stream.pick([1_000, 5_000]), onError: () => {} };
+    const options = {
+      concurrency: this.#stream.pick([1, 4, 16]),
+      ttlMs: this.#stream.pick([1_000, 5_000]),
+      onError: () => {},
+    };
     this.#workers.set(
       process,
       process.spawn(() => process.client.work(order, handlers, options)),
@@ -167,11 +184,18 @@ export class ActorWorkload {
 
   async #retry({ client }: ClientProcess): Promise<void> {
     const { simulation, count } = this.#context;
-    await retryFailures(
-      client,
-      (kind) => count(`retried ${kind}`),
-      (problem) => simulation.watch.accuse("only rejected work is listed as a failure", "R35", problem),
-    ).catch((error: unknown) => outcomeOf(this.#context, error));
+    await retryFailures(client, {
+      onRetry: (kind) => count(`retried ${kind}`),
+      onUnexpected: (problem) => simulation.watch.accuse("only rejected work is listed as a failure", "R35", problem),
+      onReview: async (id, failureId) => {
+        if (!this.#stream.chance(0.3)) return;
+        // The outcome stays unknown if this call finds nothing, because it may have been sent twice.
+        if (!this.#discards.has(id)) this.#discards.set(id, "unknown");
+        if (!(await client.failures.discard(failureId))) return;
+        this.#discards.set(id, "discarded");
+        count("discarded message");
+      },
+    }).catch((error: unknown) => outcomeOf(this.#context, error));
   }
 
   #snapshot({ client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
