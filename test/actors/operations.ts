@@ -4,7 +4,7 @@ import { type Placement, article, fates, initialStock, order } from "./machines.
 
 /** Draws an order for one of `articles` articles. `below` returns an integer below its argument. */
 export function drawPlacement(below: (limit: number) => number, articles: number): Placement {
-  const fate = fates[below(fates.length)]!;
+  const fate = fates.at(below(fates.length))!;
   const count = fate === "soldOut" ? initialStock + 1 : 1 + below(3);
   // The alarm of a deleted order cannot be retried.
   return { sku: `a${below(articles)}`, count, fate, isDeleted: fate !== "reminded" && below(2) === 0 };

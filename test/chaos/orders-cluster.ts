@@ -70,13 +70,13 @@ export class ShopCluster {
     await this.#cluster.node(name).kill();
     this.counts.nodeKills++;
     await sleep(this.#random.between(0, 1_500));
-    await this.#start(name, name === standby ? ["--join", this.#url(this.#voters[0]!), "--role", "standby"] : []);
+    await this.#start(name, name === standby ? ["--join", this.#url(this.#voters.at(0)!), "--role", "standby"] : []);
   }
 
   /** Kills a worker with SIGKILL, and starts another. */
   async killWorker(): Promise<void> {
     const index = this.#random.below(workerCount);
-    await kill(this.#workers[index]!);
+    await kill(this.#workers.at(index)!);
     this.counts.workerKills++;
     this.#workers[index] = this.#startWorker();
   }
