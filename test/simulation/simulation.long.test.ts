@@ -24,6 +24,9 @@ it("finds no violation in 200 seeds, which exercise every workload", { timeout: 
     /^log: append/m,
     /^watch: event/m,
     /^members: changed/m,
+    /^backup: restored/m,
+    /^retried: alarm \d+, effect \d+, message/m,
+    /^worker: close \d+, crash/m,
   ]) {
     expect(output).toMatch(expected);
   }
