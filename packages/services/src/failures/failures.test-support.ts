@@ -1,4 +1,4 @@
-import { type AnyMachine, type TransitionResult, defineMachine, reject } from "@quorate/machine";
+import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import type { RequestContext } from "../assembly/services.ts";
 import { execute, readState } from "../machines/execute.ts";
 import { pendingWork } from "../machines/pending-work.ts";
@@ -15,7 +15,7 @@ export const job: AnyMachine = defineMachine({
     /** Returns its input as the result. */
     do: {
       input: anything,
-      apply: (state, result) => ({ state, ...(result as object) }) as TransitionResult<unknown[]>,
+      apply: (state, result) => ({ state, ...(result as object) }),
     },
     note: { input: anything, apply: (state, note) => ({ state: [...state, note] }) },
     gated: {

@@ -9,7 +9,7 @@ import { deleteState } from "../machines/delete-state.ts";
 import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import { callsOn, due, job } from "./failures.test-support.ts";
-import { recordFailure } from "./record.ts";
+import { recordFailedMessages, recordFailure } from "./record.ts";
 
 const register = "machine/job/a";
 const cause = { reason: "EFFECT_FAILED", message: "no" };
@@ -265,6 +265,22 @@ describe("the list of failures", () => {
     const second = await page({ kind: "alarm", limit: 3, after: first.next ?? "" });
     expect([...first.entries, ...second.entries]).toEqual(await list({ kind: "alarm" }));
     expect([second.entries.length, second.next]).toEqual([1, undefined]);
+  });
+
+  it("keeps the order of messages whose overlapping batches several nodes store, whatever their size", async () => {
+    const { node, run, pending, list, soon } = setUp();
+    const ids = Array.from({ length: 150 }, (_, index) => String(index));
+    // Only some of the failures fit into a transaction beside this state.
+    await run("do", { state: ["x".repeat(950_000)], send: ids.map((id) => to(id)) });
+    const long = { ...cause, message: "x".repeat(1_000) };
+    for (let { messages } = await pending(); messages.length > 0; { messages } = await pending()) {
+      const batches = [7, 140].map((length) => messages.slice(0, length).map((each) => [each, long] as const));
+      const stored = await Promise.all(batches.map((batch) => recordFailedMessages(node, register, batch, soon())));
+      expect(stored.filter(Boolean)).toHaveLength(1);
+      if (messages.length < 140) await recordFailedMessages(node, register, batches[1]?.slice(7) ?? [], soon());
+    }
+    expect((await list()).map(({ work }) => work.kind === "message" && work.message.id)).toEqual(ids);
+    expect(node.workCounters.failures.message).toBe(ids.length);
   });
 
   it("includes a machine that is no longer loaded, and rejects a name that is unknown", async () => {

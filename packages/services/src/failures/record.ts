@@ -14,10 +14,11 @@ import {
 } from "../transitions/tag.ts";
 import { workExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type FailureCause, type StoredFailure, decodeFailure, encodeFailure } from "./content.ts";
-import { failureIdOf, failureRegister, placeOf } from "./failure-id.ts";
+import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
 
 /** Beyond this many failed alarms of one instance, those with further names share one failure. */
 const alarmFailuresMax = 100;
+const batchMax = 128;
 const messageLengthMax = 1_000;
 const codeLengthMax = 200;
 
@@ -37,46 +38,86 @@ export async function recordFailure(
     work.kind === "alarm"
       ? alarmSlot(node, register, work.alarm.name)
       : orderedSlot(node, await readRegister(node, register, deadline), 0);
-  return await record(node, { register, slot, deadline }, work, cause);
+  const target = failureRegister(register, work.kind, slot);
+  const failure = failureOf(node, work, cause);
+  const failureId = await move(node, { register, target, deadline }, failure);
+  if (failureId !== undefined) report(node, failureId, failure);
+  return failureId !== undefined;
 }
 
-/** Like {@link recordFailure} for several messages of one sender. They are stored concurrently, but listed in order. */
-export function recordFailedMessages(
+/**
+ * Stores consecutive messages of one sender as failures in one transaction, or only the first ones if they are too many.
+ * Does nothing unless all are still pending: the batches of two nodes would otherwise interleave in the list.
+ */
+export async function recordFailedMessages(
   node: MachineContext,
   register: string,
-  failures: readonly (readonly [PendingMessage, FailureCause])[],
+  messages: readonly (readonly [PendingMessage, FailureCause])[],
   deadline: number,
-): readonly Promise<boolean>[] {
-  let reading: Promise<Current | undefined> | undefined;
-  return failures.map(async ([message, cause], index) => {
-    const slot = orderedSlot(node, await (reading ??= readRegister(node, register, deadline)), index);
-    return await record(node, { register, slot, deadline }, { kind: "message", message }, cause);
-  });
+): Promise<boolean> {
+  const [first] = messages;
+  if (first === undefined) return false;
+  if (messages.length === 1)
+    return recordFailure(node, register, { kind: "message", message: first[0] }, first[1], deadline);
+  const instance = await readRegister(node, register, deadline);
+  const batch = messages.slice(0, batchMax).map(([message, cause], index) => ({
+    key: message.key,
+    target: failureRegister(register, "message", orderedSlot(node, instance, index)),
+    failure: failureOf(node, { kind: "message", message }, cause),
+  }));
+  const keys = new Set(batch.map(({ key }) => key));
+  const transform = (contents: Contents): Resolution<boolean> => {
+    const current = contents.get(register);
+    const { outbox = [], ...others } = parseTag(current?.tag);
+    const remaining = outbox.filter(({ key }) => !keys.has(key));
+    if (current === undefined || outbox.length - remaining.length < keys.size)
+      return { writes: new Map(), output: false };
+    const stored = batch.map(({ target, failure }) => [target, encodeFailure(failure)] as const);
+    return { ...writesOf(register, retagged(current, { ...others, outbox: remaining }), stored), output: true };
+  };
+  try {
+    const registers = [register, ...batch.map(({ target }) => target)];
+    if (!(await node.replica().transact(registers, transform, deadline))) return false;
+  } catch (error) {
+    if (!isTooLarge(error)) throw error;
+    return await recordFailedMessages(node, register, messages.slice(0, batch.length >> 1), deadline);
+  }
+  for (const { target, failure } of batch) report(node, failureIdOf(target, failure.nonce), failure);
+  return true;
 }
 
-async function record(
-  node: MachineContext,
-  { register, slot, deadline }: Omit<Move, "target"> & { readonly slot: string },
-  work: FailedWork,
-  { reason, message, code }: FailureCause,
-): Promise<boolean> {
-  const target = failureRegister(register, work.kind, slot);
+function failureOf(node: MachineContext, work: FailedWork, { reason, message, code }: FailureCause): StoredFailure {
   const cause = {
     reason,
     message: cutText(message, messageLengthMax).toWellFormed(),
     ...(code !== undefined && { code: cutText(code, codeLengthMax).toWellFormed() }),
   };
-  const failure = { work, cause, at: agreedTime(node), nonce: randomText(node), count: 1 };
-  const failureId = await move(node, { register, target, deadline }, failure);
-  if (failureId === undefined) return false;
-  node.workCounters.failures[work.kind]++;
-  const { machine, id } = placeOf(target) ?? {};
+  return { work, cause, at: agreedTime(node), nonce: randomText(node), count: 1 };
+}
+
+function report({ workCounters, failureLog }: MachineContext, failureId: string, { work, cause }: StoredFailure): void {
+  workCounters.failures[work.kind]++;
+  const { machine, id } = parseFailureId(failureId) ?? {};
   // The cause may differ for every instance, so it is not part of the text by which the log is rate-limited.
-  node.failureLog.error(
+  failureLog.error(
     { machine, id, failureId, cause: cause.message },
-    `${work.kind} of state machine ${machine} failed with ${reason}; see \`quorate failures list\``,
+    `${work.kind} of state machine ${machine} failed with ${cause.reason}; see \`quorate failures list\``,
   );
-  return true;
+}
+
+function writesOf(
+  register: string,
+  { payload, tag }: InstanceWrite,
+  failures: readonly (readonly [string, Uint8Array])[],
+): Omit<Resolution<unknown>, "output"> {
+  return {
+    writes: new Map<string, Uint8Array | undefined>(failures).set(register, payload),
+    tags: new Map(tag === undefined ? [] : [[register, tag]]),
+  };
+}
+
+function isTooLarge(error: unknown): boolean {
+  return error instanceof OperationError && error.reason === "VALUE_TOO_LARGE";
 }
 
 interface Move {
@@ -99,18 +140,14 @@ async function move(node: MachineContext, place: Move, failure: StoredFailure): 
     if (write === undefined) return { writes: new Map(), output: undefined };
     const stored = merged(contents.get(target), failure);
     return {
-      writes: new Map([
-        [register, write.payload],
-        [target, encodeFailure(stored)],
-      ]),
-      tags: new Map(write.tag === undefined ? [] : [[register, write.tag]]),
+      ...writesOf(register, write, [[target, encodeFailure(stored)]]),
       output: failureIdOf(target, stored.nonce),
     };
   };
   try {
     return await node.replica().transact([register, target], transform, deadline);
   } catch (error) {
-    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") throw error;
+    if (!isTooLarge(error)) throw error;
     return await (hasResult ? withoutResult() : moveInTwoSteps(node, place, failure));
   }
 }

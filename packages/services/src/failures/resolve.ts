@@ -91,10 +91,10 @@ function conflictOf(current: Current | undefined, work: FailedWork): ServiceErro
 }
 
 function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
-  const sending = ({ by: _, ...message }: PendingMessage): Tag => ({
-    ...tag,
-    outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }],
-  });
+  const sending = (earlier: PendingMessage): Tag => {
+    const { by: _, ...message } = earlier;
+    return { ...tag, outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }] };
+  };
   if (work.kind === "message") return sending(work.message);
   if (work.kind === "alarm") {
     const { name, by: _, ...alarm } = work.alarm;

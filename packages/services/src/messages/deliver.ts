@@ -211,14 +211,12 @@ export class BatchDelivery {
   async #fail(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
     const node = this.#node;
     const deadline = node.clock.now() + node.requestTimeoutMs;
-    const results = await Promise.allSettled(recordFailedMessages(node, route.sender, failures, deadline));
-    this.#hooks.routes.cache(route, []);
-    const failed = results.find((result) => result.status === "rejected");
-    const hasProgressed = results.some((result) => result.status === "fulfilled" && result.value);
-    this.#settle(
-      [route],
-      failed === undefined ? { kind: "done", hasProgressed } : { kind: "error", error: failed.reason },
+    const outcome = await recordFailedMessages(node, route.sender, failures, deadline).then(
+      (hasProgressed): Outcome => ({ kind: "done", hasProgressed }),
+      (error: unknown): Outcome => ({ kind: "error", error }),
     );
+    this.#hooks.routes.cache(route, []);
+    this.#settle([route], outcome);
   }
 
   #settle(routes: readonly Route[], outcome: Outcome): undefined {

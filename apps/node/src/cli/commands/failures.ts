@@ -126,7 +126,7 @@ interface Tally {
   readonly missing: string[];
   readonly errors: { readonly failureId: string; readonly reason: string; readonly message: string }[];
   /** The error that ended the run early. */
-  fatal?: unknown;
+  fatal?: Error;
 }
 
 /** Each group is handled in order, so that retried messages keep their order. */
@@ -144,7 +144,7 @@ async function resolveAll({ client }: Session, action: Action, groups: readonly 
           else if (await client.failures[action](failureId)) tally.done++;
           else tally.missing.push(failureId);
         } catch (error) {
-          if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error);
+          if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error as Error);
           const cause = { reason: error.reason, message: error.message };
           tally.errors.push({ failureId, ...cause });
           if (error.reason === "OVERLOADED") full = cause;
