@@ -23,6 +23,7 @@ import { listing } from "./listing.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
+import { messages } from "./messages.ts";
 import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
 import { relay } from "./relay.ts";
@@ -63,6 +64,7 @@ export const mutants: readonly Mutant[] = [
   ...wholeTransactions,
   ...machines,
   ...lifecycle,
+  ...messages,
   ...effects,
   ...failures,
   ...transactions,
