@@ -63,11 +63,7 @@ export function settingsOf(
     concurrency: requireRange("concurrency", concurrency, 1, countMax),
     ttlMs: requireRange("ttlMs", ttlMs, 1_000, 24 * 60 * 60_000),
     signal: requireSignal(signal),
-    report(error, attempt) {
-      if (onError === undefined) return warn(machine, error, attempt);
-      // A callback that throws or rejects must not stop the worker.
-      (async () => onError(error, attempt))().catch((thrown: unknown) => warn(machine, thrown, attempt));
-    },
+    report: (problem, attempt) => void report(machine, onError, problem, attempt),
   };
 }
 
@@ -91,6 +87,21 @@ function handlersOf(machine: string, defaults: AnyHandlers | undefined, given: u
 function requireRange(name: string, value: number, least: number, most: number): number {
   if (Number.isInteger(value) && value >= least && value <= most) return value;
   throw invalid(`${name} must be an integer between ${least} and ${most}, got ${describeValue(value)}`);
+}
+
+/** A callback that throws or rejects must not stop the worker. */
+async function report(
+  machine: string,
+  onError: ((error: unknown, attempt?: EffectAttempt) => unknown) | undefined,
+  error: unknown,
+  attempt: EffectAttempt | undefined,
+): Promise<void> {
+  if (onError === undefined) return warn(machine, error, attempt);
+  try {
+    await onError(error, attempt);
+  } catch (thrown) {
+    warn(machine, thrown, attempt);
+  }
 }
 
 function warn(machine: string, error: unknown, attempt: EffectAttempt | undefined): void {

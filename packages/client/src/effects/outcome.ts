@@ -1,6 +1,6 @@
-import { encodeJson } from "@quorate/machine";
 import { cutText } from "@quorate/protos/calls";
 import { invalid } from "../input/validate.ts";
+import { exactJson } from "./exact-json.ts";
 
 // Converts what a handler returns or throws into what a node accepts.
 
@@ -24,11 +24,10 @@ const dataBytesMax = 16 * 1024;
 /** The outcome of a handler that returned. Throws if the output is not JSON or too large. */
 export function returned(output: unknown): Outcome {
   if (output === undefined) return { kind: "done", outputJson: "" };
-  const encoded = encodeJson(output, "output");
-  if (encoded.kind === "not-json") throw invalid(encoded.message);
-  const bytes = Buffer.byteLength(encoded.text);
+  const outputJson = exactJson(output, "output");
+  const bytes = Buffer.byteLength(outputJson);
   if (bytes > outputBytesMax) throw invalid(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);
-  return { kind: "done", outputJson: encoded.text };
+  return { kind: "done", outputJson };
 }
 
 /** The outcome of a handler whose output cannot be delivered. A retry would repeat its side effects to no purpose. */
@@ -89,7 +88,10 @@ function fieldsOf(error: Error, isRejection: boolean): string {
 
 /** Empty if the value is not JSON or too large. */
 function jsonOf(value: unknown): string {
-  const encoded = value === undefined ? undefined : encodeJson(value, "data");
-  if (encoded === undefined || encoded.kind === "not-json") return "";
-  return Buffer.byteLength(encoded.text) > dataBytesMax ? "" : encoded.text;
+  try {
+    const json = exactJson(value, "data");
+    return Buffer.byteLength(json) > dataBytesMax ? "" : json;
+  } catch {
+    return "";
+  }
 }

@@ -28,15 +28,20 @@ export function claimed(effect: PendingEffect, claim: string, now: number): Pend
 }
 
 /** Undoes a claim, so that it does not count as an attempt. */
-export function released({ claim: _, ...effect }: PendingEffect, now: number): PendingEffect {
-  return { ...effect, attempt: effect.attempt - 1, at: now };
+export function released(effect: PendingEffect, now: number): PendingEffect {
+  return { ...unclaimed(effect), attempt: effect.attempt - 1, at: now };
 }
 
 /** Ends a failed attempt. The next one may start at `at`. */
-export function retried({ claim: _, ...effect }: PendingEffect, message: string, at: number): PendingEffect {
+export function retried(effect: PendingEffect, message: string, at: number): PendingEffect {
   let error = cutText(message, errorBytesMax);
   while (Buffer.byteLength(JSON.stringify(error)) > errorBytesMax + 2) error = cutText(error, error.length - 1);
-  return { ...effect, at, error };
+  return { ...unclaimed(effect), at, error };
+}
+
+function unclaimed(effect: PendingEffect): PendingEffect {
+  const { claim: _claim, ...others } = effect;
+  return others;
 }
 
 /** The delay after a failed attempt. It doubles with each attempt, and `jitter`, from 0 to 1, removes up to a quarter. */

@@ -36,11 +36,11 @@ describe("a poll", () => {
     const first = await next();
     expect(first.map(({ name }) => name)).toEqual(["x", "free"]);
     expect(await next()).toEqual([]);
-    await jobs.fail("a", first[0]!);
+    await jobs.fail("a", first[0]);
     for (const name of ["x", "y", "z"]) {
       const effects = await next();
       expect(effects).toMatchObject([{ name }]);
-      await jobs.complete("a", effects[0]!, name);
+      await jobs.complete("a", effects[0], name);
     }
   });
 
@@ -157,7 +157,7 @@ describe("the lease of a worker", () => {
     const worker = { worker: "w", ttlMs: 3_000 };
     const running = [await jobs.take("a", worker)];
     for (let round = 0; round < 20; round++) {
-      const polled = await jobs.poll(names[round % 3]!, { ...worker, running });
+      const polled = await jobs.poll(names[round % 3], { ...worker, running });
       expect(polled).toMatchObject({ effects: [], cancelled: [] });
     }
     const killedAt = jobs.now();

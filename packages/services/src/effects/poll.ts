@@ -138,9 +138,9 @@ async function endedAmong(node: EffectContext, running: ReadonlyMap<string, stri
 
 /** Releases the claims of a worker that it does not hold: their response was lost, or the worker is stopping. */
 async function releaseOthers(node: EffectContext, worker: string, running: Poll["running"]): Promise<void> {
-  const releases = [...node.effects.claimedBy(worker)].map((register) => {
+  const releases = [...node.effects.claimedBy(worker)].flatMap((register) => {
     const others = node.effects.claimsOn(register).filter((claim) => workerOf(claim) === worker && !running.has(claim));
-    return others.length > 0 ? release(node, register, others) : undefined;
+    return others.length > 0 ? [release(node, register, others)] : [];
   });
   await Promise.allSettled(releases);
 }

@@ -1,0 +1,29 @@
+import { describeValue, invalid } from "../input/validate.ts";
+
+/**
+ * Encodes a value that JSON preserves exactly, apart from undefined properties. A transition must receive what its
+ * handler returned, so a Date or a class instance is an error. `name` starts the path in that error.
+ */
+export function exactJson(root: unknown, name: string): string {
+  const paths = new Map<unknown, string>();
+  return JSON.stringify(root, function (this: Readonly<Record<string, unknown>>, key: string) {
+    const [value, parent] = [this[key], paths.get(this)];
+    const path = parent === undefined ? name : `${parent}${Array.isArray(this) ? `[${key}]` : `.${key}`}`;
+    if (isContainer(value)) paths.set(value, path);
+    else if (!isScalar(value) && !(value === undefined && parent !== undefined && !Array.isArray(this))) {
+      throw invalid(`${path} must be JSON, got ${describeValue(value)}`);
+    }
+    return value;
+  });
+}
+
+function isScalar(value: unknown): boolean {
+  return value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+}
+
+/** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
+function isContainer(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
