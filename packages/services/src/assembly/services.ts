@@ -145,6 +145,7 @@ export function createServices(options: ServicesOptions): Services {
   const [failureIndex, messages] = [new FailureIndex(), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
   const effects = new EffectIndex({ clock, random, workCounters, leaseExpiry });
+  const followers = { failureIndex, leaseExpiry, alarms, messages, effects };
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -160,11 +161,8 @@ export function createServices(options: ServicesOptions): Services {
     autopilot,
     machines,
     watchers,
-    leaseExpiry,
+    ...followers,
     ...locks,
-    alarms,
-    messages,
-    effects,
     health,
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,
@@ -173,7 +171,6 @@ export function createServices(options: ServicesOptions): Services {
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     isSoleCode: options.isSoleCode,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
-    failureIndex,
     workCounters,
     inFlight: new InFlight(),
     router: new Router(),
@@ -183,10 +180,7 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      attention: attentionOf(
-        { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects },
-        locks,
-      ),
+      attention: attentionOf({ ...followers, access, autopilot, directory }, locks),
       commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
       onRelay: (request, origin, deadline) => serveRelayed(services, request, origin, deadline),
     },
@@ -198,21 +192,23 @@ export function createServices(options: ServicesOptions): Services {
       health.start();
       autopilot.start();
     },
-    stop() {
-      health.stop();
-      directory.stop();
-      relay.stop();
-      autopilot.stop();
-      leaseExpiry.stop();
-      locks.lockWaiters.stop();
-      locks.lockMaintenance.stop();
-      alarms.stop();
-      messages.stop();
-      effects.stop();
-      services.reservations.stop();
-    },
+    stop: () => stopAll(services),
   };
   return services;
+}
+
+function stopAll(services: Services): void {
+  services.health.stop();
+  services.directory.stop();
+  services.relay.stop();
+  services.autopilot.stop();
+  services.leaseExpiry.stop();
+  services.lockWaiters.stop();
+  services.lockMaintenance.stop();
+  services.alarms.stop();
+  services.messages.stop();
+  services.effects.stop();
+  services.reservations.stop();
 }
 
 const noDiagnostics: HostDiagnostics = {
