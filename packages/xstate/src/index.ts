@@ -1,2 +1,10 @@
 export { type FromReducer, fromReducer } from "@quorate/machine";
-export { type FromXState, type SentAction, type StoredSnapshot, type XStateOutput, fromXState } from "./xstate.ts";
+export { effectOf } from "./handlers.ts";
+export type { SentAction, XStateEffectOptions } from "./work.ts";
+export {
+  type FromXState,
+  type FromXStateOptions,
+  type StoredSnapshot,
+  type XStateOutput,
+  fromXState,
+} from "./xstate.ts";

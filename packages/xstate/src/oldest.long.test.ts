@@ -6,7 +6,12 @@ vi.mock("xstate", () => import("xstate-oldest"));
 
 await import("./xstate.test.ts");
 await import("./actor.test.ts");
+await import("./promises.test.ts");
+await import("./children.test.ts");
+await import("./actions.test.ts");
+await import("./unsupported.test.ts");
 await import("./differential.long.test.ts");
+await import("./differential-actors.long.test.ts");
 
 it("is the version at which the peer range starts", async () => {
   const manifest = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));

@@ -1,4 +1,4 @@
-import type { Alarm, Alarms } from "@quorate/machine";
+import type { Alarm } from "@quorate/machine";
 import type { AnyEventObject } from "xstate";
 
 /** Per id: how many delayed events are pending, and the name of the alarm that `cancel(id)` removes, if any. */
@@ -12,34 +12,53 @@ interface Timer {
   readonly latest?: string;
 }
 
-/** Carries the id of a delayed event through its alarm. The machine never sees this property. */
-const idKey = "quorate.timer";
+/** What is stored with an actor about its delayed events. */
+export interface StoredTimers {
+  /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
+  readonly timers?: PendingTimers | undefined;
+  /** The names of a child's alarms, which are cancelled when it stops. */
+  readonly alarms?: readonly string[] | undefined;
+}
+
+/** The input of an alarm: a delayed event with routing properties that the machine never sees. */
+export interface DelayedEvent extends AnyEventObject {
+  /** The id that the machine gave the event. */
+  readonly "quorate.timer"?: string;
+  /** The child that scheduled the event, and the alarm's name. Absent for the root. */
+  readonly "quorate.from"?: { readonly sessionId: string; readonly alarm: string };
+  /** The session id of the receiver, unless that is the sender. */
+  readonly "quorate.to"?: string;
+}
 
 /**
- * Maps XState's scheduler to alarms, for one transition. An alarm replaces another of the same name, but XState
- * delivers both of two events with the same id, and can cancel only the later one, until either is delivered.
+ * Maps XState's scheduler to alarms, for one actor and one transition. An alarm replaces another of the same name, but
+ * XState delivers both of two events with the same id, and can cancel only the later one, until either is delivered.
  */
 export class Timers {
   readonly #pending: Map<string, Timer>;
-  readonly #alarms = new Map<string, Alarm | null>();
+  readonly #names: Set<string>;
+  readonly #changes: Map<string, Alarm | null>;
   readonly #random: () => number;
+  readonly #child: string | undefined;
 
-  constructor(pending: PendingTimers | undefined, random: () => number) {
-    this.#pending = new Map(Object.entries(pending ?? {}));
+  /** `changes` collects the alarm changes of all actors. `child` is the actor's session id, unless it is the root. */
+  constructor(stored: StoredTimers, changes: Map<string, Alarm | null>, random: () => number, child?: string) {
+    this.#pending = new Map(Object.entries(stored.timers ?? {}));
+    this.#names = new Set(stored.alarms);
+    this.#changes = changes;
     this.#random = random;
+    this.#child = child;
   }
 
-  /** To be stored with the state. */
-  get pending(): PendingTimers | undefined {
-    return this.#pending.size === 0 ? undefined : Object.fromEntries(this.#pending);
+  /** To be stored with the actor. */
+  get stored(): StoredTimers {
+    return {
+      timers: this.#pending.size === 0 ? undefined : Object.fromEntries(this.#pending),
+      alarms: this.#names.size === 0 ? undefined : [...this.#names],
+    };
   }
 
-  /** The alarm changes of this transition. */
-  get alarms(): Alarms | undefined {
-    return this.#alarms.size === 0 ? undefined : Object.fromEntries(this.#alarms);
-  }
-
-  set(event: AnyEventObject, afterMs: number, id: string | undefined): void {
+  set(event: DelayedEvent, afterMs: number, id: string | undefined): void {
     // The state that sets an `after` timer cancels it on exit, so there is never a second one to keep track of.
     if (id === undefined || id.startsWith("xstate.after.")) {
       return this.#add(id ?? `xstate.raise.${this.#random()}`, afterMs, event);
@@ -47,26 +66,47 @@ export class Timers {
     const { count = 0 } = this.#pending.get(id) ?? {};
     const latest = count === 0 ? id : `${id}.${this.#random()}`;
     this.#pending.set(id, { count: count + 1, latest });
-    this.#add(latest, afterMs, { ...event, [idKey]: id });
+    this.#add(latest, afterMs, { ...event, "quorate.timer": id });
   }
 
   cancel(id: string): void {
     const { latest } = this.#pending.get(id) ?? { latest: id };
     if (latest === undefined) return;
-    this.#alarms.set(latest, null);
+    this.#remove(latest);
     this.#release(id);
   }
 
+  /** Cancels the timers of an actor that has stopped. The root has no list of its alarms; it ignores those that fire. */
+  cancelAll(): void {
+    for (const name of this.#names) this.#remove(name);
+    for (const { latest } of this.#pending.values()) if (latest !== undefined) this.#remove(latest);
+    this.#pending.clear();
+  }
+
   /** Notes the delivery of an event, and returns the event as the machine raised it. */
-  received({ [idKey]: id, ...event }: AnyEventObject): AnyEventObject {
-    if (typeof id === "string") this.#release(id);
+  received(delayed: DelayedEvent): AnyEventObject {
+    const { "quorate.timer": id, "quorate.from": from, "quorate.to": _, ...event } = delayed;
+    if (id !== undefined) this.#release(id);
+    if (from !== undefined) this.#names.delete(from.alarm);
     return event;
   }
 
-  #add(name: string, afterMs: number, input: AnyEventObject): void {
+  #add(alarm: string, afterMs: number, event: DelayedEvent): void {
+    const sessionId = this.#child;
+    if (sessionId !== undefined) this.#names.add(alarm);
+    const input = sessionId === undefined ? event : { ...event, "quorate.from": { sessionId, alarm } };
     // Keeps the alarms in the order in which they were last set.
-    this.#alarms.delete(name);
-    this.#alarms.set(name, { afterMs, transition: "delayed", input });
+    this.#changes.delete(this.#qualified(alarm));
+    this.#changes.set(this.#qualified(alarm), { afterMs, transition: "delayed", input });
+  }
+
+  #remove(alarm: string): void {
+    this.#names.delete(alarm);
+    this.#changes.set(this.#qualified(alarm), null);
+  }
+
+  #qualified(alarm: string): string {
+    return this.#child === undefined ? alarm : `${this.#child}/${alarm}`;
   }
 
   #release(id: string): void {

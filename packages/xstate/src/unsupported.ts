@@ -1,56 +1,59 @@
-import type { AnyStateMachine, AnyStateNode } from "xstate";
+import type { AnyActorLogic, AnyStateMachine } from "xstate";
 
-/** The parts of XState's executable action that the adapter reads. */
-export interface Action {
-  readonly type: string;
-  readonly params?: unknown;
-  readonly exec?: unknown;
+/** The kinds of actor logic that can be made durable. A "reducer" has no side effects, like `fromTransition`. */
+export type LogicKind = "machine" | "promise" | "reducer";
+
+const raised = new WeakSet<object>();
+
+/** The error for a feature that cannot be made durable. A machine's `onError` must never receive it. */
+export function unsupported(message: string): TypeError {
+  const error = new TypeError(message);
+  raised.add(error);
+  return error;
+}
+
+/** Whether an error comes from {@link unsupported}. */
+export function isUnsupported(error: unknown): boolean {
+  return raised.has(error as object);
+}
+
+/** Whether actor logic is a state machine. `instanceof` would fail for another copy of XState. */
+export function isMachine(logic: AnyActorLogic): logic is AnyStateMachine {
+  return "root" in logic && "implementations" in logic;
+}
+
+/** Classifies actor logic, or describes why it is not durable. XState does not label logic, so this probes it. */
+export function kindOf(logic: AnyActorLogic): LogicKind | { readonly problem: string } {
+  if (isMachine(logic)) return "machine";
+  if (logic.start === undefined) return "reducer";
+  const creator = typeof logic.config === "function" ? creatorOf(logic) : undefined;
+  if (creator === "fromPromise") return "promise";
+  const what = creator === undefined ? "custom logic with a start function" : `a ${creator} actor`;
+  return {
+    problem: `${what}, which is not supported because it keeps its state in a running process; use fromPromise, a child machine or a delayed transition`,
+  };
+}
+
+function creatorOf(logic: AnyActorLogic): string | undefined {
+  const data = {};
+  const after = (type: string) => logic.transition({ status: "active" }, { type, data }, { self: {} } as never);
+  try {
+    if (after("xstate.promise.resolve").output === data) return "fromPromise";
+    if (after("xstate.observable.next").context === data) return "fromObservable";
+    return after("xstate.observable.complete").status === "done" ? "fromEventObservable" : undefined;
+  } catch {
+    // A callback actor cannot receive events before it has started.
+    return "fromCallback";
+  }
 }
 
 /** JavaScript names an anonymous function after the property that holds it. XState calls the others "(anonymous)". */
 const placeholders: ReadonlySet<string> = new Set(["", "(anonymous)", "entry", "exit", "actions"]);
 
-/** The error for a feature that needs a running actor. */
-export function unsupported(feature: string): TypeError {
-  return new TypeError(
-    `${feature} is not supported, because no actors run in a transition; use raise(), or do the work outside and send its result as an event`,
+/** Throws unless an inline action has a name under which it can be returned to the caller. */
+export function checkReturnable(name: string, where: string): void {
+  if (!placeholders.has(name)) return;
+  throw unsupported(
+    `${where} has an inline action without a name, which cannot be returned to the caller; pass { actions: "worker" } to fromXState and run client.work, or write { type: "name" }`,
   );
-}
-
-/** Throws a TypeError for anything unsupported that is visible in the definition. */
-export function checkMachine(machine: AnyStateMachine): void {
-  for (const node of nodesFrom(machine.root)) {
-    if (node.invoke.length > 0) {
-      throw new TypeError(
-        `${node.id} invokes an actor, which is not supported; do the work outside and send its result as an event`,
-      );
-    }
-    const transitions = [node.initial, ...(node.always ?? []), ...[...node.transitions.values()].flat()];
-    const actions: readonly unknown[] = [...node.entry, ...node.exit, ...transitions.flatMap(({ actions }) => actions)];
-    if (actions.some(isNameless)) throw nameless(node.id);
-  }
-}
-
-/** Throws a TypeError for an unsupported action that was chosen at run time, as by `enqueueActions`. */
-export function checkAction(machine: AnyStateMachine, { type, exec }: Action): void {
-  if (type.startsWith("xstate.spawn") || type.startsWith("xstate.sendTo")) throw unsupported(type);
-  const isInline = exec !== undefined && exec !== machine.implementations.actions[type];
-  if (isInline && placeholders.has(type)) throw nameless(machine.id);
-}
-
-/** XState's built-in actions, such as `assign`, are functions with a `resolve` property. */
-function isNameless(action: unknown): boolean {
-  return typeof action === "function" && !("resolve" in action) && placeholders.has(action.name);
-}
-
-function nameless(where: string): TypeError {
-  return new TypeError(
-    `${where} has an inline action without a name; actions are returned to the caller by name and not run, so write { type: "name" }`,
-  );
-}
-
-/** Yields a state node and all its descendants. */
-export function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
-  yield node;
-  for (const child of Object.values(node.states)) yield* nodesFrom(child);
 }

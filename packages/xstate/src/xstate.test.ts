@@ -1,6 +1,7 @@
-import { checkTransition, runTransition } from "@quorate/machine";
-import { describe, expect, it } from "vitest";
-import { assign, createMachine, enqueueActions, fromPromise, sendTo, setup, spawnChild } from "xstate";
+import { type AnyTransition, type InputOf, checkTransition, runTransition } from "@quorate/machine";
+import { describe, expect, expectTypeOf, it } from "vitest";
+import { assign, createMachine, fromCallback, setup } from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 /** As the documentation of XState teaches it. */
@@ -68,14 +69,8 @@ describe("a machine of XState", () => {
     expect(after?.state).toEqual(ended?.state);
   });
 
-  it("refuses what is no event, and actors that it could not run", () => {
+  it("rejects an input that is not an event", () => {
     expect(checkTransition(machine, "send", "STOP")).toMatchObject({ kind: "invalid-input" });
-    const invoking = setup({ actors: { load: fromPromise(async () => 1) } }).createMachine({
-      id: "loading",
-      initial: "a",
-      states: { a: { invoke: { src: "load" } } },
-    });
-    expect(() => fromXState(invoking)).toThrow("loading.a invokes an actor");
   });
 
   it("with an error in its code changes nothing", () => {
@@ -95,47 +90,74 @@ describe("a machine of XState", () => {
   });
 });
 
-describe("features that need a running actor", () => {
-  const load = fromPromise(async () => 1);
-  const send = (actions: unknown) => {
-    const chart = setup({ actors: { load } }).createMachine({ context: {}, on: { GO: { actions: actions as never } } });
-    return runTransition(fromXState(chart), "send", undefined, '{"type":"GO"}', { now: 0, seed: 0 });
-  };
-
-  it.each([
-    ["spawn is not supported", assign(({ spawn }) => ({ child: spawn("load") }))],
-    ["spawn is not supported", assign(({ spawn }) => (spawn(load), {}))],
-    ["xstate.spawnChild is not supported", spawnChild("load")],
-    ["xstate.sendTo is not supported", sendTo(({ self }) => self, { type: "GO" })],
-    ["self.send is not supported", assign(({ self }) => (self.send({ type: "GO" }), {}))],
-    ["inline action without a name", enqueueActions(({ enqueue }) => enqueue(() => undefined))],
-  ])("fail the transition: %s", (message, action) => {
-    expect(send(action)).toMatchObject({ isMistake: true, message: expect.stringContaining(message) });
+describe("input", () => {
+  const greeter = createMachine({
+    id: "greeter",
+    types: { input: {} as { readonly name: string } },
+    context: ({ input }) => ({ greeting: `Hello, ${input.name}` }),
+    initial: "waiting",
+    states: { waiting: { on: { GO: "gone" } }, gone: {} },
   });
 
-  it("fail the definition if the initial state spawns", () => {
-    const chart = createMachine({ context: ({ spawn }) => ({ child: spawn(load) }) });
-    expect(() => fromXState(chart)).toThrow("spawn is not supported");
+  it("is given per instance, and the machine loads without one", () => {
+    const definition = fromXState(greeter);
+    expect(definition.initial).toEqual({ status: "active", value: "waiting", context: {}, isStarted: false });
+    for (const name of ["Ada", "Bo"]) {
+      const { state } = new Hosted(definition).run("start", { name }).run("send", { type: "GO" });
+      expect(state).toMatchObject({ value: "gone", context: { greeting: `Hello, ${name}` } });
+    }
+    expectTypeOf<InputOf<typeof definition, "start">>().toEqualTypeOf<{ readonly name: string } | undefined>();
   });
 
-  it.each([
-    { entry: () => undefined },
-    { exit: [() => undefined] },
-    { on: { GO: { actions: () => undefined } } },
-    { after: { 10: { actions: () => undefined } } },
-    { always: { guard: () => false, actions: () => undefined } },
-  ])("fail the definition with a nameless inline action in %o", (a) => {
-    const chart = createMachine({ id: "m", initial: "a", states: { a } });
-    expect(() => fromXState(chart)).toThrow("m.a has an inline action without a name");
+  it("defaults to the option", () => {
+    const definition = fromXState(greeter, { input: { name: "all" } });
+    expect(new Hosted(definition).run("start", null).state.context).toEqual({ greeting: "Hello, all" });
+    expect(new Hosted(definition).run("start", { name: "Ada" }).state.context).toEqual({ greeting: "Hello, Ada" });
   });
 
-  it("do not include actions with a name", () => {
-    const ship = () => undefined;
-    const result = send([ship, "entry"]);
-    expect(result).toMatchObject({ output: expect.stringContaining('"actions":[{"type":"ship"},{"type":"entry"}]') });
+  it("is required before the first event, and rejected after the start", () => {
+    const hosted = new Hosted(fromXState(greeter));
+    expect(hosted.try("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
+    expect(hosted.try("start")).toMatchObject({ code: "INPUT_REQUIRED", message: expect.stringContaining("'name'") });
+    hosted.run("start", { name: "Ada" }).run("start");
+    expect(hosted.try("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
+  });
+
+  it("may be needed to compute a number", () => {
+    const doubling = createMachine({ context: ({ input }) => ({ twice: Number(input) * 2 }) });
+    expect(new Hosted(fromXState(doubling)).run("start", 0).state.context).toEqual({ twice: 0 });
   });
 });
 
-it("rejects a misspelt option", () => {
+describe("data of release 0.2.0", () => {
+  const stored = { status: "active", historyValue: {}, children: {}, isStarted: true };
+
+  it("continues with its alarms", () => {
+    const state = JSON.stringify({ ...stored, value: "green", context: { cycles: 3 } });
+    const hosted = new Hosted(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
+    expect(hosted.state).toEqual({ ...stored, value: "yellow", context: { cycles: 3 } });
+  });
+
+  it("may hold spawned actors that never ran", () => {
+    const ticker = fromCallback(() => undefined);
+    const chart = setup({ actors: { ticker } }).createMachine({ on: { GO: { actions: assign({ went: true }) } } });
+    const children = { "x:7": { src: "ticker", snapshot: { status: "active" } } };
+    const state = JSON.stringify({ ...stored, value: {}, context: { ref: { xstate$$type: 1, id: "x:7" } }, children });
+    expect(new Hosted(fromXState(chart), state).run("send", { type: "GO" }).state.context).toEqual({ went: true });
+  });
+});
+
+it("lets clients call only send and start", () => {
+  const transitions = Object.entries<AnyTransition>(machine.transitions);
+  expect(transitions.filter(([, { internal }]) => !internal).map(([name]) => name)).toEqual(["send", "start"]);
+});
+
+it("rejects invalid options", () => {
   expect(() => fromXState(light, { inputs: 1 } as never)).toThrow('did you mean "input"?');
+  expect(() => fromXState(light, { actions: "run" } as never)).toThrow('actions must be "worker" or "return"');
+  expect(() => fromXState(light, { onEmit: true } as never)).toThrow("onEmit must be a function");
+  expect(() => fromXState(light, { effects: 5 } as never)).toThrow("effects must be an object or a function");
+  expect(() => fromXState(light, { actions: "worker", effects: { retryError: true } } as never)).toThrow(
+    '"retryErrors"',
+  );
 });

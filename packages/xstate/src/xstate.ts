@@ -1,5 +1,6 @@
 import {
-  type Json,
+  type EffectError,
+  type InstanceContext,
   type MachineDefinition,
   type MachineOptions,
   type StandardSchema,
@@ -7,21 +8,17 @@ import {
   type TransitionStep,
   checkOptions,
   defineMachine,
+  encodeJson,
+  reject,
   typed,
 } from "@quorate/machine";
-import {
-  type AnyActorScope,
-  type AnyEventObject,
-  type AnyMachineSnapshot,
-  type AnyStateMachine,
-  type EventFromLogic,
-  type InputFrom,
-  type SnapshotFrom,
-  createActor,
-  initialTransition,
-} from "xstate";
-import { type PendingTimers, Timers } from "./timers.ts";
-import { type Action, checkAction, checkMachine, nodesFrom, unsupported } from "./unsupported.ts";
+import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
+import { Chart } from "./chart.ts";
+import { type EmitHandler, type SentEvent, errorOf, handlersOf } from "./handlers.ts";
+import { type StoredSystem, System } from "./system.ts";
+import type { PendingTimers } from "./timers.ts";
+import { isUnsupported } from "./unsupported.ts";
+import { type Policy, type SentAction, Work, type XStateEffectOptions, effectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
@@ -33,30 +30,26 @@ export interface StoredSnapshot<Machine extends AnyStateMachine> {
   readonly status: "active" | "done" | "error" | "stopped";
   /** The machine's output, once it has reached a final state. */
   readonly output?: unknown;
+  /** The error of a child that the machine did not handle, if `status` is "error". */
+  readonly error?: unknown;
   /** False until the first event or the `start` transition starts the instance and its timers. */
   readonly isStarted: boolean;
   /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
   readonly timers?: PendingTimers;
-}
-
-/** An action that the machine emitted. The sender of the event is responsible for executing it. */
-export interface SentAction {
-  /** The action's name. */
-  readonly type: string;
-  /** The action's parameters, if any. */
-  readonly params?: Json;
+  /** Numbers the instance's child actors and queued actions; absent until the first. */
+  readonly sequence?: number;
 }
 
 /** The output of an event: the new snapshot and the actions to execute. */
 export interface XStateOutput<Machine extends AnyStateMachine>
-  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers"> {
-  /** The actions that the event triggered, in order. */
+  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers" | "sequence"> {
+  /** The actions that the event triggered and that no worker runs, in order. */
   readonly actions: readonly SentAction[];
 }
 
 /** A transition that delivers an event to the XState machine. */
 interface Sending<Machine extends AnyStateMachine, Event> {
-  /** Checks that the event is an object with a string `type`. */
+  /** Validates the input. An event must be an object with a string `type`. */
   readonly input: StandardSchema<Event, Event>;
   /** Processes the event, and returns the new snapshot and the triggered actions. */
   readonly apply: (
@@ -67,13 +60,14 @@ interface Sending<Machine extends AnyStateMachine, Event> {
 }
 
 /**
- * The machine that {@link fromXState} returns. `send` delivers an event, and `start` starts an instance without one.
+ * The machine that {@link fromXState} returns. `send` delivers an event, and `start` starts an instance, optionally with
+ * its input.
  */
 export type FromXState<Machine extends AnyStateMachine> = MachineDefinition<
   StoredSnapshot<Machine>,
   {
     readonly send: Sending<Machine, EventFromLogic<Machine>>;
-    readonly start: Omit<Sending<Machine, undefined>, "input">;
+    readonly start: Sending<Machine, InputFrom<Machine> | undefined>;
   }
 >;
 
@@ -82,118 +76,162 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   extends Pick<MachineOptions<StoredSnapshot<Machine>, unknown, unknown>, "version" | "migrate"> {
   /** The machine's name. Default: the id of the XState machine. */
   readonly name?: string | undefined;
-  /** The XState input from which every instance's initial context is computed. */
+  /** The XState input of instances that are started without one. */
   readonly input?: InputFrom<Machine> | undefined;
+  /**
+   * Whether `client.work` runs the machine's actions, or they are returned in `output.actions`. Default: "worker" if the
+   * machine has an `invoke`, and therefore needs a worker anyway; otherwise "return".
+   */
+  readonly actions?: "worker" | "return" | undefined;
+  /** Timeouts and retries for all promise actors and actions, or a function that returns them for an effect type. */
+  readonly effects?: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined;
+  /** Runs in a worker for each event that the machine emits. Without it, they are returned in `output.actions`. */
+  readonly onEmit?: EmitHandler<EmittedFrom<Machine>> | undefined;
 }
 
-type Stored = StoredSnapshot<AnyStateMachine>;
+const optionNames = ["name", "input", "version", "migrate", "actions", "effects", "onEmit"];
 
-/** A snapshot, and the actions that XState chose on the way to it. */
-type Outcome = readonly [AnyMachineSnapshot, readonly Action[]];
+const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
 
 /**
- * Adapts an XState 5 machine. Delays become alarms, and named actions are returned to the sender of the event. Throws a
- * TypeError for what a pure transition cannot do: other actors, and inline actions without a name.
+ * Adapts an XState 5 machine. Delays become alarms, promise actors become effects for `client.work`, and child machines
+ * are stored with their parent. Throws a TypeError for a feature that cannot be made durable, such as `fromCallback`.
  */
 export function fromXState<Machine extends AnyStateMachine>(
   machine: Machine,
   options: FromXStateOptions<Machine> = {},
 ): FromXState<Machine> {
-  checkOptions(options, ["name", "input", "version", "migrate"], "the options of fromXState");
-  checkMachine(machine);
-  const { name = machine.id, input, version, migrate } = options;
-  const send = (state: Stored, given: AnyEventObject | undefined, { random }: TransitionContext) => {
-    const timers = new Timers(state.timers, random);
-    const event = given && timers.received(given);
-    const [initial, initialActions] = state.isStarted ? [undefined, []] : start(machine, input);
-    const { isStarted: _, timers: _timers, ...persisted } = initial ? stored(machine, initial, true) : state;
-    const [snapshot, actions] = next(machine, persisted, event);
-    const sent = [...initialActions, ...actions].flatMap((action) => route(machine, action, timers));
-    const { isStarted, ...shown } = stored(machine, snapshot, true);
-    const { pending, alarms } = timers;
-    return { state: { ...shown, isStarted, timers: pending }, output: { ...shown, actions: sent }, alarms };
+  checkOptions(options, optionNames, "the options of fromXState");
+  const { name = machine.id, version, migrate, onEmit } = options;
+  const chart = new Chart(machine);
+  const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
+  chart.check(!policy.runsActions);
+  const handlers = handlersOf(chart, policy, onEmit);
+  const step: Step = (state, context, act, input = options.input) => {
+    // A copy, because reading `id` throws if the caller has none.
+    const { id = name, random } = { ...context };
+    const work = new Work(policy);
+    // A machine that has ended ignores everything.
+    if (state.isStarted && state.status !== "active") return resultOf(state, work, new Map());
+    const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work });
+    act?.(system);
+    const finished = system.finish();
+    return resultOf(finished.state, work, finished.alarms);
   };
+  const { initial, problem } = initialOf(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
     ...(migrate === undefined ? {} : { migrate }),
+    ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
     name,
-    initial: stored(machine, start(machine, input)[0], false),
-    transitions: {
-      send: { input: typed("event"), apply: send },
-      start: { apply: (state: Stored, _: undefined, context: TransitionContext) => send(state, undefined, context) },
-      // Only alarms call this.
-      delayed: { input: typed("event"), apply: send },
-    },
+    initial,
+    transitions: transitionsOf(step, problem),
   } as never) as FromXState<Machine>;
 }
 
-function start(machine: AnyStateMachine, input: unknown): Outcome {
-  const [snapshot, actions]: Outcome = initialTransition(machine, input);
-  if (Object.keys(checked(snapshot).children).length > 0) throw unsupported("spawn");
-  return [snapshot, actions];
+/** Restores an instance's actors, or starts them with `input`, lets `act` send them events, and returns the result. */
+type Step = (
+  state: StoredSystem,
+  context: Pick<InstanceContext, "random"> & { readonly id?: string },
+  act?: (system: System) => void,
+  input?: unknown,
+) => TransitionStep<StoredSystem>;
+
+function policyOf(chart: Chart, { actions, effects, onEmit }: FromXStateOptions<AnyStateMachine>): Policy {
+  if (actions !== undefined && actions !== "worker" && actions !== "return") {
+    throw new TypeError(`actions must be "worker" or "return", got ${JSON.stringify(actions)}`);
+  }
+  if (onEmit !== undefined && typeof onEmit !== "function") {
+    throw new TypeError(`onEmit must be a function, got ${typeof onEmit}`);
+  }
+  if (effects !== undefined && typeof effects !== "function" && (typeof effects !== "object" || effects === null)) {
+    throw new TypeError(`effects must be an object or a function, got ${JSON.stringify(effects)}`);
+  }
+  // Earlier releases rejected `invoke`, so no program that relies on returned actions gets the default "worker".
+  const runsActions = actions === undefined ? chart.invokes : actions === "worker";
+  return { runsActions, runsEmit: onEmit !== undefined, optionsOf: effectOptions(effects) };
+}
+
+function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, unknown>): TransitionStep<StoredSystem> {
+  const { isStarted: _, timers: _timers, sequence: _sequence, ...shown } = state;
+  return {
+    state,
+    output: { ...shown, actions: work.returned },
+    ...(alarms.size === 0 ? {} : { alarms: Object.fromEntries(alarms) as never }),
+    ...(work.effects.size === 0 ? {} : { effects: Object.fromEntries(work.effects) }),
+  };
 }
 
 /**
- * Runs one event. XState's own `transition` would also run it in a final state, accept `spawn`, and give the machine a
- * `self` that is still in the initial state.
+ * The state that an instance shows before it starts. If the machine cannot start without input, that state has an empty
+ * context, and `problem` says why.
  */
-function next(machine: AnyStateMachine, persisted: object, event: AnyEventObject | undefined): Outcome {
-  const snapshot = withHistory(persisted, (id) => [...nodesFrom(machine.root)].find((node) => node.id === id));
-  // This actor is never started, so it executes nothing.
-  const self = createActor(machine, { snapshot: snapshot as never });
-  const before = checked(self.getSnapshot());
-  if (event === undefined || before.status !== "active") return [before, []];
-  const refuse = (what: string) => (): never => {
-    throw unsupported(what);
+function initialOf(machine: AnyStateMachine, step: Step, hasInput: boolean): { initial: object; problem?: string } {
+  const unstarted = { status: "active", isStarted: false };
+  try {
+    const { timers: _, sequence: _sequence, ...state } = step(unstarted, { random: () => 0 }).state;
+    const encoded = encodeJson(state, "initial");
+    // A missing input can produce NaN. In any other case, `defineMachine` reports the value that is not JSON.
+    if (encoded.kind === "not-json" && readsInput(machine)) throw new TypeError(encoded.message);
+    return { initial: { ...state, isStarted: false } };
+  } catch (error) {
+    if (hasInput || isUnsupported(error)) throw error;
+    const { value } = machine.resolveState({ value: {}, context: {} });
+    return {
+      initial: { ...unstarted, value, context: {} },
+      problem: error instanceof Error ? error.message : String(error),
+    };
+  }
+}
+
+function readsInput({ config: { context } }: AnyStateMachine): boolean {
+  let isRead = false;
+  const args = {
+    spawn: () => ({}),
+    self: {},
+    get input(): undefined {
+      isRead = true;
+      return undefined;
+    },
   };
-  self.send = refuse("self.send");
-  const actions: Action[] = [];
-  const scope: AnyActorScope = {
-    self,
-    id: self.id,
-    sessionId: self.sessionId,
-    system: self.system,
-    actionExecutor: (action) => actions.push(action),
-    // Actions are only collected, so nothing but `spawn` defers work, and the other three are never called.
-    defer: refuse("spawn"),
-    stopChild: refuse("stopChild"),
-    emit: refuse("emit"),
-    logger: refuse("log"),
+  if (typeof context === "function") context(args);
+  return isRead;
+}
+
+function transitionsOf(step: Step, problem: string | undefined): object {
+  type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
+  const checkStartable = ({ isStarted }: StoredSystem): void => {
+    if (isStarted || problem === undefined) return;
+    reject("INPUT_REQUIRED", undefined, `call "start" with the machine's input first; without input: ${problem}`);
   };
-  return [checked(machine.transition(before, event, scope)), actions];
-}
-
-function checked(snapshot: AnyMachineSnapshot): AnyMachineSnapshot {
-  if (snapshot.status === "error") throw snapshot.error;
-  return snapshot;
-}
-
-/** Applies an action to the timers, or returns it for the sender of the event. */
-function route(machine: AnyStateMachine, action: Action, timers: Timers): readonly SentAction[] {
-  checkAction(machine, action);
-  const { type, params } = action;
-  const { id, event, delay, sendId } = (params ?? {}) as Readonly<Record<string, unknown>>;
-  if (type === "xstate.cancel") timers.cancel(String(sendId));
-  else if (type === "xstate.raise") {
-    // Without a delay, XState has already processed the event.
-    if (typeof delay === "number") timers.set(event as AnyEventObject, delay, id as string | undefined);
-  } else if (type !== "xstate.stopChild") return [params === undefined ? { type } : { type, params: params as Json }];
-  return [];
-}
-
-function stored(machine: AnyStateMachine, snapshot: AnyMachineSnapshot, isStarted: boolean): Stored {
-  const persisted = withHistory(machine.getPersistedSnapshot(snapshot), (id) => ({ id }));
-  return { ...(persisted as Stored), isStarted };
-}
-
-/**
- * Replaces the state nodes in a snapshot's history, and drops those that `convert` does not know. They are stored as
- * `{ id }`, as recent versions of XState do; 5.19 neither writes nor reads that form.
- */
-function withHistory(snapshot: object, convert: (id: string) => object | undefined): object {
-  const { historyValue = {} } = snapshot as { readonly historyValue?: Record<string, readonly { id: string }[]> };
-  const entries = Object.entries(historyValue)
-    .map(([key, nodes]) => [key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)
-    .filter(([, nodes]) => nodes.length > 0);
-  return { ...snapshot, historyValue: Object.fromEntries(entries) };
+  const send: Apply<AnyEventObject> = (state, event, context) => {
+    checkStartable(state);
+    return step(state, context, (system) => system.send(event));
+  };
+  const start: Apply<unknown> = (state, input, context) => {
+    // Callers without an input have always been able to pass null.
+    if (input === undefined || input === null) checkStartable(state);
+    else if (state.isStarted)
+      reject("ALREADY_STARTED", undefined, "the instance has already started, so it takes no input");
+    return step(state, context, undefined, input ?? undefined);
+  };
+  const internal = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
+    const apply: Apply<Input> = (state, input, context) =>
+      step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
+    return { internal: true, input: anyValue, apply };
+  };
+  return {
+    send: { input: typed("event"), apply: send },
+    start: { input: anyValue, apply: start },
+    delayed: { ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)), input: typed("event") },
+    resolved: internal((system, data, sessionId) =>
+      system.sendTo({ sessionId }, { type: "xstate.promise.resolve", data }),
+    ),
+    rejected: internal<EffectError>((system, error, sessionId) =>
+      system.sendTo({ sessionId }, { type: "xstate.promise.reject", data: errorOf(error) }),
+    ),
+    acted: internal<{ readonly send?: readonly SentEvent[] } | undefined>((system, output) => {
+      for (const { to, event } of output?.send ?? []) system.sendTo(to, event);
+    }),
+  };
 }

@@ -1,0 +1,117 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { assign, createMachine, emit, enqueueActions, fromPromise, log, raise, setup } from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { World, expectSameWithWorker } from "./world.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const add = assign({ count: ({ context }) => context["count"] + 1 });
+const door = (world: World) =>
+  setup({ actions: { record: world.note("record") } }).createMachine({
+    id: "door",
+    context: { count: 0 },
+    entry: world.note("installed"),
+    initial: "shut",
+    states: {
+      shut: {
+        exit: [world.note("before"), add, world.note("after")],
+        on: { OPEN: { target: "open", actions: { type: "record", params: ({ event }) => event["by"] } } },
+      },
+      open: {
+        entry: raise({ type: "DRAFT" }),
+        on: { DRAFT: { actions: enqueueActions(({ enqueue }) => enqueue({ type: "record", params: "draft" })) } },
+        after: { 100: { target: "locked", actions: [add, world.note("timeout")] } },
+      },
+      locked: { type: "final", entry: world.note("locked") },
+    },
+  } as never);
+const go = { type: "GO" };
+
+describe("a worker", () => {
+  it("runs named, inline and delayed actions in order, with the context and event that XState gives them", async () => {
+    const steps = [{ type: "OPEN", by: "key" }, 100];
+    const { hosted, world } = await expectSameWithWorker(door, steps, { actions: "worker" });
+    expect([world.notes.length, hosted.actions, hosted.effects.size]).toEqual([7, [], 0]);
+  });
+
+  it("waits for an asynchronous action, and continues after one that throws", async () => {
+    const done: string[] = [];
+    const slow = async () => void done.push(await Promise.resolve("slow"));
+    const broken = () => Promise.reject(new Error("broken"));
+    const machine = createMachine({ entry: [slow, broken, () => done.push("last")] });
+    const hosted = await new Hosted(fromXState(machine, { actions: "worker" })).run("start").work();
+    expect([done, hosted.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
+  });
+
+  it("delivers the events that an action sends to its own and other actors", async () => {
+    const relay = (world: World) =>
+      createMachine({
+        invoke: { systemId: "child", src: createMachine({ on: { PING: { actions: world.note("child") } } }) },
+        on: {
+          GO: { actions: ({ self }) => self.send({ type: "NEXT" }) },
+          NEXT: { actions: ({ system }) => system.get("child").send({ type: "PING" }) },
+        },
+      });
+    expect((await expectSameWithWorker(relay, [go])).world.notes).toHaveLength(1);
+  });
+
+  it("writes log actions to its console and passes emitted events to onEmit", async () => {
+    const seen: unknown[] = [];
+    const logged = vi.spyOn(console, "log").mockImplementation((...args) => seen.push(args));
+    onTestFinished(() => logged.mockRestore());
+    const machine = createMachine({ on: { GO: { actions: [emit({ type: "went" }), log("a"), log("b", "label")] } } });
+    const definition = fromXState(machine, { actions: "worker", onEmit: (event, { id }) => seen.push({ id, event }) });
+    const hosted = await new Hosted(definition).run("send", go).work();
+    expect(seen).toEqual([["a"], ["label", "b"], { id: "instance", event: { type: "went" } }]);
+    expect(hosted.actions).toEqual([]);
+  });
+
+  it("finds an inline action after states and other actions were added", async () => {
+    const world = new World();
+    const before = createMachine({ id: "m", initial: "a", states: { a: { entry: world.note("old") } } });
+    const after = createMachine({
+      id: "m",
+      initial: "a",
+      entry: world.note("other"),
+      states: { z: { entry: world.note("other") }, a: { entry: [log("x"), "named", world.note("new")] } },
+    });
+    await new Hosted(fromXState(before, { actions: "worker" }))
+      .run("start")
+      .work(fromXState(after, { actions: "worker" }));
+    expect(world.notes).toMatchObject([{ label: "new" }]);
+  });
+});
+
+describe("by default", () => {
+  const notify = () => undefined;
+  const actions = ["ship", "unimplemented", notify, log("sent"), emit({ type: "went" })] as never;
+  const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
+
+  it("a machine without invoke returns its actions and starts no effect, as in release 0.2.0", () => {
+    const hosted = new Hosted(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run("send", go);
+    const types = hosted.actions.map(({ type }) => type);
+    expect(types).toEqual(["ship", "unimplemented", "notify", "xstate.log", "xstate.emit"]);
+    expect(hosted.effects.size).toBe(0);
+  });
+
+  it("a machine with invoke returns only the actions that no worker runs", () => {
+    const machine = shipping.createMachine({ id: "m", invoke: { src: "load" }, on: { GO: { actions } } });
+    const hosted = new Hosted(fromXState(machine)).run("send", go);
+    expect(hosted.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
+    const types = [...hosted.effects.values()].map(({ type }) => type);
+    expect(types).toEqual(["action:ship", "action:m:on.GO:0", "xstate.log", "load"]);
+    const returning = new Hosted(fromXState(machine, { actions: "return" })).run("send", go);
+    expect([returning.actions.length, returning.effects.size]).toEqual([5, 1]);
+  });
+
+  it.each([
+    { entry: () => undefined },
+    { exit: [() => undefined] },
+    { on: { GO: { actions: () => undefined } } },
+    { after: { 10: { actions: () => undefined } } },
+    { always: { guard: () => false, actions: () => undefined } },
+  ])("a machine without invoke must opt in to a worker for a nameless inline action in %o", (a) => {
+    const chart = createMachine({ id: "m", initial: "a", states: { a } });
+    expect(() => fromXState(chart)).toThrow(/m\.a has an inline action without a name.*actions: "worker"/);
+    expect(Object.keys(fromXState(chart, { actions: "worker" }).handlers ?? {})).toHaveLength(2);
+  });
+});

@@ -1,0 +1,256 @@
+import { reject } from "@quorate/machine";
+import { describe, expect, it } from "vitest";
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  cancel,
+  createMachine,
+  forwardTo,
+  fromTransition,
+  raise,
+  sendParent,
+  sendTo,
+  setup,
+  spawnChild,
+  stopChild,
+} from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { type World, expectSameWithWorker } from "./world.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const oven = (world: World) =>
+  createMachine({
+    id: "oven",
+    context: ({ input }) => ({ dish: String(input) }),
+    initial: "heating",
+    states: {
+      heating: { invoke: { src: world.promise(), input: ({ context }) => `heat ${context["dish"]}`, onDone: "ready" } },
+      ready: { entry: [sendParent({ type: "HOT" }), world.note("beep")], on: { LOAD: "baking" } },
+      baking: { entry: raise({ type: "PEEK" }, { delay: 900 }), after: { 600: "baked" }, on: { OPEN: "ready" } },
+      baked: { type: "final" },
+    },
+    output: ({ context }) => `baked ${context["dish"]}`,
+  });
+
+const kitchen = (world: World) =>
+  setup({ actors: { oven: oven(world) } }).createMachine({
+    id: "kitchen",
+    context: { seen: [] as unknown[] },
+    initial: "cooking",
+    states: {
+      cooking: {
+        invoke: {
+          id: "oven",
+          src: "oven",
+          input: "bread",
+          onSnapshot: {
+            actions: [
+              assign({ seen: ({ context, event }) => [...context["seen"], event.snapshot.value] }),
+              world.note("saw"),
+            ],
+          },
+          onDone: { target: "serving", actions: world.note("serve") },
+          onError: { target: "closed", actions: world.note("apologize") },
+        },
+        on: {
+          HOT: { actions: sendTo("oven", { type: "LOAD" }) },
+          OPEN: { actions: forwardTo("oven") },
+          CLOSE: "closed",
+        },
+      },
+      serving: {},
+      closed: { on: { REOPEN: "cooking" } },
+    },
+  });
+
+describe("a child machine behaves as under createActor", () => {
+  it("with its own promises, delays and output, and events in both directions", async () => {
+    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 500, { type: "OPEN" }, 500, 100]);
+    expect(hosted.state).toMatchObject({ value: "serving", children: {} });
+    expect(hosted.alarms.size).toBe(0);
+  });
+
+  it("when it is stopped, which cancels its alarms and effects", async () => {
+    const [close, reopen] = [{ type: "CLOSE" }, { type: "REOPEN" }];
+    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 100, close, reopen, close]);
+    expect(hosted.alarms.size + hosted.effects.size).toBe(0);
+  });
+
+  it("when it does not handle an error", async () => {
+    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread", error: new Error("no power") }]);
+    expect(hosted.state.value).toBe("closed");
+  });
+
+  it("when its code throws", async () => {
+    const fail = assign(() => {
+      throw new Error("broken");
+    });
+    const guarded = (world: World) =>
+      createMachine({
+        invoke: [
+          {
+            id: "late",
+            src: createMachine({ on: { GO: { actions: fail } } }),
+            onError: { actions: world.note("late") },
+          },
+          { id: "early", src: createMachine({ entry: fail }), onError: { actions: world.note("early") } },
+        ],
+        on: { GO: { actions: forwardTo("late") } },
+      });
+    const { world } = await expectSameWithWorker(guarded, [{ type: "GO" }, { type: "OTHER" }]);
+    expect(world.notes).toMatchObject([{ label: "early" }, { label: "late" }]);
+  });
+
+  it("with references to its parent and siblings, in the context and in delayed events", async () => {
+    const library = (world: World) => {
+      const desk = createMachine({
+        on: {
+          ASK: { actions: sendTo(({ event }) => event["reader"], { type: "BOOK" }, { delay: 50, id: "fetch" }) },
+          NEVER_MIND: { actions: cancel("fetch") },
+        },
+      });
+      const reader = createMachine({
+        context: ({ input }) => input as { home: AnyActorRef },
+        on: {
+          WANT: {
+            actions: sendTo(
+              ({ system }) => system.get("desk"),
+              ({ self }) => ({ type: "ASK", reader: self }),
+              { delay: 10 },
+            ),
+          },
+          BOOK: { actions: sendTo(({ context }) => context["home"], { type: "READ" }) },
+        },
+      });
+      return createMachine({
+        invoke: [
+          { id: "desk", src: desk, systemId: "desk" },
+          { id: "reader", src: reader, input: ({ self }: { self: unknown }) => ({ home: self }) },
+        ],
+        on: {
+          WANT: { actions: forwardTo("reader") },
+          NEVER_MIND: { actions: forwardTo("desk") },
+          READ: { actions: world.note("read") },
+        },
+      });
+    };
+    const want = { type: "WANT" };
+    const { world } = await expectSameWithWorker(library, [want, 30, 30, want, 30, { type: "NEVER_MIND" }, 100]);
+    expect(world.notes).toHaveLength(1);
+  });
+
+  it("when it is spawned, kept in the context and stopped", async () => {
+    const bakery = (world: World) =>
+      setup({ types: { context: {} as { ovens: AnyActorRef[] } }, actors: { oven: oven(world) } }).createMachine({
+        context: { ovens: [] },
+        on: {
+          ADD: {
+            actions: assign({
+              ovens: ({ context, event, spawn }) => [
+                ...context.ovens,
+                spawn("oven", { id: event["dish"], input: event["dish"] }),
+              ],
+            }),
+          },
+          LOAD: { actions: sendTo(({ context, event }) => context.ovens[event["index"]], { type: "LOAD" }) },
+          STOP: { actions: stopChild(({ context }) => context.ovens[0]) },
+          "xstate.done.actor.*": { actions: world.note("done") },
+        },
+      });
+    const adding = ["pie", "tart"].flatMap((dish) => [{ type: "ADD", dish }, { settle: `heat ${dish}` }]);
+    const [stop, load] = [{ type: "STOP" }, (index: number) => ({ type: "LOAD", index })];
+    const steps = [...adding, load(0), load(1), stop, stop, 600];
+    const { world } = await expectSameWithWorker(bakery, steps, { actions: "worker" });
+    expect(world.notes.at(-1)).toMatchObject({ event: { output: "baked tart" } });
+  });
+
+  it("when it is a reducer from fromTransition", async () => {
+    const tally = fromTransition((sum: number, event: { type: string; by: number }) => sum + (event.by ?? 0), 0);
+    const till = () =>
+      createMachine({
+        context: { sum: 0 },
+        invoke: {
+          id: "tally",
+          src: tally,
+          onSnapshot: { actions: assign({ sum: ({ event }) => event.snapshot.context }) },
+        },
+        on: { ADD: { actions: forwardTo("tally") } },
+      });
+    const { hosted } = await expectSameWithWorker(
+      till,
+      [2, 3].map((by) => ({ type: "ADD", by })),
+    );
+    expect(hosted.state.context).toEqual({ sum: 5 });
+  });
+
+  it("when it invokes itself", async () => {
+    const countdown = (world: World) => {
+      const actors: Record<string, AnyStateMachine> = {};
+      const machine = createMachine(
+        {
+          context: ({ input }) => ({ left: Number(input) }),
+          initial: "waiting",
+          states: {
+            waiting: {
+              always: { guard: ({ context }) => context["left"] === 0, target: "over" },
+              after: { 10: "nested" },
+            },
+            nested: {
+              invoke: {
+                src: "next",
+                input: ({ context }: { context: { left: number } }) => context.left - 1,
+                onDone: "over",
+              },
+            },
+            over: { type: "final", entry: world.note("over") },
+          },
+        } as never,
+        { actors },
+      );
+      return (actors["next"] = machine);
+    };
+    const { hosted, world } = await expectSameWithWorker(countdown, [10, 10, 10], { input: 3 });
+    expect([hosted.state.status, world.notes.length]).toEqual(["done", 4]);
+  });
+});
+
+it("keeps every child that spawnChild starts without an id, with ids that are the same on every node", () => {
+  const reminder = createMachine({
+    after: { 10: { actions: sendParent(({ self }) => ({ type: "DUE", id: self.id })) } },
+  });
+  const machine = setup({ actors: { reminder } }).createMachine({
+    context: { due: [] as string[] },
+    on: {
+      ADD: { actions: spawnChild("reminder") },
+      DUE: { actions: assign({ due: ({ context, event }) => [...context["due"], event["id"]] }) },
+    },
+  });
+  const hosted = new Hosted(fromXState(machine));
+  for (let count = 0; count < 3; count++) hosted.run("send", { type: "ADD" });
+  hosted.pass(10);
+  expect(hosted.state.context).toEqual({ due: ["x:1", "x:2", "x:3"] });
+});
+
+it("rejects the event if a child calls reject", () => {
+  const child = createMachine({ on: { GO: { actions: assign(() => reject("SOLD_OUT")) } } });
+  const machine = createMachine({
+    invoke: { id: "c", src: child, onError: {} },
+    on: { GO: { actions: forwardTo("c") } },
+  });
+  expect(new Hosted(fromXState(machine)).try("send", { type: "GO" })).toMatchObject({ code: "SOLD_OUT" });
+});
+
+it("restores an inline child with an id after its state's invoke list was reordered", () => {
+  const counting = (by: number) => fromTransition((count: number) => count + by, 0);
+  const invoke = [1, 100].map((by) => ({ id: `by${by}`, src: counting(by) }));
+  const on = { GO: { actions: forwardTo("by1") } };
+  const before = new Hosted(fromXState(createMachine({ invoke, on }))).run("send", { type: "GO" });
+  const after = new Hosted(
+    fromXState(createMachine({ invoke: invoke.toReversed(), on })),
+    JSON.stringify(before.state),
+  );
+  expect(after.run("send", { type: "GO" }).state.children).toMatchObject({ by1: { snapshot: { context: 2 } } });
+  const removed = new Hosted(fromXState(createMachine({})), JSON.stringify(before.state));
+  expect(() => removed.run("send", { type: "GO" })).toThrow(/the child "by1" .* no longer defines/);
+});

@@ -1,0 +1,140 @@
+import {
+  type AnyHandlers,
+  type EffectContext,
+  type EffectError,
+  type EffectHandler,
+  encodeJson,
+} from "@quorate/machine";
+import type { AnyEventObject } from "xstate";
+import type { ActionFunction, Chart } from "./chart.ts";
+import { encode, revive, reviveError } from "./values.ts";
+import type { Policy } from "./work.ts";
+
+/** An event that an action sent from a worker, to be delivered when the action has finished. */
+export interface SentEvent {
+  readonly to: { readonly sessionId?: string; readonly systemId?: string };
+  readonly event: unknown;
+}
+
+/** Receives an event that the machine emitted. */
+export type EmitHandler<Emitted> = (event: Emitted, effect: EffectContext) => unknown;
+
+const effectKey = Symbol.for("quorate.xstate.effect");
+
+/**
+ * Returns the effect for which a worker runs a promise actor or an action, given that function's `self` argument. Its
+ * `effectId` is the idempotency key for other systems. Returns undefined under `createActor`.
+ */
+export function effectOf(self: object): EffectContext | undefined {
+  return (self as { readonly [effectKey]?: EffectContext })[effectKey];
+}
+
+/** Builds the worker's handlers for the promise actors and actions of a machine and its children. */
+export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<never> | undefined): AnyHandlers {
+  const handlers = new Map<string, EffectHandler>();
+  const add = (type: string, code: string, handler: EffectHandler): void => {
+    if (handlers.has(type)) throw new TypeError(`two actors or actions have the effect type ${JSON.stringify(type)}`);
+    const { retryErrors = false } = policy.optionsOf(type);
+    handlers.set(type, async (input, effect) => {
+      try {
+        return await handler(input, effect);
+      } catch (thrown) {
+        throw failure(thrown, code, retryErrors);
+      }
+    });
+  };
+  for (const chart of root.all()) {
+    for (const source of chart.sources) {
+      if (source.kind !== "promise") continue;
+      add(source.effectType, "PROMISE_REJECTED", promiseHandler(source.logic.config as (args: object) => unknown));
+    }
+    if (policy.runsActions)
+      for (const [type, action] of chart.actions) add(type, "ACTION_FAILED", actionHandler(action));
+  }
+  if (policy.runsActions) {
+    add("xstate.log", "ACTION_FAILED", (input) => {
+      const { label, value } = revive(input, (reference) => reference) as { label?: string; value: unknown };
+      // oxlint-disable-next-line no-console -- the machine asked for it, and XState logs to the console too
+      console.log(...(label ? [label, value] : [value]));
+    });
+  }
+  if (onEmit !== undefined) {
+    add("xstate.emit", "ACTION_FAILED", async ({ event }, effect) => {
+      await onEmit(revive(event, (reference) => reference) as never, effect);
+    });
+  }
+  return Object.fromEntries(handlers);
+}
+
+function promiseHandler(create: (args: object) => unknown): EffectHandler {
+  return async (input, effect) => {
+    const self = { [effectKey]: effect, send: missing("self.send"), getSnapshot: missing("self.getSnapshot") };
+    const output = await create({
+      input: revive(input, (reference) => reference),
+      signal: effect.signal,
+      self,
+      system: { get: missing("system.get") },
+      // Only the root's events have listeners.
+      emit: () => undefined,
+    });
+    return encode(output, missing("returning an actor reference"));
+  };
+}
+
+function actionHandler(action: ActionFunction): EffectHandler {
+  return async (input, effect) => {
+    const send: SentEvent[] = [];
+    let isFinished = false;
+    const reference = (to: SentEvent["to"]) => ({
+      ...to,
+      [effectKey]: effect,
+      getSnapshot: missing("getSnapshot"),
+      send: (event: AnyEventObject) => {
+        if (!isFinished) return void send.push({ to, event: encode(event, () => undefined) });
+        // oxlint-disable-next-line no-console -- an exception in the user's timer or listener would end the worker's process
+        console.error(`quorate: the event ${event.type} is lost, because its action has already returned`);
+      },
+    });
+    const { params, ...args } = revive(input, reference) as { readonly params: unknown };
+    try {
+      await action({ ...args, system: { get: (systemId: string) => reference({ systemId }) } }, params);
+    } finally {
+      isFinished = true;
+    }
+    return send.length === 0 ? undefined : { send };
+  };
+}
+
+function missing(feature: string): () => never {
+  return () => {
+    throw new TypeError(`${feature} is not supported in a worker, because the instance's actors do not run there`);
+  };
+}
+
+/** Wraps what user code threw, so that `errorOf` can rebuild it. Unless retried, it has the form that `reject` throws. */
+function failure(thrown: unknown, defaultCode: string, isRetried: boolean): Error {
+  const given = (thrown instanceof Error ? thrown : {}) as { kind?: unknown; code?: unknown; message?: string };
+  const isRejection = given.kind === "quorate-refusal";
+  const encoded = encode(thrown, () => undefined);
+  const value = thrown === undefined || encodeJson(encoded, "error").kind === "ok" ? encoded : describe(thrown);
+  return Object.assign(new Error(given.message ?? describe(thrown), { cause: thrown }), {
+    ...(isRetried && !isRejection ? {} : { kind: "quorate-refusal" }),
+    code: isRejection ? given.code : defaultCode,
+    details: { xstate: { thrown: value } },
+  });
+}
+
+function describe(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    return "a value that cannot be converted to a string";
+  }
+}
+
+/** The encoded `event.error` for a failed effect: what the promise threw, or an Error if it never finished. */
+export function errorOf({ message, code, data }: EffectError): unknown {
+  const fields = (typeof data === "object" && !Array.isArray(data) ? data : undefined) as object | null | undefined;
+  const own = (fields as { readonly details?: { readonly xstate?: { readonly thrown?: unknown } } })?.details?.xstate;
+  return own === undefined ? reviveError({ ...fields, message, ...(code === undefined ? {} : { code }) }) : own.thrown;
+}

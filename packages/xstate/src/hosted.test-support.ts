@@ -1,0 +1,132 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import {
+  type AnyMachine,
+  type Moment,
+  type SetAlarm,
+  type StartedEffect,
+  type TransitionRun,
+  runTransition,
+} from "@quorate/machine";
+import type { AnyMachineSnapshot } from "xstate";
+import type { SentAction } from "./work.ts";
+
+/** Fires timers in the order of their time, and of their creation for equal times. */
+class Schedule<Timer extends { readonly at: number }> {
+  readonly timers = new Map<unknown, Timer>();
+  now = 1_700_000_000_000;
+
+  pass(ms: number, fire: (timer: Timer) => void): void {
+    for (const end = this.now + ms; ; ) {
+      const [next] = [...this.timers].toSorted(([, a], [, b]) => a.at - b.at);
+      this.now = Math.min(end, next?.[1].at ?? end);
+      if (next === undefined || next[1].at > end) return;
+      this.timers.delete(next[0]);
+      fire(next[1]);
+    }
+  }
+}
+
+/** A clock for `createActor`, and the schedule that advances it. */
+export function virtualClock() {
+  const schedule = new Schedule<{ readonly at: number; readonly run: () => void }>();
+  const clock = {
+    setTimeout: (run: () => void, ms: number) => {
+      const id = {};
+      schedule.timers.set(id, { at: schedule.now + ms, run });
+      return id;
+    },
+    clearTimeout: (id: unknown) => void schedule.timers.delete(id),
+  };
+  return { clock, schedule };
+}
+
+/** An instance as a cluster runs it: from one stored state to the next, with alarms that fire on time, and a worker. */
+export class Hosted {
+  /** The actions that were returned to callers. */
+  readonly actions: SentAction[] = [];
+  readonly effects = new Map<string, StartedEffect>();
+  /** The errors of effects without an `onError` transition. */
+  readonly failures: Error[] = [];
+  readonly #schedule = new Schedule<SetAlarm>();
+  readonly alarms = this.#schedule.timers;
+  readonly #running = new Map<string, AbortController>();
+  readonly #finished: (() => void)[] = [];
+  readonly #machine: AnyMachine;
+  #state: string | undefined;
+  #seed = 0;
+
+  constructor(machine: AnyMachine, state?: string) {
+    this.#machine = machine;
+    this.#state = state;
+  }
+
+  get state(): AnyMachineSnapshot {
+    return JSON.parse(this.#state ?? "null") as AnyMachineSnapshot;
+  }
+
+  /** Runs a transition, and throws if it is rejected. */
+  run(transition: string, input?: unknown, effect?: Moment["effect"]): this {
+    const result = this.try(transition, input, effect);
+    if (result.kind === "rejected") throw new Error(result.message);
+    return this;
+  }
+
+  try(transition: string, input?: unknown, effect?: Moment["effect"]): TransitionRun {
+    const moment = { now: this.#schedule.now, seed: this.#seed++, id: "instance", effect };
+    const result = runTransition(this.#machine, transition, this.#state, JSON.stringify(input), moment);
+    if (result.kind === "rejected") return result;
+    this.#state = result.state ?? this.#state;
+    this.actions.push(...JSON.parse(result.output).actions);
+    for (const [name, alarm] of Object.entries(result.alarms ?? {})) {
+      this.alarms.delete(name);
+      if (alarm !== null) this.alarms.set(name, alarm);
+    }
+    for (const [name, started] of Object.entries(result.effects ?? {})) {
+      this.effects.delete(name);
+      this.#running.get(name)?.abort();
+      if (started !== null) this.effects.set(name, started);
+    }
+    return result;
+  }
+
+  pass(ms: number): void {
+    this.#schedule.pass(ms, ({ transition, input }) => this.run(transition, parsed(input)));
+  }
+
+  /** Runs effects with the handlers of `worker`, one attempt each, until all that remain are waiting. */
+  async work(worker: AnyMachine = this.#machine): Promise<this> {
+    for (;;) {
+      const queues = new Set<string>();
+      for (const [name, effect] of this.effects) {
+        if (effect.queue !== undefined && queues.size === queues.add(effect.queue).size) continue;
+        if (!this.#running.has(name)) void this.#attempt(worker, name, effect);
+      }
+      if (this.#finished.length === 0) await nextTurn();
+      const apply = this.#finished.shift();
+      if (apply === undefined) return this;
+      apply();
+    }
+  }
+
+  async #attempt({ handlers }: AnyMachine, name: string, { type, input, onDone, onError }: StartedEffect) {
+    const controller = new AbortController();
+    this.#running.set(name, controller);
+    const finish = (transition: string | undefined, value: unknown) =>
+      this.#finished.push(() => {
+        if (this.effects.delete(name) && transition !== undefined) this.run(transition, value, { name, id: name });
+      });
+    try {
+      const context = { effectId: `effect-${name}`, signal: controller.signal, attempt: 1, id: "instance" };
+      finish(onDone, await handlers![type]!(parsed(input), context));
+    } catch (thrown) {
+      const error = thrown as Error & { readonly code?: string };
+      if (onError === undefined) this.failures.push(error);
+      const data = { name: error.name, ...Object.fromEntries(Object.entries(error)) };
+      finish(onError, { message: error.message, code: error.code, attempts: 1, data });
+    }
+  }
+}
+
+function parsed(text: string | undefined): unknown {
+  return text === undefined ? undefined : JSON.parse(text);
+}

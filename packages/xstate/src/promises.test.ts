@@ -1,0 +1,184 @@
+import { reject } from "@quorate/machine";
+import { describe, expect, it } from "vitest";
+import { type AnyActorLogic, assign, createMachine, fromPromise, setup } from "xstate";
+import { effectOf } from "./handlers.ts";
+import { Hosted } from "./hosted.test-support.ts";
+import { type World, expectSameWithWorker } from "./world.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const quote = (world: World) =>
+  setup({
+    types: { context: {} as { parcel: string; tries: number; price?: number; error?: unknown; reason?: string } },
+    actors: { askCarrier: world.promise() },
+  }).createMachine({
+    id: "quote",
+    context: ({ input }) => ({ parcel: (input as { parcel: string }).parcel, tries: 0 }),
+    initial: "asking",
+    states: {
+      asking: {
+        entry: assign({ tries: ({ context }) => context.tries + 1 }),
+        invoke: {
+          id: "carrier",
+          src: "askCarrier",
+          input: ({ context }) => `${context.parcel}#${context.tries}`,
+          onDone: { target: "quoted", actions: assign({ price: ({ event }) => event.output }) },
+          onError: { target: "failed", actions: assign({ error: ({ event }) => event.error }) },
+        },
+        after: { 5_000: "failed" },
+        on: { AGAIN: { target: "asking", reenter: true }, STAY: { target: "asking" } },
+      },
+      failed: {
+        on: {
+          AGAIN: "asking",
+          EXPLAIN: { actions: assign({ reason: ({ context }) => String(context.error) }) },
+        },
+      },
+      quoted: { type: "final" },
+    },
+    output: ({ context }) => ({ price: context.price }),
+  });
+const input = { parcel: "box" };
+
+describe("a promise actor behaves as under createActor", () => {
+  it.each([12, null, undefined])("when it resolves with %s", async (output) => {
+    const { hosted } = await expectSameWithWorker(quote, [{ settle: "box#1", output }], { input });
+    expect(hosted.state).toMatchObject({ status: "done", value: "quoted" });
+    expect(hosted.alarms.size + hosted.effects.size).toBe(0);
+  });
+
+  it.each([
+    Object.assign(new RangeError("too heavy"), { code: 413 }),
+    new (class CarrierError extends Error {
+      override name = "CarrierError";
+    })("closed"),
+    "closed",
+    { status: 503 },
+    null,
+    undefined,
+  ])("when it rejects with %s, which the context keeps", async (error) => {
+    const steps = [{ settle: "box#1", error }, { type: "EXPLAIN" }, { type: "AGAIN" }, { settle: "box#2", output: 3 }];
+    const { hosted } = await expectSameWithWorker(quote, steps, { input });
+    expect(hosted.state.context).toMatchObject({ reason: expect.any(String), price: 3 });
+  });
+
+  it("when its state is left or re-entered, and a cancelled promise resolves later", async () => {
+    const steps = [{ type: "STAY" }, { type: "AGAIN" }, { settle: "box#1", output: 1 }, 5_000, { settle: "box#2" }];
+    const { hosted } = await expectSameWithWorker(quote, steps, { input });
+    expect([hosted.state.value, hosted.effects.size]).toEqual(["failed", 0]);
+  });
+
+  it("when several run inline, in one state and in parallel states", async () => {
+    const trip = (world: World) => {
+      const booking = (what: string) => ({
+        initial: "booking",
+        states: {
+          booking: { invoke: { src: world.promise(), input: what, onDone: "booked" } },
+          booked: { type: "final" as const },
+        },
+      });
+      return createMachine({
+        initial: "planning",
+        states: {
+          planning: { type: "parallel", states: { train: booking("train"), room: booking("room") }, onDone: "paying" },
+          paying: {
+            invoke: [
+              { src: world.promise(), input: "card", onDone: "paid" },
+              { id: "wallet", src: world.promise(), input: "wallet", onDone: "paid" },
+            ],
+          },
+          paid: {},
+        },
+      });
+    };
+    const steps = ["room", "train", "wallet"].map((settle) => ({ settle }));
+    const { hosted, world } = await expectSameWithWorker(trip, steps);
+    expect([hosted.state.value, world.pending]).toEqual(["paid", []]);
+  });
+
+  it("when nothing handles its error, which ends the machine and cancels the rest", async () => {
+    const careless = (world: World) =>
+      createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
+    const { hosted } = await expectSameWithWorker(careless, [{ settle: "a", error: new Error("no") }]);
+    expect(hosted.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
+    expect(hosted.effects.size).toBe(0);
+  });
+});
+
+const invoking = (load: AnyActorLogic) =>
+  setup({ actors: { load } }).createMachine({
+    id: "loader",
+    context: {},
+    invoke: {
+      id: "loading",
+      src: "load",
+      onDone: { actions: assign({ output: ({ event }) => event.output }) },
+      onError: { actions: assign({ error: ({ event }) => event.error }) },
+    },
+  });
+const failing = (thrown: unknown) =>
+  invoking(
+    fromPromise(async () => {
+      throw thrown;
+    }),
+  );
+const effect = { effectId: "e", signal: new AbortController().signal, attempt: 1, id: "1" };
+
+describe("the effect of a promise actor", () => {
+  it("has the actor's name and input, so that any worker can run it", () => {
+    const { effects } = new Hosted(fromXState(quote({ promise: () => fromPromise(async () => 1) } as World))).run(
+      "start",
+      input,
+    );
+    expect([...effects.values()]).toMatchObject([{ type: "askCarrier", input: '"box#1"', attempts: 5 }]);
+  });
+
+  it("takes its timeout and retries from the options", () => {
+    const effects = (type: string) => (type === "load" ? { timeoutMs: 90_000, retry: { attempts: 2 } } : undefined);
+    const hosted = new Hosted(fromXState(failing(1), { effects })).run("start");
+    expect([...hosted.effects.values()]).toMatchObject([{ timeoutMs: 90_000, attempts: 2 }]);
+  });
+
+  it("fails without retries, unless retryErrors is set and the promise did not call reject", async () => {
+    const thrown = (machine: ReturnType<typeof invoking>, retryErrors?: boolean) =>
+      Promise.resolve(fromXState(machine, { effects: { retryErrors } }).handlers?.["load"]?.(undefined, effect)).catch(
+        (error: unknown) => error,
+      );
+    const final = { kind: "quorate-refusal", message: "down" };
+    expect(await thrown(failing(new Error("down")))).toMatchObject({ ...final, code: "PROMISE_REJECTED" });
+    expect(await thrown(failing(new Error("down")), true)).not.toHaveProperty("kind");
+    const declining = invoking(fromPromise(async () => reject("DECLINED", undefined, "down")));
+    expect(await thrown(declining, true)).toMatchObject({ ...final, code: "DECLINED" });
+  });
+
+  it("gives onError an Error if no attempt finished", () => {
+    const hosted = new Hosted(fromXState(failing(1))).run("start");
+    hosted.run("rejected", { message: "timed out", code: "TIMEOUT", attempts: 5 }, { name: "x:1", id: "e" });
+    expect(hosted.state.context).toMatchObject({ error: { name: "Error", message: "timed out", code: "TIMEOUT" } });
+  });
+
+  it("drops the fields of an error that are too large or not JSON", async () => {
+    const error = Object.assign(new Error("down"), { body: "x".repeat(1e6), status: 502, socket: new Map() });
+    const hosted = await new Hosted(fromXState(failing(Object.assign(error, { error })))).run("start").work();
+    expect(hosted.state.context.error).toEqual({ name: "Error", message: "down", status: 502, "quorate.error": true });
+  });
+
+  it("is known to the promise through effectOf", async () => {
+    const machine = invoking(fromPromise(async ({ self }) => effectOf(self)?.effectId));
+    expect((await new Hosted(fromXState(machine)).run("start").work()).state.context).toEqual({ output: "effect-x:1" });
+  });
+
+  it("cannot be completed by a client's event", () => {
+    const hosted = new Hosted(fromXState(failing(1))).run("start");
+    const result = hosted.try("send", { type: "xstate.done.actor.loading", output: "forged" });
+    expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining('only the actor "loading"') });
+  });
+
+  it("has a valid and distinct type for any name", () => {
+    const names = ["a/b", "a%2fb", " a\n", `1${"é".repeat(200)}`, `2${"é".repeat(200)}`];
+    const actors = Object.fromEntries(names.map((name) => [name, fromPromise(async () => name)]));
+    const machine = fromXState(createMachine({ invoke: names.map((src) => ({ src })) }, { actors }));
+    const types = [...new Hosted(machine).run("start").effects.values()].map(({ type }) => type);
+    expect(new Set(types).size).toBe(names.length);
+    expect(Object.keys(machine.handlers ?? {})).toEqual(expect.arrayContaining(types));
+  });
+});

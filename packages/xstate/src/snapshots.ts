@@ -1,0 +1,125 @@
+import type { AnyActorRef, AnyMachineSnapshot } from "xstate";
+import type { Chart, Source } from "./chart.ts";
+import type { StoredTimers, Timers } from "./timers.ts";
+import { unsupported } from "./unsupported.ts";
+
+/** An actor of an instance, during one transition. */
+export interface Member {
+  readonly actor: AnyActorRef;
+  readonly source: Source;
+  readonly parent: Member | undefined;
+  readonly children: Member[];
+  readonly systemId: string | undefined;
+  readonly syncSnapshot: boolean | undefined;
+  timers: Timers;
+  /** "restored" and "started" both mean running: since before this transition, or since during it. */
+  phase: "created" | "restored" | "started" | "stopped";
+  /** Whether the actor was running before this transition. */
+  wasRunning: boolean;
+}
+
+/** The JSON form of an actor's snapshot. */
+export interface Persisted {
+  readonly status: string;
+  readonly children?: Readonly<Record<string, StoredChild>>;
+  readonly historyValue?: Readonly<Record<string, readonly { readonly id: string }[]>>;
+}
+
+/** A child in its parent's snapshot: XState's persisted form, plus what XState would lose. */
+export interface StoredChild extends StoredTimers {
+  readonly src: string;
+  readonly snapshot: Persisted;
+  readonly systemId?: string | undefined;
+  readonly syncSnapshot?: boolean | undefined;
+  /** Absent in snapshots of release 0.2.0, which stored spawned actors but never ran them. */
+  readonly sessionId?: string;
+  /** The actor's id, unless it is the key under which the child is stored. */
+  readonly id?: string | undefined;
+}
+
+/** Whether an actor can still receive events. XState leaves the children of a failed machine running; these stop. */
+export function isRunning({ actor, phase, parent }: Member): boolean {
+  if (phase === "created" || phase === "stopped" || actor.getSnapshot().status !== "active") return false;
+  return parent === undefined || isRunning(parent);
+}
+
+/** Whether a snapshot has no state besides its error, like that of a machine that failed to start in XState 5.19. */
+export function isBareError(snapshot: { readonly status: string }): boolean {
+  return snapshot.status === "error" && !("value" in snapshot);
+}
+
+/** Applies `convert` to the fields of a snapshot that hold the user's values. */
+export function convertValues(snapshot: object, convert: (value: unknown) => unknown): object {
+  const fields = snapshot as Record<string, unknown>;
+  for (const key of ["context", "output", "error", "input"]) {
+    if (fields[key] !== undefined) fields[key] = convert(fields[key]);
+  }
+  return snapshot;
+}
+
+/** Returns the JSON form of an actor and its descendants. */
+export function persist(member: Member, encode: (value: unknown) => unknown): Persisted {
+  const { actor, source } = member;
+  const snapshot = actor.getSnapshot() as AnyMachineSnapshot;
+  if (isBareError(snapshot)) return convertValues({ ...snapshot }, encode) as Persisted;
+  if (source.kind !== "machine") {
+    return convertValues({ ...source.logic.getPersistedSnapshot(snapshot) }, encode) as Persisted;
+  }
+  // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
+  const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });
+  const children = isRunning(member) ? member.children.flatMap((child) => entryOf(child, snapshot, encode)) : [];
+  const persisted = { ...bare, context: snapshot.context, children: Object.fromEntries(children) };
+  return convertValues(
+    withHistory(persisted, (id) => ({ id })),
+    encode,
+  ) as Persisted;
+}
+
+function entryOf(child: Member, { children }: AnyMachineSnapshot, encode: (value: unknown) => unknown) {
+  const { actor, source, systemId, syncSnapshot } = child;
+  const { id, sessionId } = actor;
+  // A child keeps running when a later one takes its key, as happens to all that `spawnChild` starts without an id.
+  const listed = Object.keys(children).find((key) => children[key] === actor);
+  const hasEnded = ["done", "error"].includes(actor.getSnapshot().status);
+  if (!isRunning(child) && !(hasEnded && listed !== undefined)) return [];
+  const key = listed ?? sessionId;
+  const stored: StoredChild = {
+    src: source.name,
+    sessionId,
+    id: id === key ? undefined : id,
+    systemId,
+    syncSnapshot: syncSnapshot || undefined,
+    snapshot: persist(child, encode),
+    ...child.timers.stored,
+  };
+  return [[key, stored] as const];
+}
+
+/** Converts a machine's stored snapshot to what XState restores. Each child gets its whole entry as its `snapshot`. */
+export function restorable(chart: Chart, persisted: Persisted): object {
+  const children = Object.entries(persisted.children ?? {}).flatMap(([key, child]) => {
+    const source = chart.sources.find(({ name }) => name === child.src);
+    // Release 0.2.0 stored such children without ever starting them.
+    if (child.sessionId === undefined && (source === undefined || source.kind === "unsupported")) return [];
+    if (source === undefined) {
+      throw unsupported(
+        `the child ${JSON.stringify(key)} runs the actor ${JSON.stringify(child.src)}, which ${chart.machine.id} no longer defines; restore it, or change the child in migrate`,
+      );
+    }
+    return [[key, { ...child, src: source.reference, snapshot: child }] as const];
+  });
+  const snapshot = { ...persisted, children: Object.fromEntries(children) };
+  return withHistory(snapshot, (id) => chart.nodes.find((node) => node.id === id));
+}
+
+/**
+ * Replaces the state nodes in a snapshot's history, and drops those that `convert` does not know. They are stored as
+ * `{ id }`, as recent versions of XState do; 5.19 neither writes nor reads that form.
+ */
+function withHistory(snapshot: object, convert: (id: string) => object | undefined): object {
+  const { historyValue = {} } = snapshot as Persisted;
+  const entries = Object.entries(historyValue)
+    .map(([key, nodes]) => [key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)
+    .filter(([, nodes]) => nodes.length > 0);
+  return { ...snapshot, historyValue: Object.fromEntries(entries) };
+}

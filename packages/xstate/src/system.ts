@@ -1,0 +1,326 @@
+import type { Alarm } from "@quorate/machine";
+import { type AnyActorLogic, type AnyActorRef, type AnyActorScope, type AnyEventObject, createActor } from "xstate";
+import type { Chart, Source } from "./chart.ts";
+import {
+  type Member,
+  type Persisted,
+  type StoredChild,
+  convertValues,
+  isBareError,
+  isRunning,
+  persist,
+  restorable,
+} from "./snapshots.ts";
+import { type DelayedEvent, type StoredTimers, Timers } from "./timers.ts";
+import { isUnsupported, unsupported } from "./unsupported.ts";
+import { type Reference, encode, revive } from "./values.ts";
+import type { ChosenAction, Work } from "./work.ts";
+
+/** The stored state of an instance, as far as the actor system reads it. */
+export interface StoredSystem extends Persisted, StoredTimers {
+  readonly isStarted: boolean;
+  readonly sequence?: number | undefined;
+}
+
+/** The parts of XState's actors and actor system that its types do not expose. The tests run on both ends of the peer range. */
+interface Internals {
+  logic: AnyActorLogic;
+  id: string;
+  sessionId: string;
+  readonly src: unknown;
+  readonly _parent?: AnyActorRef;
+  readonly options: { readonly systemId?: string; readonly syncSnapshot?: boolean };
+  readonly system: {
+    _bookId: () => string;
+    _relay: (source: AnyActorRef | undefined, target: AnyActorRef, event: AnyEventObject) => void;
+    readonly scheduler: object;
+  };
+}
+
+/** The built-in actions that only affect the actor system, and therefore run within the transition. */
+const systemActions = new Set(["raise", "cancel", "sendTo", "spawnChild", "stopChild"].map((name) => `xstate.${name}`));
+const rootSessionId = "x:0";
+/** Ends an exchange between a parent and a child that would never finish. */
+const eventsMax = 10_000;
+
+/**
+ * The actors of one instance, for the duration of one transition. They are real XState actors, so that events between
+ * them are ordered exactly as under `createActor`, but their timers, promises and custom actions are only recorded.
+ */
+export class System {
+  readonly #members = new Map<string, Member>();
+  readonly #byActor = new Map<unknown, Member>();
+  readonly #stopped = new Map<string, object>();
+  readonly #alarms = new Map<string, Alarm | null>();
+  readonly #work: Work;
+  readonly #random: () => number;
+  readonly #root: Member;
+  #sequence: number;
+  #isRestoring: boolean;
+  #events = 0;
+  /** An error that fails the whole transition. XState would catch it and pass it to a parent's `onError`. */
+  #fatal: { readonly error: unknown } | undefined;
+  /** Whether the root ended because it did not handle a child's error. */
+  #hasFailed = false;
+
+  /** Restores the actors of `stored`, or starts the machine with `input` if there is none. */
+  constructor(
+    chart: Chart,
+    stored: StoredSystem | undefined,
+    given: { readonly id: string; readonly input: unknown; readonly random: () => number; readonly work: Work },
+  ) {
+    this.#work = given.work;
+    this.#random = given.random;
+    this.#sequence = stored?.sequence ?? 0;
+    this.#isRestoring = stored !== undefined;
+    const root = createActor(chart.machine, {
+      id: given.id,
+      input: given.input,
+      ...(stored === undefined ? {} : { snapshot: asChild(stored) as never }),
+      // XState reports each new actor before it runs any of its logic.
+      inspect: (event) => event.type === "@xstate.actor" && this.#adopt(event.actorRef as AnyActorRef, chart),
+    });
+    this.#root = this.#member(root);
+    if (root.getSnapshot().status === "error") this.#fail(root.getSnapshot().error);
+    this.#check();
+    if (this.#isRestoring) {
+      for (const { actor } of this.#members.values()) convertValues(actor.getSnapshot(), this.#revive);
+    }
+    // Without an observer, XState would rethrow the error from a timer and end the process.
+    root.subscribe({ error: (error) => this.#hasFailed || this.#fail(error) });
+    root.start();
+    this.#isRestoring = false;
+    this.#check();
+  }
+
+  /** Delivers an event from a client to the root. */
+  send(event: AnyEventObject): void {
+    const [, id] = /^xstate\.(?:(?:done|error)\.actor|snapshot)\.(.*)$/s.exec(event.type) ?? [];
+    if (this.#root.children.some(({ actor }) => actor.id === id)) {
+      throw new TypeError(`only the actor ${JSON.stringify(id)} can send the event ${JSON.stringify(event.type)}`);
+    }
+    this.#deliver(this.#root, event);
+  }
+
+  /** Delivers the event of an alarm, unless its sender has stopped. */
+  sendDelayed(delayed: DelayedEvent): void {
+    const from = this.#members.get(delayed["quorate.from"]?.sessionId ?? rootSessionId);
+    if (from === undefined || !isRunning(from)) return;
+    this.sendTo({ sessionId: delayed["quorate.to"] ?? from.actor.sessionId }, from.timers.received(delayed));
+  }
+
+  /** Delivers an encoded event to an actor, if it is still running. */
+  sendTo(to: { readonly sessionId?: string; readonly systemId?: string }, event: unknown): void {
+    const member =
+      to.systemId === undefined
+        ? this.#members.get(String(to.sessionId))
+        : this.#byActor.get(this.#root.actor.system.get(to.systemId));
+    this.#deliver(member, this.#revive(event) as AnyEventObject);
+  }
+
+  /** Returns the new state and the alarm changes, and records the promises that started or were cancelled. */
+  finish(): { readonly state: StoredSystem; readonly alarms: ReadonlyMap<string, Alarm | null> } {
+    for (const member of this.#members.values()) {
+      const { actor, source, phase, wasRunning } = member;
+      const runs = isRunning(member);
+      if (!runs) member.timers.cancelAll();
+      if (source.kind !== "promise") continue;
+      const { input, status } = actor.getSnapshot();
+      if (runs && phase === "started") this.#work.startPromise(actor, source.effectType, input);
+      else if (!runs && wasRunning && status !== "done" && status !== "error") this.#work.cancelPromise(actor);
+    }
+    const sequence = this.#sequence === 0 ? undefined : this.#sequence;
+    const state = { ...persist(this.#root, this.#encode), isStarted: true, ...this.#root.timers.stored, sequence };
+    return { state, alarms: this.#alarms };
+  }
+
+  #deliver(member: Member | undefined, event: AnyEventObject): void {
+    if (member !== undefined && isRunning(member)) member.actor.send(event);
+    this.#check();
+  }
+
+  #fail(error: unknown): void {
+    this.#fatal ??= { error };
+  }
+
+  #check(): void {
+    if (this.#fatal !== undefined) throw this.#fatal.error;
+  }
+
+  #member(actor: unknown): Member {
+    const member = this.#byActor.get(actor);
+    if (member !== undefined) return member;
+    const error = unsupported(
+      `the actor ${JSON.stringify((actor as Reference | undefined)?.id)} was created outside this instance, so it cannot be stored or receive events; invoke or spawn it instead`,
+    );
+    this.#fail(error);
+    throw error;
+  }
+
+  #isStub(actor: unknown): boolean {
+    return this.#stopped.get((actor as Reference | undefined)?.sessionId ?? "") === actor && actor !== undefined;
+  }
+
+  readonly #encode = (value: unknown): unknown => encode(value, (actor) => this.#isStub(actor) || this.#member(actor));
+
+  readonly #revive = (value: unknown): unknown =>
+    revive(value, (reference) => {
+      const { sessionId } = reference;
+      const found = this.#members.get(sessionId)?.actor ?? this.#stopped.get(sessionId);
+      if (found !== undefined) return found;
+      const stub = { ...reference, send: () => undefined, getSnapshot: () => ({ status: "stopped" }) };
+      this.#stopped.set(sessionId, stub);
+      return stub;
+    });
+
+  /** Takes over a new actor, while its constructor runs. */
+  #adopt(actor: AnyActorRef, rootChart: Chart): void {
+    const internals = actor as unknown as Internals;
+    const parent = this.#byActor.get(internals._parent);
+    let source: Source = { kind: "machine", name: "", reference: "", logic: rootChart.machine, chart: rootChart };
+    if (parent === undefined) {
+      internals.sessionId = rootSessionId;
+      this.#intercept(internals.system);
+    } else {
+      const { chart } = parent.source as Source & { readonly kind: "machine" };
+      source = this.#guarded(parent, () => chart.source(internals.src, chart.machine.id));
+    }
+    const { systemId, syncSnapshot } = internals.options;
+    const timers = this.#timers({}, actor);
+    const member: Member = {
+      actor,
+      source,
+      parent,
+      children: [],
+      systemId,
+      syncSnapshot,
+      timers,
+      phase: "created",
+      wasRunning: false,
+    };
+    parent?.children.push(member);
+    this.#byActor.set(actor, member);
+    if (!this.#isRestoring) this.#members.set(actor.sessionId, member);
+    internals.logic = this.#recording(member);
+  }
+
+  #timers(stored: StoredTimers, { sessionId }: Reference): Timers {
+    return new Timers(stored, this.#alarms, this.#random, sessionId === rootSessionId ? undefined : sessionId);
+  }
+
+  #intercept(system: Internals["system"]): void {
+    // XState numbers actors per process, but these ids are stored and must be the same on every node.
+    system._bookId = () => (this.#isRestoring ? "" : `x:${++this.#sequence}`);
+    const relay = system._relay;
+    system._relay = (source, target, event) => {
+      // A restored child announces its snapshot again when it starts.
+      if (this.#isRestoring || this.#isStub(target)) return;
+      const { actor, phase } = this.#member(target);
+      // XState would log a warning.
+      if (phase === "stopped" || (phase !== "created" && actor.getSnapshot().status !== "active")) return;
+      relay(source, target, event);
+    };
+    Object.assign(system.scheduler, {
+      schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
+        if (!this.#isStub(target)) this.#member(target);
+        const encoded = this.#guarded(undefined, () => this.#encode(event)) as DelayedEvent;
+        const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
+        this.#member(source).timers.set(routed, delay, id);
+      },
+      cancel: (source: AnyActorRef, id: string) => this.#member(source).timers.cancel(id),
+    });
+  }
+
+  /** Wraps an actor's logic so that it has no side effects. */
+  #recording(member: Member): AnyActorLogic {
+    const { logic, kind } = member.source;
+    let scoped: AnyActorScope | undefined;
+    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(member, given));
+    return {
+      getPersistedSnapshot: (snapshot, options) => logic.getPersistedSnapshot(snapshot, options),
+      getInitialSnapshot: (given, input) =>
+        this.#guarded(member, () => {
+          const snapshot = logic.getInitialSnapshot(scope(given), input);
+          // Recent versions of XState return the error instead of throwing it.
+          if (snapshot.status === "error") this.#noteError(member, snapshot.error);
+          return snapshot;
+        }),
+      restoreSnapshot: (stored, given) =>
+        this.#guarded(undefined, () => this.#restore(member, stored as unknown as StoredChild, given)),
+      start: (snapshot, given) => {
+        member.phase = this.#isRestoring ? "restored" : "started";
+        if (kind === "machine") logic.start?.(snapshot, scope(given));
+      },
+      transition: (snapshot, event, given) => {
+        if (++this.#events > eventsMax) {
+          this.#fail(new RangeError(`the actors exchanged more than ${eventsMax} events in one transition`));
+        }
+        if (this.#fatal !== undefined) return snapshot;
+        if (event.type === "xstate.stop") member.phase = "stopped";
+        const next = this.#guarded(member, () => logic.transition(snapshot, event, scope(given)));
+        if (member === this.#root && next.status === "error") this.#hasFailed = true;
+        return next;
+      },
+    };
+  }
+
+  #restore(member: Member, stored: StoredChild, scope: AnyActorScope): unknown {
+    const { actor, source } = member;
+    const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
+    Object.assign(actor, { sessionId, id });
+    // A `migrate` function may have dropped the counter.
+    this.#sequence = Math.max(this.#sequence, Number(sessionId.slice(2)) || 0);
+    this.#members.set(sessionId, member);
+    member.timers = this.#timers(stored, actor);
+    member.wasRunning = snapshot.status === "active";
+    if (isBareError(snapshot)) return { ...snapshot };
+    const restored = source.kind === "machine" ? restorable(source.chart, snapshot) : { ...snapshot };
+    return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
+  }
+
+  #scope(member: Member, given: AnyActorScope): AnyActorScope {
+    const { actor, source, parent } = member;
+    const record = (action: ChosenAction) => () => {
+      if (source.kind !== "machine") return;
+      const name = () => `action:${++this.#sequence}`;
+      this.#guarded(undefined, () => this.#work.addAction(source.chart, action, { name, encode: this.#encode }));
+    };
+    return {
+      ...given,
+      id: actor.id,
+      sessionId: actor.sessionId,
+      // An actor that has already stopped may be known only from a reference in the context.
+      stopChild: (child) => this.#isStub(child) || given.stopChild(child),
+      actionExecutor: (action) => {
+        if (systemActions.has(action.type)) return given.actionExecutor(action);
+        const chosen = action as ChosenAction;
+        if (action.type !== "xstate.emit") return given.actionExecutor({ ...action, exec: record(chosen) });
+        // Only the root's events have listeners, and XState calls them after the event's other actions.
+        if (parent !== undefined) return;
+        const exec = this.#work.runsEmit ? () => given.defer(record(chosen)) : record(chosen);
+        given.actionExecutor({ ...action, exec });
+      },
+    };
+  }
+
+  /** Runs code on behalf of `member`. Without one, any exception fails the transition. */
+  #guarded<Result>(member: Member | undefined, run: () => Result): Result {
+    try {
+      return run();
+    } catch (error) {
+      this.#noteError(member, error);
+      throw error;
+    }
+  }
+
+  /** An exception in a child goes to its parent, as in XState, unless it comes from `reject` or from this adapter. */
+  #noteError(member: Member | undefined, error: unknown): void {
+    const isRejection = (error as { readonly kind?: unknown } | undefined)?.kind === "quorate-refusal";
+    if (member?.parent === undefined || isRejection || isUnsupported(error)) this.#fail(error);
+  }
+}
+
+function asChild(stored: StoredSystem): StoredChild {
+  const { isStarted: _, sequence: _sequence, timers, ...snapshot } = stored;
+  return { src: "", sessionId: rootSessionId, snapshot, timers };
+}

@@ -1,0 +1,85 @@
+import { describe, expect, it } from "vitest";
+import {
+  assign,
+  createActor,
+  createMachine,
+  enqueueActions,
+  forwardTo,
+  fromCallback,
+  fromEventObservable,
+  fromObservable,
+  fromPromise,
+  sendTo,
+  setup,
+  spawnChild,
+} from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const never = (): never => {
+  throw new Error("the adapter must not start this actor");
+};
+const load = fromPromise(never);
+const ticker = fromCallback(never);
+
+describe("fromXState rejects", () => {
+  it.each([
+    ["m.a starts a fromCallback actor", { invoke: { src: ticker } }],
+    ["m.a starts a fromCallback actor", { invoke: { src: "ticker" } }],
+    ["m.a starts a fromCallback actor", { exit: spawnChild("ticker") }],
+    ["inner starts a fromCallback actor", { invoke: { src: createMachine({ id: "inner", invoke: { src: ticker } }) } }],
+    ["m.a starts a fromObservable actor", { invoke: { src: fromObservable(never) } }],
+    ["m.a starts a fromEventObservable actor", { invoke: { src: fromEventObservable(never) } }],
+    ["m.a starts custom logic with a start function", { invoke: { src: { transition: never, start: never } } }],
+    ['m.a starts the actor "missing", which has no implementation', { invoke: { src: "missing" } }],
+    ["m.a spawns inline logic", { exit: spawnChild(load) }],
+  ])("a definition where %s", (message, a) => {
+    const config = { id: "m", initial: "idle", states: { idle: {}, a } };
+    expect(() => fromXState(setup({ actors: { ticker } }).createMachine(config as never))).toThrow(message);
+  });
+
+  it.each([
+    ["an instance of Date at initial.context.at", { at: new Date(0) }],
+    ["an instance of Map at initial.context.byId", () => ({ byId: new Map() })],
+    ["spawns inline logic", ({ spawn }: { spawn: (logic: unknown) => unknown }) => ({ child: spawn(load) })],
+  ])("an initial context with %s", (message, context) => {
+    expect(() => fromXState(createMachine({ context } as never))).toThrow(message);
+  });
+});
+
+describe.each(["the root", "a child with onError"])("an event to %s fails", (where) => {
+  const outsider = createActor(createMachine({}), { id: "outsider" });
+  const cycle: Record<string, unknown> = {};
+  cycle["again"] = [cycle, cycle];
+
+  it.each([
+    ["starts a fromCallback actor", assign(({ spawn }) => ({ child: spawn("ticker" as never) }))],
+    ["spawns inline logic", assign(({ spawn }) => ({ child: spawn(createMachine({})) }))],
+    ["enqueues a function that is created at run time", enqueueActions(({ enqueue }) => enqueue(() => undefined))],
+    ['"outsider" was created outside this instance', assign({ outsider })],
+    ['"outsider" was created outside this instance', sendTo(outsider, { type: "GO" })],
+    ["contains an actor reference", spawnChild("load", { input: ({ self }: { self: unknown }) => self })],
+    ["an instance of Date at input.at", spawnChild("load", { input: { at: new Date(0) } })],
+    ["a function at args.params", { type: "note", params: () => never }],
+    ["an instance of Set at state", assign({ tags: new Set() })],
+    ["a cycle at state", assign({ cycle })],
+  ])("with the cause: %s", (message, actions) => {
+    const inner = setup({ actors: { load, ticker }, actions: { note: never } }).createMachine({
+      on: { GO: { actions: actions as never } },
+    });
+    const outer = createMachine({
+      invoke: { id: "c", src: inner, onError: {} },
+      on: { GO: { actions: forwardTo("c") } },
+    });
+    const hosted = new Hosted(fromXState(where === "the root" ? inner : (outer as never), { actions: "worker" }));
+    expect(hosted.try("send", { type: "GO" })).toMatchObject({
+      isMistake: true,
+      message: expect.stringContaining(message),
+    });
+  });
+});
+
+it("fails an event that actors would pass on forever", () => {
+  const echo = createMachine({ on: { GO: { actions: sendTo(({ self }) => self, { type: "GO" }) } } });
+  expect(() => new Hosted(fromXState(echo)).run("send", { type: "GO" })).toThrow("more than 10000 events");
+});

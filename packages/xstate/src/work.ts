@@ -1,0 +1,127 @@
+import { type Effect, type EffectRetry, type Json, checkOptions, encodeJson } from "@quorate/machine";
+import { type AnyEventObject, isMachineSnapshot } from "xstate";
+import type { Chart } from "./chart.ts";
+import { checkReturnable, unsupported } from "./unsupported.ts";
+import { type Reference, encode } from "./values.ts";
+
+/** An action that is returned to the sender of the event, which is responsible for executing it. */
+export interface SentAction {
+  /** The action's name. */
+  readonly type: string;
+  /** The action's parameters, if any. */
+  readonly params?: Json;
+}
+
+/** How workers run a promise actor or an action. */
+export interface XStateEffectOptions {
+  /** The time limit of one attempt. Default: 30,000. */
+  readonly timeoutMs?: number | undefined;
+  /** How an attempt is repeated after a timeout or the loss of its worker. Default: 5 attempts. */
+  readonly retry?: EffectRetry | undefined;
+  /** Whether a rejected promise or a thrown error is retried too. Default: false, as under `createActor`. */
+  readonly retryErrors?: boolean | undefined;
+}
+
+/** Which work goes to workers, and how they run it. */
+export interface Policy {
+  readonly runsActions: boolean;
+  readonly runsEmit: boolean;
+  readonly optionsOf: (effectType: string) => XStateEffectOptions;
+}
+
+/** The parts of XState's executable action that the adapter reads. */
+export interface ChosenAction {
+  readonly type: string;
+  readonly params?: unknown;
+  readonly exec?: unknown;
+  readonly info: { readonly context: unknown; readonly event: AnyEventObject; readonly self: Reference };
+}
+
+/** Resolves the `effects` option of `fromXState`, once per effect type. Throws a TypeError for a misspelt option. */
+export function effectOptions(
+  given: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined,
+): Policy["optionsOf"] {
+  const known = new Map<string, XStateEffectOptions>();
+  return (type) => {
+    let options = known.get(type);
+    if (options !== undefined) return options;
+    options = (typeof given === "function" ? given(type) : given) ?? {};
+    checkOptions(options, ["timeoutMs", "retry", "retryErrors"], "the effects option of fromXState");
+    known.set(type, options);
+    return options;
+  };
+}
+
+/** Collects the side effects of one transition: effects for workers, and actions for the caller. */
+export class Work {
+  readonly effects: Map<string, Effect | null> = new Map();
+  readonly returned: SentAction[] = [];
+  readonly runsEmit: boolean;
+  readonly #policy: Policy;
+
+  constructor(policy: Policy) {
+    this.#policy = policy;
+    this.runsEmit = policy.runsEmit;
+  }
+
+  /** The effect is named after the actor's session, so the result of a stopped actor cannot reach its successor. */
+  startPromise({ id, sessionId }: Reference, type: string, given: unknown): void {
+    const input = encode(given, () => {
+      throw unsupported(
+        `the input of the promise actor ${JSON.stringify(id)} contains an actor reference, which a worker cannot use; return a result instead`,
+      );
+    });
+    const checked = input === undefined ? input : json(input, "input", `the promise actor ${JSON.stringify(id)}`);
+    this.#start(sessionId, { type, input: checked, onDone: "resolved", onError: "rejected" });
+  }
+
+  cancelPromise({ sessionId }: Reference): void {
+    this.effects.set(sessionId, null);
+  }
+
+  /** Queues a custom action, `log` or `emit` for a worker, or returns it to the caller. Never both. */
+  addAction(
+    chart: Chart,
+    { type: name, params, exec, info }: ChosenAction,
+    system: { readonly name: () => string; readonly encode: (value: unknown) => unknown },
+  ): void {
+    const isBuiltIn = name === "xstate.log" || name === "xstate.emit";
+    const runs = name === "xstate.emit" ? this.runsEmit : this.#policy.runsActions && exec !== undefined;
+    if (!runs) {
+      if (exec !== undefined && exec !== chart.machine.implementations.actions[name]) {
+        checkReturnable(name, chart.machine.id);
+      }
+      this.returned.push(params === undefined ? { type: name } : { type: name, params: system.encode(params) as Json });
+      return;
+    }
+    const type = isBuiltIn ? name : chart.actionType(name, exec);
+    if (type === undefined) {
+      throw unsupported(
+        `${chart.machine.id} enqueues a function that is created at run time, which a worker cannot find; add it to setup({ actions }) and enqueue it by name`,
+      );
+    }
+    const { context, event, self } = info;
+    const args = isBuiltIn ? params : { context, event: withPlainSnapshot(event), params, self };
+    const input = json(system.encode(args), "args", `the action ${JSON.stringify(name)}`);
+    this.#start(system.name(), { type, input, queue: "actions", onDone: isBuiltIn ? undefined : "acted" });
+  }
+
+  #start(name: string, effect: Effect): void {
+    const { timeoutMs, retry } = this.#policy.optionsOf(effect.type);
+    this.effects.set(name, { ...effect, timeoutMs, retry });
+  }
+}
+
+/** Copies a value, because later actions of the same transition may mutate it. */
+function json(value: unknown, name: string, owner: string): unknown {
+  const encoded = encodeJson(value, name);
+  if (encoded.kind === "not-json") throw new TypeError(`${owner} cannot be passed to a worker: ${encoded.message}`);
+  return JSON.parse(encoded.text);
+}
+
+/** The event of `onSnapshot` holds a live snapshot, of which a worker gets the data. */
+function withPlainSnapshot(event: AnyEventObject): AnyEventObject {
+  if (!event.type.startsWith("xstate.snapshot.") || !isMachineSnapshot(event["snapshot"])) return event;
+  const { status, value, context, output } = event["snapshot"];
+  return { ...event, snapshot: { status, value, context, output } };
+}

@@ -1,0 +1,124 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect } from "vitest";
+import { type AnyStateMachine, createActor, fromPromise } from "xstate";
+import { Hosted, virtualClock } from "./hosted.test-support.ts";
+import { type FromXStateOptions, fromXState } from "./xstate.ts";
+
+/** Settles a pending promise, chosen by its input or by its index among the sorted inputs. */
+export type Settling = { readonly settle: string | number; readonly output?: unknown; readonly error?: unknown };
+
+/** An event, a number of milliseconds that pass, or the end of a promise. */
+export type Step = { readonly type: string; readonly [field: string]: unknown } | number | Settling;
+
+type Args = { readonly context: unknown; readonly event: unknown };
+
+/** Everything outside a machine: what its actions did, and its promises, which the test settles. */
+export class World {
+  readonly notes: unknown[] = [];
+  readonly #pending: { input: string; signal: AbortSignal; settle: (settling: Settling) => void }[] = [];
+
+  /** A new promise actor. Its input must be unique among those pending. */
+  promise() {
+    // oxlint-disable-next-line typescript/no-explicit-any -- each test machine expects its own output
+    return fromPromise<any, string>(
+      ({ input, signal }) =>
+        new Promise((resolve, reject) => {
+          const settle = (settling: Settling) =>
+            "error" in settling ? reject(settling.error as Error) : resolve(settling.output);
+          this.#pending.push({ input, signal, settle });
+        }),
+    );
+  }
+
+  /** A new anonymous action that records its arguments. */
+  note(label: string) {
+    return ({ context, event }: Args, params?: unknown): void => {
+      this.notes.push(plain({ label, context, event, params }));
+    };
+  }
+
+  /** The inputs of the promises that are neither settled nor aborted. */
+  get pending(): string[] {
+    return this.#pending.flatMap(({ input, signal }) => (signal.aborted ? [] : [input])).toSorted();
+  }
+
+  settle(settling: Settling): void {
+    const { pending } = this;
+    const input = typeof settling.settle === "string" ? settling.settle : pending[settling.settle % pending.length];
+    // By name, an aborted promise can be settled too.
+    const index = this.#pending.findIndex(
+      (found) => found.input === input && (typeof settling.settle === "string" || !found.signal.aborted),
+    );
+    if (index < 0 && typeof settling.settle === "string") throw new Error(`no promise has the input ${input}`);
+    if (index >= 0) this.#pending.splice(index, 1)[0]?.settle(settling);
+  }
+}
+
+/** Brings live and stored values to one form. */
+function plain(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(plain);
+  const fields = value as Readonly<Record<string, unknown>>;
+  if ("quorate.actor" in fields || "send" in fields) return `actor ${String(fields["id"])}`;
+  if (value instanceof Error || "quorate.error" in fields) {
+    return `${String(fields["name"])}: ${String(fields["message"])} (${String(fields["code"])})`;
+  }
+  if ("status" in fields && "value" in fields) return plain([fields["status"], fields["value"], fields["context"]]);
+  return Object.fromEntries(Object.entries(fields).map(([key, field]) => [key, plain(field)]));
+}
+
+/** A live or stored snapshot with those of its children. */
+function tree(snapshot: object): unknown {
+  const { status, value, context, output, error, children = {} } = snapshot as Record<string, unknown>;
+  const below = Object.entries(children as Record<string, { snapshot?: object; getSnapshot?: () => object }>)
+    .map(([id, child]) => [id, child.snapshot ?? child.getSnapshot?.() ?? {}] as const)
+    .filter(([, child]) => status === "active" && !("status" in child && child.status === "stopped"));
+  return {
+    status,
+    value,
+    values: plain({ context, output, error }),
+    children: Object.fromEntries(below.map(([id, child]) => [id, tree(child)])),
+  };
+}
+
+/**
+ * Runs a machine as an XState actor and through the adapter, and compares snapshots, executed actions and pending
+ * promises after each step. The node and the worker each build their own machine, as separate processes do.
+ */
+export async function expectSameWithWorker(
+  build: (world: World) => AnyStateMachine,
+  steps: readonly Step[],
+  { input, ...options }: FromXStateOptions<AnyStateMachine> = {},
+): Promise<{ hosted: Hosted; world: World }> {
+  const [reference, onNode, world] = [new World(), new World(), new World()];
+  const { clock, schedule } = virtualClock();
+  const actor = createActor(build(reference), { id: "instance", clock, input });
+  actor.subscribe({ error: () => undefined });
+  actor.start();
+  const hosted = new Hosted(fromXState(build(onNode), options)).run("start", input);
+  const worker = fromXState(build(world), options);
+  for (const step of [0, ...steps]) {
+    if (typeof step === "number") {
+      hosted.pass(step);
+      schedule.pass(step, ({ run }) => run());
+    } else if ("type" in step) {
+      hosted.run("send", step);
+      // A stopped actor ignores the event, and logs a warning.
+      if (actor.getSnapshot().status === "active") actor.send(step);
+    } else {
+      for (const side of [reference, world]) side.settle(step);
+    }
+    await Promise.all([hosted.work(worker), nextTurn()]);
+    const { status } = actor.getSnapshot();
+    expect({ step, tree: tree(hosted.state), notes: world.notes, pending: world.pending }).toEqual({
+      step,
+      tree: tree(actor.getSnapshot()),
+      notes: reference.notes,
+      // XState 5.19 leaves the children of a failed actor running.
+      pending: status === "error" ? [] : reference.pending,
+    });
+    if (status === "error") break;
+  }
+  expect([onNode.notes, onNode.pending, hosted.failures]).toEqual([[], [], []]);
+  return { hosted, world };
+}
