@@ -1,5 +1,16 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { assign, createMachine, emit, enqueueActions, fromPromise, log, raise, setup } from "xstate";
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  fromPromise,
+  log,
+  raise,
+  setup,
+} from "xstate";
 import { Hosted } from "./hosted.test-support.ts";
 import { World, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
@@ -14,7 +25,12 @@ const door = (world: World) =>
     states: {
       shut: {
         exit: [world.note("before"), add, world.note("after")],
-        on: { OPEN: { target: "open", actions: { type: "record", params: ({ event }) => event["by"] } } },
+        on: {
+          OPEN: {
+            target: "open",
+            actions: { type: "record", params: ({ event }: { event: AnyEventObject }) => event["by"] },
+          },
+        },
       },
       open: {
         entry: raise({ type: "DRAFT" }),
@@ -23,7 +39,7 @@ const door = (world: World) =>
       },
       locked: { type: "final", entry: world.note("locked") },
     },
-  } as never);
+  } as never) as unknown as AnyStateMachine;
 const go = { type: "GO" };
 
 describe("a worker", () => {

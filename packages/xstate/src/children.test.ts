@@ -2,6 +2,7 @@ import { reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import {
   type AnyActorRef,
+  type AnyEventObject,
   type AnyStateMachine,
   assign,
   cancel,
@@ -106,7 +107,13 @@ describe("a child machine behaves as under createActor", () => {
     const library = (world: World) => {
       const desk = createMachine({
         on: {
-          ASK: { actions: sendTo(({ event }) => event["reader"], { type: "BOOK" }, { delay: 50, id: "fetch" }) },
+          ASK: {
+            actions: sendTo(
+              ({ event }) => (event as AnyEventObject)["reader"],
+              { type: "BOOK" },
+              { delay: 50, id: "fetch" },
+            ),
+          },
           NEVER_MIND: { actions: cancel("fetch") },
         },
       });
@@ -153,8 +160,8 @@ describe("a child machine behaves as under createActor", () => {
               ],
             }),
           },
-          LOAD: { actions: sendTo(({ context, event }) => context.ovens[event["index"]], { type: "LOAD" }) },
-          STOP: { actions: stopChild(({ context }) => context.ovens[0]) },
+          LOAD: { actions: sendTo(({ context, event }) => context.ovens[event["index"]] ?? "none", { type: "LOAD" }) },
+          STOP: { actions: stopChild(({ context }) => context.ovens[0] ?? "none") },
           "xstate.done.actor.*": { actions: world.note("done") },
         },
       });
@@ -189,11 +196,11 @@ describe("a child machine behaves as under createActor", () => {
       const actors: Record<string, AnyStateMachine> = {};
       const machine = createMachine(
         {
-          context: ({ input }) => ({ left: Number(input) }),
+          context: ({ input }: { input: number }) => ({ left: input }),
           initial: "waiting",
           states: {
             waiting: {
-              always: { guard: ({ context }) => context["left"] === 0, target: "over" },
+              always: { guard: ({ context }: { context: { left: number } }) => context.left === 0, target: "over" },
               after: { 10: "nested" },
             },
             nested: {

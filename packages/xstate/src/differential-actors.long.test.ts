@@ -1,6 +1,15 @@
 import fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { type AnyStateMachine, assign, cancel, createMachine, enqueueActions, raise, sendTo } from "xstate";
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  cancel,
+  createMachine,
+  enqueueActions,
+  raise,
+  sendTo,
+} from "xstate";
 import { type Step, type World, expectSameWithWorker } from "./world.test-support.ts";
 
 interface Context {
@@ -102,7 +111,9 @@ class Builder {
       return this.#pick([
         this.#world.note(`inline${this.#used}`),
         { type: "named", params: this.#used },
-        assign(({ event: seen }) => ({ last: seen["error"] ?? seen["output"] ?? seen.type })),
+        assign(({ event: seen }: { readonly event: AnyEventObject }) => ({
+          last: seen["error"] ?? seen["output"] ?? seen.type,
+        })),
         fueled(raise(event, options)),
         fueled(sendTo(({ context, self }) => context["parent"] ?? self, event, options)),
         child === undefined ? cancel(id) : fueled(sendTo(child, event, options)),
