@@ -37,7 +37,7 @@ function save(file: string, text: string): string {
 
 /** Declares `client` for a fragment that uses it. It is closed last, after the fragment's own `using` declarations. */
 function clientFor(code: string): string {
-  if (!/\bclient\./.test(code) || /\b(const|using) client\b/.test(code)) return "";
+  if (!/\bclient\./.test(code) || /\b(const|using) client\b|"@quorate\/testing"/.test(code)) return "";
   return `import { connect } from "@quorate/client";
     const client = connect({ endpoints: ["http://127.0.0.1:4270"] });
     using closing = { [Symbol.dispose]: () => client.close() };`;

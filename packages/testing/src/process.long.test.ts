@@ -14,15 +14,18 @@ function run(program: string): string {
   return stdout;
 }
 
-it("works in node:test, and leaves no handle behind", () => {
+it("works in node:test within a second of CPU time, and leaves no handle behind", () => {
   const output = run(`
     test("a job", async () => {
+      const began = process.cpuUsage();
       await using cluster = await testCluster({ machines: [job] });
       cluster.client.work(job, { run: () => new Promise((resolve) => setTimeout(resolve, 50, 7)) });
       await cluster.client.lock("held");
       await cluster.client.machine(job, "a").execute("start");
       await cluster.advance("30m");
       assert.equal((await cluster.client.machine(job, "a").get()).state, "done in attempt 7");
+      const { user, system } = process.cpuUsage(began);
+      assert.ok(user + system < 1_000_000, (user + system) + " microseconds");
     });`);
   expect(output).toMatch(/pass 1/);
 });

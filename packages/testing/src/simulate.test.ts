@@ -30,7 +30,12 @@ function failureOf<Result>(options: Omit<SimulateOptions<Result>, "machines">): 
 it.each(["worker-crash", "lost-completion"] as const)(
   "repeats a handler through a %s, and replays the seed",
   async (fault) => {
-    const options = { faults: [fault], scenario, invariant: (_: unknown, runs: string[]) => runs.length === 3 };
+    const options = {
+      nodes: 1,
+      faults: [fault],
+      scenario,
+      invariant: (_: unknown, runs: string[]) => runs.length === 3,
+    };
     const { seed, message, faults } = await failureOf(options);
     expect(message).toContain(`seed ${seed} failed in the invariant: the invariant returned false`);
     expect(message).toContain(`QUORATE_SEED=${seed}`);
