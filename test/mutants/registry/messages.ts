@@ -46,7 +46,7 @@ export const messages: readonly Mutant[] = [
     name: "message-not-taken-over",
     rule: "R33",
     breaks: "only the node that wrote a message delivers it",
-    rewrites: [{ file: file("dispatcher"), from: "? 0 : place + 1", to: "? 0 : place + 1e6" }],
+    rewrites: [{ file: file("dispatcher"), from: "if (isDelivered) return", to: "if (ageMs > 0) return" }],
     killer: scripted(deliveryTest, "by another member"),
   },
   {

@@ -42,8 +42,7 @@ import { LockMaintenance } from "../leases/lock-maintenance.ts";
 import { LockWaiters } from "../leases/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../machines/delete-state.ts";
-import { MessageDispatcher } from "../messages/dispatcher.ts";
-import { isHandover } from "../messages/handover.ts";
+import { MessageDispatcher, isDeliveryRequest } from "../messages/dispatcher.ts";
 import type { Connect } from "../relay/port.ts";
 import { Relay } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
@@ -296,7 +295,7 @@ function serveRelayed(
   ...[request, origin, deadline]: Parameters<RelayHandler>
 ): Promise<Uint8Array> {
   if (isAnnouncement(request)) return serveAnnouncement(withCaller(services, system), request);
-  if (isHandover(request)) return services.messages.serveHandover(request);
+  if (isDeliveryRequest(request)) return services.messages.serve(request);
   return isSurvey(request) ? serveSurvey(services, request) : coordinate(services, request, origin, deadline);
 }
 

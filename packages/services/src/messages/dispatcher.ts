@@ -6,7 +6,8 @@ import type { MachineContext } from "../transitions/context.ts";
 import { parseTag } from "../transitions/tag.ts";
 import { BlockedRoutes } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
-import { Handovers, handoverResponse } from "./handover.ts";
+import { Handovers, handoverResponse, isHandover } from "./handover.ts";
+import { Inquiries, answerInquiry, isInquiry } from "./inquiry.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { type Route, Routes } from "./routes.ts";
 
@@ -22,14 +23,21 @@ const retryMsMax = 5_000;
 
 /** Other members start to wait their turn when a message has been undelivered for this long. */
 const overdueMs = 200;
-/** A member that has delivered an overdue message is considered to be working through its backlog for this long. */
-const backlogMs = 1_000;
+/** A member waits for this share of a message's age before it asks again whether another one is delivering it. */
+const inquiryShare = 1 / 4;
+/** After this many attempts without progress, a node lets the others try too. */
+const attemptsMax = 3;
 
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
 const deadlockMs = 5_000;
 
 /** The routes that this node took over share one flow. */
 const takenOverFlow = -1;
+
+/** Whether a relayed request comes from the dispatcher of another node. */
+export function isDeliveryRequest(request: Uint8Array): boolean {
+  return isHandover(request) || isInquiry(request);
+}
 
 /**
  * Delivers the messages in the local store (R33). The node that wrote a message delivers it immediately, and the other
@@ -40,11 +48,12 @@ export class MessageDispatcher {
   readonly #timers: Scheduler;
   readonly #ready = new ReadyQueue();
   readonly #blocked = new BlockedRoutes();
-  readonly #handovers = new Handovers();
   readonly #routes = new Routes({
     advanced: (route, isOwn) => this.#advanced(route, isOwn),
     removed: (route) => this.#removed(route),
   });
+  readonly #handovers = new Handovers(this.#routes);
+  readonly #inquiries = new Inquiries();
   /** The routes in delivery, by receiver. The messages that a receiver sends meanwhile inherit the flow. */
   readonly #receiving = new Map<string, Route>();
   #node: MachineContext | undefined;
@@ -53,8 +62,6 @@ export class MessageDispatcher {
   #committing = 0;
   #active = 0;
   #activeBytes = 0;
-  /** Since when the oldest message that another member recently delivered had been waiting, and when that was. */
-  #backlog = { sinceMs: 0, atMs: Number.NEGATIVE_INFINITY };
   #isDispatchDue = false;
   #isStopped = false;
 
@@ -70,9 +77,13 @@ export class MessageDispatcher {
     this.#timers.begin({
       rankOf: (name) => {
         const place = rank();
-        return place === undefined ? undefined : this.#routes.named(name)?.isOwn === true ? 0 : place + 1;
+        if (place === undefined) return undefined;
+        if (this.#routes.named(name)?.isOwn === true) return 0;
+        // The coordinator is first, because it also delivers for contended registers.
+        return node.replica().relay?.coordinator() === undefined ? 1 : place + 2;
       },
-      act: async (name) => this.#due(this.#routes.named(name)),
+      // An inquiry must not occupy the scheduler, because it takes long while a voter is down.
+      act: async (name) => void this.#due(node, this.#routes.named(name)),
     });
     this.#dispatchSoon();
   }
@@ -94,16 +105,16 @@ export class MessageDispatcher {
     for (const route of this.#routes.all) if (route.stage === "waiting" && route.isOwn) this.#enqueue(route);
   }
 
-  /** Serves a request of another node to deliver the messages from and to a contended register. */
-  async serveHandover(request: Uint8Array): Promise<Uint8Array> {
-    if (this.#isStopped || !this.#isVoter() || this.#node?.machines.size === 0) return handoverResponse(false);
-    const nowMs = this.#clock.now();
-    if (this.#handovers.adopt(request, nowMs)) {
-      for (const route of this.#routes.all) {
-        if (route.isOwn || !this.#handovers.isAdopted(route, nowMs)) continue;
-        route.isOwn = true;
-        if (route.stage === "waiting") this.#enqueue(route);
-      }
+  /** Serves a request for which {@link isDeliveryRequest} is true. */
+  async serve(request: Uint8Array): Promise<Uint8Array> {
+    const isServing = !this.#isStopped && this.#isVoter();
+    if (isInquiry(request))
+      return answerInquiry(request, (name) => isServing && isDelivering(this.#routes.named(name)));
+    if (!isServing || this.#node?.machines.size === 0) return handoverResponse(false);
+    for (const route of this.#handovers.adopt(request, this.#clock.now())) {
+      if (route.isOwn) continue;
+      route.isOwn = true;
+      if (route.stage === "waiting") this.#enqueue(route);
     }
     return handoverResponse(true);
   }
@@ -112,9 +123,9 @@ export class MessageDispatcher {
     const nowMs = this.#clock.now();
     const isOwn = isWrittenHere || this.#handovers.isAdopted(route, nowMs);
     if (route.flow === 0) route.flow = this.#receiving.get(route.sender)?.flow ?? ++this.#flows;
-    else if (!isWrittenHere) this.#noteProgress(route);
     route.sinceMs = nowMs;
     route.attempts = 0;
+    route.isWaitingForReceiver = false;
     route.isOwn = isOwn;
     route.isTakenOver &&= isOwn;
     if (!isOwn) this.#unblock(route);
@@ -123,15 +134,8 @@ export class MessageDispatcher {
 
   #removed(route: Route): void {
     if (route.stage === "ready") this.#ready.remove(route);
-    if (route.stage !== "active") this.#noteProgress(route);
     this.#timers.clear(route.name);
     this.#unblock(route);
-  }
-
-  #noteProgress({ sinceMs }: Route): void {
-    const atMs = this.#clock.now();
-    if (atMs - sinceMs < overdueMs) return;
-    if (sinceMs <= this.#backlog.sinceMs || atMs - this.#backlog.atMs > overdueMs) this.#backlog = { sinceMs, atMs };
   }
 
   #schedule(route: Route): void {
@@ -139,17 +143,20 @@ export class MessageDispatcher {
     else this.#wait(route, overdueMs);
   }
 
-  #due(route: Route | undefined): void {
+  async #due(node: MachineContext, route: Route | undefined): Promise<void> {
     if (route?.stage !== "waiting") return;
-    if (!route.isOwn) {
-      // Competing with a member that has not reached this message yet would only slow that member down.
-      const { sinceMs, atMs } = this.#backlog;
-      if (this.#clock.now() - atMs < backlogMs && sinceMs <= route.sinceMs + backlogMs)
-        return this.#wait(route, overdueMs);
-      route.isOwn = true;
-      route.isTakenOver = true;
-      route.flow = takenOverFlow;
-    }
+    if (route.isOwn) return this.#enqueue(route);
+    const { head } = route;
+    route.isInquiring = true;
+    const isDelivered = await this.#inquiries.isDeliveredElsewhere(node, route.name).catch(() => false);
+    route.isInquiring = false;
+    // Any change of the route meanwhile has scheduled it again.
+    if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
+    const ageMs = this.#clock.now() - route.sinceMs;
+    if (isDelivered) return this.#wait(route, Math.min(retryMsMax, inquiryShare * ageMs));
+    route.isOwn = true;
+    route.isTakenOver = true;
+    route.flow = takenOverFlow;
     this.#enqueue(route);
   }
 
@@ -223,6 +230,7 @@ export class MessageDispatcher {
 
   #settle(node: MachineContext, route: Route, outcome: Outcome): void {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
+    route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
     if (!route.isOwn) return this.#wait(route, overdueMs);
     if (outcome.kind === "full") return this.#waitForRoom(node, route, outcome);
     if (outcome.kind === "later") return this.#wait(route, outcome.retryMs);
@@ -272,6 +280,12 @@ export class MessageDispatcher {
   #report(): void {
     if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
   }
+}
+
+/** A route that waits for code or for room is not being delivered: another node may have the code, or see a deadlock. */
+function isDelivering(route: Route | undefined): boolean {
+  if (route === undefined || route.isWaitingForReceiver || route.attempts > attemptsMax) return false;
+  return route.isOwn || route.isInquiring;
 }
 
 /** Timeouts and lost quorums are routine, and reported elsewhere. */

@@ -1,5 +1,6 @@
+import { encodeCommand } from "../base/commands.ts";
 import type { BaseContext } from "../base/context.ts";
-import type { Route } from "./routes.ts";
+import type { Route, Routes } from "./routes.ts";
 
 /** The first byte of a relayed handover. Relayed transactions use the low values. */
 const handoverFormat = 0x90;
@@ -8,6 +9,11 @@ const handoverFormat = 0x90;
 const leaveMs = 600;
 const adoptMs = 1_000;
 const renewMs = 200;
+/** How long a node delivers by itself after the coordinator did not accept. */
+const refusedMs = 1_000;
+
+/** The number of routes of a register that are examined to find one that another node delivers. */
+const samplesMax = 16;
 
 /** How long contention on a register is remembered. */
 const contentionMs = 1_000;
@@ -26,11 +32,17 @@ export function isHandover(request: Uint8Array): boolean {
  */
 export class Handovers {
   /** The registers that this node has asked the coordinator to take. */
-  readonly #asked = new Map<string, { atMs: number; leftUntilMs: number }>();
+  readonly #asked = new Map<string, { readonly atMs: number; isRefused: boolean }>();
   /** Until when this node, as the coordinator, delivers the routes of each register. */
   readonly #adoptedUntilMs = new Map<string, number>();
 
-  /** Whether the coordinator delivers this route. Asks it to do so in future if a register of the route is contended. */
+  readonly #routes: Routes;
+
+  constructor(routes: Routes) {
+    this.#routes = routes;
+  }
+
+  /** Whether the coordinator delivers this route. Asks it to do so if a register of the route is contended. */
   isLeft(node: BaseContext, { sender, receiver }: Route): boolean {
     return this.#isLeft(node, receiver) || this.#isLeft(node, sender);
   }
@@ -41,30 +53,42 @@ export class Handovers {
     return Math.max(this.#adoptedUntilMs.get(sender) ?? 0, this.#adoptedUntilMs.get(receiver) ?? 0) > nowMs;
   }
 
-  /** Accepts a handover. Returns true if this node was not delivering for its register yet. */
-  adopt(request: Uint8Array, nowMs: number): boolean {
+  /** Accepts a handover. Returns the routes of its register, unless this node was already delivering for it. */
+  adopt(request: Uint8Array, nowMs: number): Iterable<Route> {
     const register = Buffer.from(request.subarray(1)).toString();
     const isNew = (this.#adoptedUntilMs.get(register) ?? 0) <= nowMs;
     remember(this.#adoptedUntilMs, register, nowMs + adoptMs);
-    return isNew;
+    return isNew ? this.#routes.touching(register) : [];
   }
 
   #isLeft({ replica, clock, requestTimeoutMs }: BaseContext, register: string): boolean {
     const { relay } = replica();
     const nowMs = clock.now();
     const asked = this.#asked.get(register);
-    const isLeft = asked !== undefined && asked.leftUntilMs > nowMs;
-    if (relay === undefined || (asked !== undefined && nowMs - asked.atMs < renewMs)) return isLeft;
-    const coordinator = isLeft || relay.isContended(register, nowMs - contentionMs) ? relay.coordinator() : undefined;
-    if (coordinator === undefined) return false;
-    const entry = asked ?? { atMs: nowMs, leftUntilMs: 0 };
-    entry.atMs = nowMs;
+    const isRecent = (ms: number): boolean => asked !== undefined && nowMs - asked.atMs < ms;
+    if (asked?.isRefused === true ? isRecent(refusedMs) : isRecent(renewMs)) return asked?.isRefused === false;
+    const coordinator = relay?.coordinator();
+    if (relay === undefined || coordinator === undefined) return false;
+    const isLeft = asked?.isRefused === false && isRecent(leaveMs);
+    if (!isLeft && !this.#isShared(register) && !relay.isContended(register, nowMs - contentionMs)) return false;
+    const entry = { atMs: nowMs, isRefused: false };
     remember(this.#asked, register, entry);
-    const request = Buffer.concat([Uint8Array.of(handoverFormat), Buffer.from(register)]);
+    const request = encodeCommand(handoverFormat, Buffer.from(register));
+    // If the coordinator does not accept, the routes that were left to it meanwhile are taken over like any others.
     void relay.send(coordinator, request, nowMs + requestTimeoutMs).then((response) => {
-      entry.leftUntilMs = response?.[0] === handoverFormat ? clock.now() + leaveMs : 0;
+      entry.isRefused = response?.[0] !== handoverFormat;
     });
-    return isLeft;
+    return true;
+  }
+
+  /** Whether another node is delivering messages from or to the register. */
+  #isShared(register: string): boolean {
+    let samples = 0;
+    for (const route of this.#routes.touching(register)) {
+      if (!route.isOwn) return true;
+      if (++samples === samplesMax) break;
+    }
+    return false;
   }
 }
 

@@ -152,6 +152,19 @@ describe("R33: a cluster", () => {
     expect(Math.max(...delivered)).toBeGreaterThan(900);
   });
 
+  it("does not take messages over from a member that is only slow", async () => {
+    const { promise: gate, resolve: open } = Promise.withResolvers<void>();
+    const evaluators = new Set<string>();
+    const machinesOf = (name: string) =>
+      sandboxedActor((id) => (id === "r" && evaluators.add(name) ? gate : undefined));
+    const actors = await Actors.start(names, (name) => ({ machines: machinesOf(name) }));
+    await actors.run("s", { send: [["r", { note: "1" }]] }, "b");
+    await actors.cluster.sleep(4_000);
+    open();
+    expect(await actors.received("r", 1)).toEqual(["1"]);
+    expect([...evaluators]).toEqual(["b"]);
+  });
+
   it("delivers through the member that has the receiver's code", async () => {
     const actors = await Actors.start(names, (name) => (name === "c" ? {} : { machines: new Map() }));
     actors.via = "c";

@@ -1,4 +1,4 @@
-import type { Route } from "./routes.ts";
+import { type Route, RouteIndex } from "./routes.ts";
 
 // Forms the batches of routes that are delivered in one transaction each. Pure.
 
@@ -22,33 +22,17 @@ export interface BatchLimits {
   readonly sizeOf: (register: string) => number | undefined;
 }
 
-/** Sets by key. A key without elements takes no memory. */
-class Index<Key> extends Map<Key, Set<Route>> {
-  add(key: Key, route: Route): void {
-    this.set(key, (this.get(key) ?? new Set()).add(route));
-  }
-
-  remove(key: Key, route: Route): void {
-    const routes = this.get(key);
-    if (routes?.delete(route) === true && routes.size === 0) this.delete(key);
-  }
-
-  first(key: Key): Route | undefined {
-    return this.get(key)?.values().next().value;
-  }
-}
-
 /**
  * The routes that this node is about to deliver. Flows take turns, so the backlog of a message loop does not delay other
  * messages. While a batch uses a register, the other routes of that register accumulate for the next batch.
  */
 export class ReadyQueue {
   /** The routes that may start a batch, by flow. The first flow is next. */
-  readonly #turns = new Index<number>();
-  readonly #from = new Index<string>();
-  readonly #to = new Index<string>();
+  readonly #turns = new RouteIndex<number>();
+  readonly #from = new RouteIndex<string>();
+  readonly #to = new RouteIndex<string>();
   /** The routes of the running batches, by register. */
-  readonly #busy = new Index<string>();
+  readonly #busy = new RouteIndex<string>();
 
   add(route: Route): void {
     route.skips = 0;

@@ -36,6 +36,8 @@ export class Route {
   isOwn = false;
   /** Whether this node took the route over from a member that did not deliver it. */
   isTakenOver = false;
+  /** Whether this node is about to take the route over, unless another one is delivering it. */
+  isInquiring = false;
   /** Routes that stem from the same request share a flow, and flows take turns. */
   flow = 0;
   /** The key of the first message, and when this node first saw that message in this place. */
@@ -53,6 +55,8 @@ export class Route {
   skips = 0;
   /** Set after a batch was too large for one transaction. */
   isAlone = false;
+  /** Whether the last delivery found the receiver full, or its code missing. */
+  isWaitingForReceiver = false;
   /** Since when the receiver has been too full for the first message. */
   blockedSinceMs: number | undefined;
   mayOverfill = false;
@@ -68,6 +72,22 @@ export class Route {
     this.name = `${sender.length} ${sender}${receiver}`;
     this.sender = sender;
     this.receiver = receiver;
+  }
+}
+
+/** Sets of routes by key. A key without routes takes no memory. */
+export class RouteIndex<Key> extends Map<Key, Set<Route>> {
+  add(key: Key, route: Route): void {
+    this.set(key, (this.get(key) ?? new Set()).add(route));
+  }
+
+  remove(key: Key, route: Route): void {
+    const routes = this.get(key);
+    if (routes?.delete(route) === true && routes.size === 0) this.delete(key);
+  }
+
+  first(key: Key): Route | undefined {
+    return this.get(key)?.values().next().value;
   }
 }
 
@@ -94,6 +114,7 @@ export class Routes {
   pending = 0;
   readonly #events: RouteEvents;
   readonly #bySender = new Map<string, Map<string, Route>>();
+  readonly #byReceiver = new RouteIndex<string>();
   readonly #byName = new Map<string, Route>();
   #cachedBytes = 0;
   #marks = 0;
@@ -108,6 +129,12 @@ export class Routes {
 
   named(name: string): Route | undefined {
     return this.#byName.get(name);
+  }
+
+  /** The routes from and to a register. */
+  *touching(register: string): Iterable<Route> {
+    yield* this.#byReceiver.get(register) ?? [];
+    yield* this.#from(register);
   }
 
   /** Returns a number that is higher than all earlier ones. */
@@ -176,6 +203,7 @@ export class Routes {
   #add(route: Route): Route {
     const routes = this.#bySender.get(route.sender) ?? new Map<string, Route>();
     this.#bySender.set(route.sender, routes.set(route.receiver, route));
+    this.#byReceiver.add(route.receiver, route);
     this.#byName.set(route.name, route);
     return route;
   }
@@ -184,6 +212,7 @@ export class Routes {
     const routes = this.#bySender.get(route.sender);
     routes?.delete(route.receiver);
     if (routes?.size === 0) this.#bySender.delete(route.sender);
+    this.#byReceiver.remove(route.receiver, route);
     this.#byName.delete(route.name);
     this.pending -= route.count;
     this.cache(route, []);
