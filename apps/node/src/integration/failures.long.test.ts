@@ -1,7 +1,7 @@
 import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
 import { defineMachine, message, reject } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { quorate } from "../cli/fake-cluster.test-support.ts";
+import { failure, quorate } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
 
 const patiently = { timeout: 20_000, interval: 25 };
@@ -36,7 +36,7 @@ const gate = defineMachine({
 
 async function all(client: Pick<Client, "failures">, options?: ListFailuresOptions): Promise<Failure[]> {
   const found: Failure[] = [];
-  for await (const failure of client.failures.list(options)) found.push(failure);
+  for await (const each of client.failures.list(options)) found.push(each);
   return found;
 }
 
@@ -212,4 +212,14 @@ it.each([
   ["list", "--json", "-w", "table"],
 ])("rejects the arguments of quorate failures (%#)", async (...argv) => {
   expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
+});
+
+it("shows the alarms of an instance on a node of release 0.2.0, which has no other pending work", async () => {
+  const answers = {
+    state: { state: 1, revision: "r", version: 1 },
+    pending: failure("UNIMPLEMENTED", "not-applied", 12),
+    alarms: [{ name: "wake", at: new Date(0), transition: "ring" }],
+  };
+  const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";
+  expect(await quorate(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
 });

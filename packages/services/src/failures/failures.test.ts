@@ -7,7 +7,6 @@ import type { Grant } from "../auth/rights.ts";
 import { updateUsers } from "../auth/update-users.ts";
 import { deleteState } from "../machines/delete-state.ts";
 import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
-import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import { callsOn, due, job } from "./failures.test-support.ts";
 import { recordFailedMessages, recordFailure } from "./record.ts";
 
@@ -16,13 +15,17 @@ const cause = { reason: "EFFECT_FAILED", message: "no" };
 const to = (id: string, input = "hello") => ({ machine: "job", id, transition: "note", input });
 const mail = { mail: { type: "email", input: "ann", onDone: "gated" } };
 
+function firstOf<Item>([item]: readonly Item[]): Item {
+  if (item === undefined) throw new Error("no such work is pending");
+  return item;
+}
+
 /** A node without background work, so that each test decides when work fails. */
 function setUp(valueBytesMax = 1024 * 1024) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([["job", job]]), valueBytesMax });
   const calls = callsOn(node);
-  const fire = async (id = "a") =>
-    fireAlarm(node, `machine/job/${id}`, (await calls.pending(id)).alarms[0] as NamedAlarm);
+  const fire = async (id = "a") => fireAlarm(node, `machine/job/${id}`, firstOf((await calls.pending(id)).alarms));
   return {
     replica,
     node,
@@ -33,11 +36,11 @@ function setUp(valueBytesMax = 1024 * 1024) {
       await fire(id);
     },
     failMessage: async (id = "a") => {
-      const message = (await calls.pending(id)).messages[0] as PendingMessage;
+      const message = firstOf((await calls.pending(id)).messages);
       return await recordFailure(node, `machine/job/${id}`, { kind: "message", message }, cause, calls.soon());
     },
     failEffect: async (input?: string) => {
-      const effect = (await calls.pending()).effects[0] as PendingEffect;
+      const effect = firstOf((await calls.pending()).effects);
       const source = { name: effect.name, id: effect.id };
       const result = input && { ...to("a", input), transition: "gated", key: "k", at: 0, code: "", effect: source };
       await recordFailure(node, register, { kind: "effect", effect, result: result || undefined }, cause, calls.soon());
@@ -51,8 +54,8 @@ describe("R35: a failed alarm", () => {
     const { node, run, pending, list } = setUp();
     const log = vi.spyOn(node.failureLog, "error");
     await run("do", { alarms: { wake: due("gated", 1), later: due("note", 2, 4e12) } });
-    const [alarm] = (await pending()).alarms;
-    await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, alarm as NamedAlarm)));
+    const alarm = firstOf((await pending()).alarms);
+    await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, alarm)));
     expect(await list()).toMatchObject([
       {
         machine: "job",
@@ -176,7 +179,7 @@ describe("R35: a retry", () => {
   it("is not undone by a late report of the same failure", async () => {
     const { node, run, failEffect, firstId, retry, pending, soon, list } = setUp();
     await run("do", { effects: mail, send: [to("b")] });
-    const message = (await pending()).messages[0] as PendingMessage;
+    const message = firstOf((await pending()).messages);
     const report = () => recordFailure(node, register, { kind: "message", message }, cause, soon());
     expect([await report(), await report(), await retry(await firstId()), await report()]).toEqual([
       true,
