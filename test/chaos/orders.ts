@@ -30,6 +30,8 @@ const stallMs = 120_000;
 /** Orders are placed in batches. The nodes suffer one fault during each, and one worker is killed. */
 const batchMax = 400;
 const batchesMin = 6;
+/** The orders of a batch are spread over at least this long, so that faults and the backup find work in flight. */
+const batchMs = 4_000;
 
 /**
  * Places orders while nodes and workers are killed and voters are replaced. Then restores a backup that was taken
@@ -85,7 +87,9 @@ class Shop {
       const client = cluster.client();
       const [from, to] = [Math.floor((batch * orders) / batches), Math.floor(((batch + 1) * orders) / batches)];
       const ids = Array.from({ length: to - from }, (_, index) => `o${from + index}`);
-      const placing = inParallel(ids, width, async (id) => {
+      const startedAt = performance.now();
+      const placing = inParallel(ids.entries(), width, async ([index, id]) => {
+        await sleep(Math.max(0, startedAt + (batchMs * index) / ids.length - performance.now()));
         const [placement, idempotencyKey] = [drawPlacement((limit) => random.below(limit), articles), id];
         const place = () => client.machine(order, id).execute("place", placement, { idempotencyKey });
         await eventually(`the placement of ${id}`, stallMs, place);
