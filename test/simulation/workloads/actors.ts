@@ -1,4 +1,4 @@
-import type { BackupEntry } from "@quorate/client";
+import { type BackupEntry, QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { Audit, type Observed } from "../../actors/audit.ts";
 import { type EffectRun, handlersOf } from "../../actors/handlers.ts";
@@ -199,7 +199,11 @@ export class ActorWorkload {
   }
 
   #snapshot({ client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
-    return snapshotOf(client).catch((error: unknown) => void outcomeOf(this.#context, error));
+    return snapshotOf(client).catch((error: unknown) => {
+      // A backup fails if a member whose snapshot it reads crashes.
+      if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(this.#context, error);
+      return undefined;
+    });
   }
 
   #audit(entries: readonly BackupEntry[], observed: Observed): Audit {
