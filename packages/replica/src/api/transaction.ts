@@ -14,6 +14,11 @@ export interface Resolution<Output> {
    * The caller then gets the latest values, on which a retry can succeed.
    */
   readonly prefersLatest?: boolean | undefined;
+  /**
+   * Applies the size limit of a value to each payload, as for a change, rather than to all payloads and tags together.
+   * The writes must still fit into a peer message.
+   */
+  readonly mayExceedValueLimit?: boolean | undefined;
   /** The value returned to the caller. */
   readonly output: Output;
 }

@@ -18,9 +18,10 @@ describe("what a transaction writes", () => {
   });
 
   it.each([
-    ["of few keys", 2],
-    ["beside many long keys that it only reads", 380],
-  ])("fits into a frame with the longest value, %s", (_, count) => {
+    ["of few keys", 2, false],
+    ["beside many long keys that it only reads", 380, false],
+    ["if it is exempt from the value limit", 2, true],
+  ])("fits into a frame with the longest value, %s", (_, count, mayExceedValueLimit) => {
     const keys = Array.from({ length: count }, (_, index) => `${index} ${"k".repeat(1_020)}`);
     const written = keys.at(-1) as string;
     const sizes = Array.from({ length: 16 }, (_, index) => (index * mebibyte) / 8);
@@ -28,7 +29,9 @@ describe("what a transaction writes", () => {
       const writes = new Map([[written, new Uint8Array(size)]]);
       const bounds = { payloadBytesMax, hasRoom: () => true, mayTag: () => true };
       try {
-        return checked({ writes, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes;
+        return (
+          checked({ writes, mayExceedValueLimit, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes
+        );
       } catch {
         return false;
       }

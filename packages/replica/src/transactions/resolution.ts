@@ -21,28 +21,32 @@ export function writeBytesOf(key: string, payload: Uint8Array | undefined, tag: 
 }
 
 /** The size limit for the writes of one commit, if its commit record has `otherBytes` of other content. */
-export function writesBytesMax(
-  { bounds: { payloadBytesMax }, frameBytesMax }: ResolutionBounds,
-  otherBytes = 0,
-): number {
-  return Math.min(payloadBytesMax, frameBytesMax - payloadBytesMax - envelopeBytes - otherBytes);
+export function writesBytesMax(limits: ResolutionBounds, otherBytes = 0): number {
+  return Math.min(limits.bounds.payloadBytesMax, recordBytesMax(limits) - otherBytes);
+}
+
+/** The space that a frame has for a commit record, beside the largest value of its primary key. */
+function recordBytesMax({ bounds, frameBytesMax }: ResolutionBounds): number {
+  return frameBytesMax - bounds.payloadBytesMax - envelopeBytes;
 }
 
 /** Returns a transaction's resolution. Throws if it is invalid or exceeds a limit. */
 export function checked<Output>(
   resolution: Resolution<Output>,
   keys: readonly string[],
-  { bounds, frameBytesMax }: ResolutionBounds,
+  limits: ResolutionBounds,
 ): Resolution<Output> {
+  const { bounds } = limits;
   const { payloadBytesMax } = bounds;
+  const isExempt = resolution.mayExceedValueLimit === true;
   checkKeys(resolution, keys);
   // The commit record also lists the keys that are only unlocked.
   const released = keys.reduce((sum, key) => sum + (resolution.writes.has(key) ? 0 : writeBytes + 3 * key.length), 0);
-  const together = writesBytesMax({ bounds, frameBytesMax }, released);
+  const together = isExempt ? recordBytesMax(limits) - released : writesBytesMax(limits, released);
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
     if (payload !== undefined) checkPayload(payload);
-    const length = (payload?.length ?? 0) + textBytes(resolution.tags?.get(key) ?? "");
+    const length = (payload?.length ?? 0) + (isExempt ? 0 : textBytes(resolution.tags?.get(key) ?? ""));
     if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
     bytes += writeBytesOf(key, payload, resolution.tags?.get(key));
   }

@@ -179,7 +179,7 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      attention: attentionOf({ ...followers, access, autopilot, directory }, locks),
+      attention: attentionOf({ ...followers, access, autopilot, directory }, locks, log),
       commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
       onRelay: (request, origin, deadline) => serveRelayed(services, request, origin, deadline),
     },
@@ -315,6 +315,7 @@ function attentionOf(
     "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages" | "effects"
   >,
   locks: LockFollowers,
+  log: Logger,
 ): Attention {
   return {
     prefix: timePrefix,
@@ -331,9 +332,12 @@ function attentionOf(
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
       else if (key === autopilotRegister) autopilot.stored(current);
       else if (key.startsWith(machinePrefix)) {
-        alarms.stored(key, current, isOwn);
-        messages.stored(key, current, isOwn);
-        effects.stored(key, current, isOwn);
+        try {
+          for (const follower of [alarms, messages, effects]) follower.stored(key, current, isOwn);
+        } catch (error) {
+          // Release 0.2.0 stored a restored tag without validating it. Throwing would stop every voter, at every start.
+          log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
+        }
       } else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);

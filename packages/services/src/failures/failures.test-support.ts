@@ -22,6 +22,7 @@ export const job: AnyMachine = defineMachine({
       input: anything,
       apply: (state, note) => (state.includes("open") ? { state: [...state, note] } : reject("CLOSED")),
     },
+    double: { apply: (state) => ({ state: [...state, ...state] }) },
     crash: {
       apply: () => {
         throw new Error("x".repeat(5_000));

@@ -1,3 +1,4 @@
+import { OperationError } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { fireAlarm } from "../alarms/fire.ts";
 import { noCredentials, storedToken } from "../auth/caller.ts";
@@ -109,9 +110,19 @@ describe("R35: a failed alarm", () => {
     expect(await list()).toMatchObject([{ failureId, count: 2 }]);
   });
 
-  it("is stored even if the state is too large to share a transaction with it", async () => {
-    const { run, fire, pending, list } = setUp();
-    await run("do", { state: ["x".repeat(1024 * 1024 - 400)], alarms: { wake: due("crash") } });
+  it("is stored in one transaction with the largest state, and can be retried", async () => {
+    const { replica, run, fire, firstId, retry } = setUp();
+    await run("do", { state: ["x".repeat(1024 * 1024 - 4)], alarms: { wake: due("crash") } });
+    const transact = vi.spyOn(replica, "transact");
+    await fire();
+    expect(transact.mock.settledResults).toMatchObject([{ type: "fulfilled" }]);
+    expect(await retry(await firstId())).toBe(true);
+  });
+
+  it("is stored even if the state is too large to share a peer message with it", async () => {
+    const { replica, run, fire, pending, list } = setUp();
+    await run("do", { alarms: { wake: due("crash") } });
+    vi.spyOn(replica, "transact").mockRejectedValue(new OperationError("VALUE_TOO_LARGE", "not-applied", "too large"));
     await fire();
     expect([(await pending()).alarms, await list()]).toMatchObject([[], [{ count: 1 }]]);
   });

@@ -113,6 +113,7 @@ function writesOf(
   return {
     writes: new Map<string, Uint8Array | undefined>(failures).set(register, payload),
     tags: new Map(tag === undefined ? [] : [[register, tag]]),
+    mayExceedValueLimit: true,
   };
 }
 

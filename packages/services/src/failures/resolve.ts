@@ -69,7 +69,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
       };
     }
     const writes = new Map([[instance, write.payload]]).set(register, undefined);
-    return { writes, tags: new Map(write.tag === undefined ? [] : [[instance, write.tag]]), output: true };
+    const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);
+    return { writes, tags, mayExceedValueLimit: true, output: true };
   };
   const output = await node.replica().transact([instance, register], transform, deadline);
   if (output instanceof ServiceError) throw output;

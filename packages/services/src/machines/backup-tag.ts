@@ -14,9 +14,10 @@ const text: Check = ["a string", (value) => typeof value === "string"];
 const name: Check = ["a non-empty string", (value) => typeof value === "string" && value !== ""];
 const json: Check = ["a string with JSON", (value) => typeof value === "string" && isJson(value)];
 const time: Check = ["a number", (value) => Number.isFinite(value)];
+/** A poll returns these fields as 32-bit integers, together with the effects of other instances. */
 const atLeast = (least: number): Check => [
-  `a number of at least ${least}`,
-  (value) => Number.isFinite(value) && (value as number) >= least,
+  `an integer between ${least} and ${2 ** 31 - 1}`,
+  (value) => Number.isInteger(value) && (value as number) >= least && (value as number) < 2 ** 31,
 ];
 const optional = ([expected, holds]: Check): Check => [expected, (value) => value === undefined || holds(value)];
 const key: Check = [
@@ -90,8 +91,6 @@ export function parseBackupTag(tag: string): Tag {
 
 function itemProblem(tag: Tag): string | undefined {
   const { alarms = {}, outbox = [], effects = [] } = tag;
-  if (Object.keys(tag).some((field) => !Object.hasOwn(whole, field)))
-    return "it has a field that this release does not support";
   const problems = [
     ...Object.values(alarms).map((each, index) => problemIn(each, alarm, `alarms[${index}]`)),
     ...outbox.map((each, index) => problemIn(each, message, `outbox[${index}]`)),
@@ -106,6 +105,9 @@ function itemProblem(tag: Tag): string | undefined {
 
 function problemIn(value: unknown, shape: Shape, path: string): string | undefined {
   if (!isObject(value)) return `${path} must be an object`;
+  if (Object.keys(value).some((field) => !Object.hasOwn(shape, field))) {
+    return `${path} has a field that this release does not support`;
+  }
   const failed = Object.entries(shape).find(([field, [, holds]]) => !holds(value[field]));
   return failed && `${path}.${failed[0]} must be ${failed[1][0]}`;
 }

@@ -41,6 +41,23 @@ it("R33: removes a message from its sender in the transaction that applies it", 
   expect(await deliver([messageOf("a")], ["a"])).toEqual({ state: "a", left: [] });
 });
 
+it("R33: keeps a message of another sender that has the same key, as after restoring one backup entry twice", async () => {
+  const outbox = [messageOf("a")];
+  const stored: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: encodeTag({ outbox }) };
+  const changes = new Map<string, Change<Ran>>([
+    ["a", () => ({ kind: "keep", output: { kind: "applied", output: "null" } })],
+  ]);
+  const { output } = await applyMessages(
+    [
+      { sender, receiver, changes, mayOverfill: false },
+      { sender: "machine/m/copy", receiver, changes: new Map(), mayOverfill: false },
+    ],
+    new Map([sender, "machine/m/copy", receiver].map((key) => [key, key === receiver ? undefined : stored])),
+    { dueBy: () => undefined, valueBytesMax: 1024 ** 2, isLate: () => false, waitFor: async () => true },
+  );
+  expect([output.outboxes.get(sender), output.outboxes.get("machine/m/copy")]).toEqual([[], outbox]);
+});
+
 it("R33: stops at a rejected message, which another node could still apply", async () => {
   const keys = ["a", "no", "b"];
   expect(

@@ -61,7 +61,7 @@ interface Item {
 }
 
 interface Progress {
-  readonly delivered: Set<string>;
+  readonly delivered: Item[];
   readonly obstacles: Map<Delivery, Obstacle>;
 }
 
@@ -72,7 +72,7 @@ export async function applyMessages(
   options: ApplyOptions,
 ): Promise<Resolution<Applied>> {
   const drafts = new Map([...contents].map(([key, current]) => [key, new InstanceDraft(current, options)]));
-  const progress: Progress = { delivered: new Set(), obstacles: new Map() };
+  const progress: Progress = { delivered: [], obstacles: new Map() };
   const byReceiver = Map.groupBy(itemsOf(deliveries, contents), ({ delivery }) => delivery.receiver);
   await Promise.all(
     [...byReceiver].map(([receiver, items]) =>
@@ -83,14 +83,21 @@ export async function applyMessages(
   const tags = new Map<string, string>();
   const outboxes = new Map<string, readonly PendingMessage[]>();
   const overfilled = new Set<string>();
+  // Two instances that were restored from the same backup entry have messages with the same keys.
+  const bySender = Map.groupBy(progress.delivered, ({ delivery }) => delivery.sender);
   for (const [register, draft] of drafts) {
-    const { outbox, write } = draft.finish(progress.delivered);
+    const { outbox, write } = draft.finish(keysOf(bySender.get(register) ?? []));
     outboxes.set(register, outbox);
     if (write !== undefined) writes.set(register, write.payload);
     if (write?.tag !== undefined) tags.set(register, write.tag);
     if (draft.isOverfilled) overfilled.add(register);
   }
-  return { writes, tags, output: { ...progress, outboxes, overfilled } };
+  const output = { delivered: keysOf(progress.delivered), obstacles: progress.obstacles, outboxes, overfilled };
+  return { writes, tags, mayExceedValueLimit: true, output };
+}
+
+function keysOf(items: readonly Item[]): ReadonlySet<string> {
+  return new Set(items.map(({ message }) => message.key));
 }
 
 /**
@@ -133,7 +140,7 @@ async function receive(
     if (earlier?.kind === "rejected" && earlier.rejected.at(-1)?.message !== items[index - 1]?.message) continue;
     // Deleting an instance cancels its effects, including a result that is being retried.
     if (message.effect !== undefined && withState(draft.current) === undefined) {
-      if (earlier === undefined) delivered.add(message.key);
+      if (earlier === undefined) delivered.push(item);
       continue;
     }
     // Machines that run in this process evaluate synchronously.
@@ -156,7 +163,7 @@ async function receive(
       else obstacles.set(delivery, { kind: "rejected", rejected: [{ message, ran }] });
     } else if (earlier === undefined) {
       const obstacle = take(draft, item, decision);
-      if (obstacle === undefined) delivered.add(message.key);
+      if (obstacle === undefined) delivered.push(item);
       else obstacles.set(delivery, obstacle);
       wasFull = obstacle?.kind === "full";
     }

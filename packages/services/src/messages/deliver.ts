@@ -77,8 +77,9 @@ export class BatchDelivery {
     // The read has shown that another member is delivering.
     if (!route.isOwn) return this.#settle([route], { kind: "done", hasProgressed: false });
     const messages = route.isAlone ? all.slice(0, 1) : all;
+    const origin = { sender: route.sender.split("/")[1] ?? "", from: "a message" };
     const calls = await Promise.all(
-      messages.map((message) => prepareCall(this.#node, { ...message, from: "a message" }, this.#deadline)),
+      messages.map((message) => prepareCall(this.#node, { ...message, ...origin }, this.#deadline)),
     );
     const [first, call] = [messages[0], calls[0]];
     if (first === undefined || call === undefined) return this.#settle([route], { kind: "done", hasProgressed: false });

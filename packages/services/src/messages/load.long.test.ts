@@ -65,9 +65,18 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect(await actors.failures()).toEqual([]);
   });
 
-  it("and a pair that is too large for one transaction becomes a failure", async () => {
-    const actors = await Actors.start(["a"]);
-    await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(600_000) })));
+  it("and the largest sender reaches the largest receiver, also if that has an alarm", async () => {
+    const actors = await Actors.start(names);
+    await actors.run("s", { note: "x".repeat(1024 ** 2 - 17 * 1024) });
+    await actors.run("large", { note: "x".repeat(1024 ** 2 - 20), alarm: [1e9, {}] });
+    await actors.run("s", { send: [["large", { note: "1" }]] });
+    await actors.drained(...names);
+    expect([(await actors.notes("large")).slice(1), await actors.failures()]).toEqual([["1"], []]);
+  });
+
+  it("and a pair that is too large for one peer message becomes a failure", async () => {
+    const actors = await Actors.start(["a"], () => ({ valueBytesMax: 2 * 1024 ** 2 }));
+    await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(1_000_000) })));
     await actors.run("s", { send: ["large", "small"].map((id) => [id, { note: "1" }]) });
     await actors.drained("a");
     expect(await actors.notes("small")).toEqual(["1"]);

@@ -42,6 +42,13 @@ export class ReadyQueue {
   }
 
   remove(route: Route): void {
+    this.#drop(route);
+    // It may have held the turn of the other routes that waited for its registers.
+    this.#resume(route.sender);
+    this.#resume(route.receiver);
+  }
+
+  #drop(route: Route): void {
     this.#from.remove(route.sender, route);
     this.#to.remove(route.receiver, route);
     this.#turns.remove(route.flow, route);
@@ -58,7 +65,7 @@ export class ReadyQueue {
       const batch = this.#gather(first, limits);
       if (batch.routes.length === 0) continue;
       for (const route of batch.routes) {
-        this.remove(route);
+        this.#drop(route);
         this.#busy.add(route.sender, route);
         this.#busy.add(route.receiver, route);
       }
@@ -71,11 +78,16 @@ export class ReadyQueue {
     for (const route of routes) {
       for (const register of [route.sender, route.receiver]) {
         this.#busy.remove(register, route);
-        if (this.#busy.has(register)) continue;
-        for (const next of [this.#from.first(register), this.#to.first(register)]) {
-          if (next !== undefined) this.#turns.add(next.flow, next);
-        }
+        this.#resume(register);
       }
+    }
+  }
+
+  /** Gives a turn to the first routes of a free register. Their batch gathers the others. */
+  #resume(register: string): void {
+    if (this.#busy.has(register)) return;
+    for (const next of [this.#from.first(register), this.#to.first(register)]) {
+      if (next !== undefined) this.#turns.add(next.flow, next);
     }
   }
 

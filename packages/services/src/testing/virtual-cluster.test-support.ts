@@ -116,7 +116,7 @@ export class VirtualCluster {
       random,
       store: Object.assign(createMemoryStore(host.disk), { room: () => host.room }),
       transport: this.network.transport(address),
-      limits: defaultReplicaLimits,
+      limits: { ...defaultReplicaLimits, payloadBytesMax: services.valueBytesMax },
       observe: (event) => {
         if (event.kind === "fatal") throw event.error;
       },

@@ -1,4 +1,4 @@
-import type { Change } from "@quorate/replica";
+import { type Change, Unready } from "@quorate/replica";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
 import type { MachineContext } from "./context.ts";
@@ -28,6 +28,8 @@ export interface InternalCall {
   readonly at: number;
   /** Set for the result of an effect. The input is then dropped if the transition takes none. */
   readonly effect?: EffectSource | undefined;
+  /** The machine that sent a message. An alarm or effect stems from `machine` itself. */
+  readonly sender?: string;
   /** Names the caller in the audit log, such as "an alarm". */
   readonly from?: string;
 }
@@ -60,8 +62,9 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   const machine = node.machines.get(name);
   if (machine === undefined) {
     const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
-    // The sender's node had the machine, so another node is likely to have it now.
-    return isRollingOut(node, call)
+    // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
+    // either cannot tell that the machine was removed, however old the call is.
+    return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
       ? { kind: "later", retryMs: elsewhereMs }
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
@@ -71,7 +74,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   if (check.kind === "ok") {
     const moment = await momentAt(node, deadline);
     const step = stepOf(transition, check.input, effect === undefined ? moment : { ...moment, effect }, by);
-    return { kind: "ready", change: machine.change(id, step, node) };
+    return { kind: "ready", change: bounded(machine.change(id, step, node), node.valueBytesMax) };
   }
   if (check.kind === "rejected") {
     if (check.isUntried) return { kind: "later", retryMs: untriedMs };
@@ -92,6 +95,17 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
           message: `state machine ${name} has no transition ${JSON.stringify(transition)}`,
         },
   );
+}
+
+/** Rejects a state that the replica would refuse with an error, which the caller would retry forever. */
+function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
+  return (current) => {
+    const decision = change(current);
+    if (decision instanceof Unready || decision.kind !== "write" || decision.payload.length <= bytesMax)
+      return decision;
+    const message = `the state must be at most ${bytesMax} bytes, got ${decision.payload.length}`;
+    return { kind: "keep", output: { kind: "rejected", message, isMistake: true } };
+  };
 }
 
 /**
