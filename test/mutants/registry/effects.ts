@@ -65,9 +65,9 @@ export const effects: readonly Mutant[] = [
   {
     name: "worker-sees-forbidden-effect",
     rule: "R27",
-    breaks: "a worker receives the effects of instances that it may not execute",
+    breaks: "a worker receives the effects of instances that it may not write",
     rewrites: [
-      { file: `${folder}/ready-queues.ts`, from: '  if (!rights.allows("execute", offer.register)) return;\n', to: "" },
+      { file: `${folder}/ready-queues.ts`, from: '  if (!rights.allows("write", offer.register)) return;\n', to: "" },
     ],
     killer: scripted(pollTests, "sees only the instances"),
   },

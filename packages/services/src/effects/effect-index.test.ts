@@ -19,7 +19,7 @@ function indexOf() {
 it("does not scan the effects that a worker may not run in each of its polls", () => {
   const { store, take } = indexOf();
   for (let id = 0; id < 1_000; id++) store(`other/${id}`);
-  const rights = new Rights([{ right: "execute", on: "machine/job/mine/", isPrefix: true }]);
+  const rights = new Rights([{ right: "write", on: "machine/job/mine/", isPrefix: true }]);
   expect(take(rights, 10)).toEqual([]);
   const allows = vi.spyOn(rights, "allows");
   store("mine/1");

@@ -186,11 +186,11 @@ describe("the lease of a worker", () => {
 });
 
 describe("with authentication", () => {
-  /** Gives `guest` execute permission on the instances `mine/*`. Returns its token, and a function that revokes it. */
-  async function restricted(jobs: Jobs) {
+  /** Gives `guest` a permission on the instances `mine/*`. Returns its token, and a function that revokes it. */
+  async function restricted(jobs: Jobs, right: "execute" | "write") {
     const guest = await jobs.nodes.enableAuthentication("a");
     const change = (request: object) => jobs.nodes.call("a", services.Auth.Change, request, jobs.nodes.token);
-    const grant = { role: "mine", permission: { right: "execute", on: "machine/job/mine/", prefix: true } };
+    const grant = { role: "mine", permission: { right, on: "machine/job/mine/", prefix: true } };
     await change({ addRole: "mine" });
     await change({ grant });
     await change({ giveRole: { user: "guest", role: "mine" } });
@@ -198,9 +198,9 @@ describe("with authentication", () => {
     return { guest, revoke: () => change({ revoke: grant }) };
   }
 
-  it("a worker sees only the instances that it may execute, and its poll ends when that is revoked", async () => {
+  it("a worker sees only the instances that it may write, and its poll ends when that is revoked", async () => {
     const jobs = await Jobs.start();
-    const { guest, revoke } = await restricted(jobs);
+    const { guest, revoke } = await restricted(jobs, "write");
     jobs.token = jobs.nodes.token;
     for (const id of ["secret/1", "secret/2", "mine/1"]) await jobs.begin(id, { x: {} });
     const secret = await jobs.take();
@@ -217,9 +217,23 @@ describe("with authentication", () => {
     expect(jobs.now() - revokedAt).toBeLessThan(1_500);
   });
 
+  it("a user who may run transitions cannot report the result of an effect", async () => {
+    const jobs = await Jobs.start();
+    const { guest } = await restricted(jobs, "execute");
+    jobs.token = guest;
+    await jobs.begin("mine/1", { payment: {} });
+    jobs.token = jobs.nodes.token;
+    const payment = await jobs.take();
+    jobs.token = guest;
+    const denied = { reason: "PERMISSION_DENIED" };
+    await expect(jobs.complete("a", payment, "paid")).rejects.toMatchObject(denied);
+    await expect(jobs.fail("a", payment)).rejects.toMatchObject(denied);
+    await expect(jobs.poll("a")).rejects.toMatchObject(denied);
+  });
+
   it("the result needs the permission of the user who started the effect", async () => {
     const jobs = await Jobs.start();
-    const { guest, revoke } = await restricted(jobs);
+    const { guest, revoke } = await restricted(jobs, "execute");
     jobs.token = guest;
     await jobs.begin("mine/1", { x: {} });
     await revoke();

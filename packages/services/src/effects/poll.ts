@@ -44,9 +44,12 @@ const claimMsMax = 2_000;
 /** The estimate of the cluster time may have changed by this much since the index timed a backoff. */
 const clockMarginMs = 20;
 
-/** A worker needs execute permission on some instances of the machine, and sees only those. */
+/**
+ * A worker needs write permission on some instances of the machine, and sees only those. Execute permission is not enough,
+ * because a result calls an internal transition with an input that the worker chooses (R34).
+ */
 export function workerPermission(machine: string): RequiredPermission {
-  return { kind: "some", right: "execute", within: prefixOf(machine) };
+  return { kind: "some", right: "write", within: prefixOf(machine) };
 }
 
 /** Waits until it has claimed effects, a claim of the worker has ended, or the time is up. */
@@ -125,7 +128,7 @@ async function endedAmong(node: EffectContext, running: ReadonlyMap<string, stri
   const ended: string[] = [];
   const confirmations: Promise<void>[] = [];
   for (const [claim, register] of running) {
-    if (rights?.allows("execute", register) !== true) ended.push(claim);
+    if (rights?.allows("write", register) !== true) ended.push(claim);
     else if (!node.effects.claimsOn(register).includes(claim)) {
       const read = reads.get(register) ?? readEffects(node, register, soon(node));
       reads.set(register, read);

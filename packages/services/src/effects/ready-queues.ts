@@ -48,7 +48,7 @@ export function topicOf(machine: string, type: string): string {
 export class ReadyQueues {
   readonly #clock: Clock;
   readonly #offers = new Map<string, Set<Offer>>();
-  /** By topic, then by the instances that the workers may execute. */
+  /** By topic, then by the instances that the workers may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   #queueCount = 0;
   #sweptAtMs = 0;
@@ -84,7 +84,7 @@ export class ReadyQueues {
   /** The queues from which a worker with these permissions takes effects of these types. */
   queuesFor(machine: string, types: readonly string[], rights: Rights): ReadyQueue[] {
     this.#sweep();
-    const scope = JSON.stringify(rights.within("execute", prefixOf(machine)));
+    const scope = JSON.stringify(rights.within("write", prefixOf(machine)));
     return types.map((type) => {
       const topic = topicOf(machine, type);
       const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, rights);
@@ -163,7 +163,7 @@ export class ReadyQueues {
 }
 
 function enqueue({ rights, heap, items }: ReadyQueue, offer: Offer): void {
-  if (!rights.allows("execute", offer.register)) return;
+  if (!rights.allows("write", offer.register)) return;
   const item = { offer, priority: offer.readyMs, index: 0 };
   items.set(offer, item);
   heap.add(item);

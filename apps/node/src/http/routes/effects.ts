@@ -11,7 +11,7 @@ const claim = string("Identifies one attempt.");
 const accepted = v.object({
   accepted: boolean("False if nothing changed, because the effect or the attempt had already ended."),
 });
-/** The instance is named in the body, which is read only for a caller that may execute some instance. */
+/** The instance is named in the body, which is read only for a caller that may write some instance. */
 const precheck = effectOperations.worker as AccessRule<unknown>;
 
 /** The routes for workers. */

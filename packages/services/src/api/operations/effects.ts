@@ -66,7 +66,7 @@ export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; canc
 };
 
 export const complete: Operation<Instance & { effectId: string; outputJson: string }, { accepted: boolean }> = {
-  permission: ({ machine, id }) => machinePermission("execute", machine, id),
+  permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(context, { machine, id, effectId, outputJson }, { deadline }) {
     const register = registerOf(machineNamed(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
@@ -80,7 +80,7 @@ export const fail: Operation<
   Instance & { claim: string; message: string; code: string; dataJson: string; permanent: boolean },
   { accepted: boolean }
 > = {
-  permission: ({ machine, id }) => machinePermission("execute", machine, id),
+  permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(context, { machine, id, claim, message, code, dataJson, permanent }, { deadline }) {
     const register = registerOf(machineNamed(context, machine), id);
     checkText("claim", claim, nameBytesMax);
