@@ -98,11 +98,11 @@ export class BatchDelivery {
     return undefined;
   }
 
-  async #read({ sender, receiver, isTakenOver }: Route): Promise<readonly PendingMessage[]> {
+  async #read({ sender, receiver, takeovers }: Route): Promise<readonly PendingMessage[]> {
     const { routes } = this.#hooks;
     const startedAt = routes.mark();
     const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
-    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: !isTakenOver });
+    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
     return nextOf(outbox.filter((message) => receiverOf(message) === receiver)).messages;
   }
 

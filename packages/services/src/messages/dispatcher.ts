@@ -127,8 +127,10 @@ export class MessageDispatcher {
     route.attempts = 0;
     route.isWaitingForReceiver = false;
     route.isOwn = isOwn;
-    route.isTakenOver &&= isOwn;
-    if (!isOwn) this.#unblock(route);
+    if (!isOwn) {
+      route.takeovers = 0;
+      this.#unblock(route);
+    }
     if (route.stage !== "active") this.#schedule(route);
   }
 
@@ -155,7 +157,7 @@ export class MessageDispatcher {
     const ageMs = this.#clock.now() - route.sinceMs;
     if (isDelivered) return this.#wait(route, Math.min(retryMsMax, inquiryShare * ageMs));
     route.isOwn = true;
-    route.isTakenOver = true;
+    route.takeovers++;
     route.flow = takenOverFlow;
     this.#enqueue(route);
   }
@@ -178,9 +180,9 @@ export class MessageDispatcher {
     this.#dispatchSoon();
   }
 
-  /** Returns true if the route is now left to the coordinator. */
+  /** Returns true if the route is now left to the coordinator, which gets one more chance after a takeover. */
   #leave(route: Route): boolean {
-    if (this.#node === undefined || route.isTakenOver || !this.#handovers.isLeft(this.#node, route)) return false;
+    if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isLeft(this.#node, route)) return false;
     route.isOwn = false;
     this.#wait(route, overdueMs);
     return true;

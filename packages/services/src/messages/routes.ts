@@ -34,8 +34,8 @@ export class Route {
   stage: "waiting" | "ready" | "active" | "gone" = "waiting";
   /** Whether this node delivers the messages, rather than wait for another node to do so. */
   isOwn = false;
-  /** Whether this node took the route over from a member that did not deliver it. */
-  isTakenOver = false;
+  /** How often this node took the route over since it last saw another member make progress on it. */
+  takeovers = 0;
   /** Whether this node is about to take the route over, unless another one is delivering it. */
   isInquiring = false;
   /** Routes that stem from the same request share a flow, and flows take turns. */
