@@ -53,29 +53,49 @@ export class BatchDelivery {
 
   /** Resolves when the shared transaction has ended. Never rejects. */
   async run(routes: readonly Route[]): Promise<void> {
-    const finished = new Map<Route, Prepared | undefined>();
-    const preparing = routes.map((route) => ({
-      route,
-      done: this.#prepare(route)
+    const outboxes = await this.#readOutboxes(routes);
+    const ready: Prepared[] = [];
+    const preparing = new Set<Promise<void>>();
+    for (const route of routes) {
+      const done: Promise<void> = this.#prepare(route, outboxes.get(route.sender))
         .catch((error: unknown) => this.#settle([route], { kind: "error", error }))
-        .then((prepared) => void finished.set(route, prepared)),
-    }));
-    const preparedOf = (some: typeof preparing) => some.flatMap(({ route }) => finished.get(route) ?? []);
-    await withTimer(this.#node.clock, validationMs, (waitFor) =>
-      waitFor(Promise.all(preparing.map(({ done }) => done))),
-    );
-    const late = preparing.filter(({ route }) => !finished.has(route));
-    for (const group of Map.groupBy(late, ({ route }) => route.receiver).values()) {
-      void Promise.all(group.map(({ done }) => done)).then(() => this.#commit(preparedOf(group), 0));
+        .then((prepared) => {
+          preparing.delete(done);
+          if (prepared !== undefined) ready.push(prepared);
+        });
+      preparing.add(done);
     }
-    await this.#commit(preparedOf(preparing), 0);
+    const gather = async (): Promise<Prepared[]> => {
+      await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing)));
+      return ready.splice(0);
+    };
+    const commitLate = async (): Promise<void> => {
+      while (preparing.size > 0 || ready.length > 0) {
+        if (ready.length === 0) await Promise.race(preparing);
+        void this.#commit(await gather(), 0);
+      }
+    };
+    const first = await gather();
+    void commitLate();
+    await this.#commit(first, 0);
+  }
+
+  /** Reads each sender once whose messages are not in memory. Resolves when all reads have ended. */
+  async #readOutboxes(routes: readonly Route[]): Promise<ReadonlyMap<string, Promise<readonly PendingMessage[]>>> {
+    const outboxes = new Map<string, Promise<readonly PendingMessage[]>>();
+    for (const route of routes) {
+      if (route.messages === undefined && !outboxes.has(route.sender)) outboxes.set(route.sender, this.#read(route));
+    }
+    await Promise.allSettled(outboxes.values());
+    return outboxes;
   }
 
   /** Checks the permissions and inputs of a route's messages. Resolves with undefined if it has settled the route. */
-  async #prepare(route: Route): Promise<Prepared | undefined> {
-    const all = route.messages ?? (await this.#read(route));
-    // The read has shown that another member is delivering.
-    if (!route.isOwn) return this.#settle([route], { kind: "done", hasProgressed: false });
+  async #prepare(route: Route, outbox: Promise<readonly PendingMessage[]> | undefined): Promise<Prepared | undefined> {
+    // Another member has made progress, or the messages are gone.
+    if (!route.isOwn || route.stage === "gone") return this.#settle([route], { kind: "done", hasProgressed: false });
+    const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
+    const all = route.messages ?? nextOf((await outbox)?.filter(isOnRoute) ?? []).messages;
     const messages = route.isAlone ? all.slice(0, 1) : all;
     const origin = { sender: route.sender.split("/")[1] ?? "", from: "a message" };
     const calls = await Promise.all(
@@ -98,12 +118,12 @@ export class BatchDelivery {
     return undefined;
   }
 
-  async #read({ sender, receiver, takeovers }: Route): Promise<readonly PendingMessage[]> {
+  async #read({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
     const { routes } = this.#hooks;
     const startedAt = routes.mark();
     const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
     routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
-    return nextOf(outbox.filter((message) => receiverOf(message) === receiver)).messages;
+    return outbox;
   }
 
   /** `stalls` counts the preceding transactions in which these deliveries were too slow to apply any message. */
