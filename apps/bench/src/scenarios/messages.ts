@@ -45,6 +45,7 @@ export function messageCell({ id, title, senders, receivers, wantsReply }: Messa
   const send: Operation = (client) =>
     client.machine("mailbox", pick("s", senders)).execute("send", { to: pick("r", receivers), wantsReply });
   const transact: Operation = (client) =>
+    // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
     client.txn({ then: [pick("s", senders), pick("r", receivers)].map((key) => ({ put: { key, value: "1" } })) });
   return {
     id,

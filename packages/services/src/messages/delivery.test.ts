@@ -41,7 +41,7 @@ describe("R33: a message", () => {
     await actors.run("s", { send: [...notes("1"), no("A"), no("B"), ...notes("2"), no("C"), ...notes("3")] });
     await actors.drained("a");
     expect(await actors.notes("r")).toEqual(["1", "2", "3"]);
-    expect((await actors.failures()).map(({ cause }) => cause.code).toSorted()).toEqual(["A", "B", "C"]);
+    expect((await actors.failures()).map(({ cause }) => cause.code ?? "").toSorted()).toEqual(["A", "B", "C"]);
     expect(actors.cluster.node("a").workCounters.messagesDelivered).toBe(3);
   });
 
@@ -71,7 +71,7 @@ describe("R33: a message", () => {
     const node = actors.cluster.node("a");
     vi.spyOn(node.access, "mayExecute").mockImplementation(async (by, on) => by === "ann" && !on.endsWith("secret"));
     const input: Script = { send: [["secret", { note: "1" }, 2], ...notes("2")] };
-    const ann = withCaller(node, { ...system, actor: "ann" });
+    const ann = withCaller(node, Object.create(system, { actor: { value: "ann" } }) as typeof system);
     await execute(ann, { machine: "actor", id: "s", transition: "run", input }, node.clock.now() + 5_000);
     await actors.drained("a");
     expect([await actors.notes("secret"), await actors.notes("r")]).toEqual([[], ["2"]]);
