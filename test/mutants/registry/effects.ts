@@ -63,6 +63,19 @@ export const effects: readonly Mutant[] = [
     killer: scripted(pollTests, "ends it within seconds"),
   },
   {
+    name: "caller-forges-effect-result",
+    rule: "R34",
+    breaks: "a user who may only run transitions reports the result of an effect",
+    rewrites: [
+      {
+        file: "packages/services/src/api/operations/effects.ts",
+        from: 'machinePermission("write", machine, id),\n  async run(context, { machine, id, effectId',
+        to: 'machinePermission("execute", machine, id),\n  async run(context, { machine, id, effectId',
+      },
+    ],
+    killer: scripted(pollTests, "cannot report the result"),
+  },
+  {
     name: "worker-sees-forbidden-effect",
     rule: "R27",
     breaks: "a worker receives the effects of instances that it may not write",
