@@ -87,8 +87,8 @@ it("shows the state and pending work of an instance as text, and follows its cha
   await pressWithKeyboard(toggle);
   expect(await toggle.getAttribute("aria-expanded")).toBe("true");
   await expectText(page, instances, /expire: touch\(\)\s+due in (29|30) min/);
-  await expectText(page, instances, 'carrier/7: notify({"count":2})');
-  await expectText(page, instances, /mail: email\(\{"to":"ada"\}\)\s+attempt 1 of 5 is waiting for a worker/);
+  await expectText(page, instances, 'carrier/7: notify({ "count": 2 })');
+  await expectText(page, instances, /mail: email\(\{ "to": "ada" \}\)\s+attempt 1 of 5 is waiting for a worker/);
   await expectText(page, instances, `"note": ${JSON.stringify(markup)}`);
   expect(await page.getByRole("main").locator("img").count()).toBe(0);
   await execute("order", id, "touch");

@@ -28,7 +28,7 @@ export function InstanceDetails(subject: Subject): JSX.Element {
         <h3>{text.state}</h3>
         {/* Focusable, so that the keyboard can scroll it. */}
         <pre class="mono" tabIndex={0} role="group" aria-label={text.stateOf(id)}>
-          {jsonText(state, stateLengthMax, 2)}
+          {jsonText(state, stateLengthMax, "block")}
         </pre>
       </div>
       <div>{isAddressable ? <PendingLists {...subject} /> : <Problem problem={text.notAddressable} />}</div>

@@ -42,8 +42,10 @@ export function relativeTime(inMs: number): string {
 }
 
 /** A value as JSON, truncated to `lengthMax` characters. Undefined becomes the empty string. */
-export function jsonText(value: unknown, lengthMax: number, indent = 0): string {
-  const text = JSON.stringify(value, undefined, indent) ?? "";
+export function jsonText(value: unknown, lengthMax: number, layout: "line" | "block" = "line"): string {
+  const block = JSON.stringify(value, undefined, 2) ?? "";
+  // The spaces let a line wrap between fields.
+  const text = layout === "block" ? block : block.replaceAll(/\n */g, " ");
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 

@@ -1,0 +1,21 @@
+import { expect, it } from "vitest";
+import { jsonText } from "./format.ts";
+import type { PendingWork } from "./machine-api.ts";
+import { workLines } from "./work-text.ts";
+
+const effect = { name: "mail", type: "email", isRunning: false, attempts: 5, error: undefined, input: undefined };
+
+it.each<[Partial<PendingWork["effects"][number]>, string]>([
+  [{ attempt: 0, atMs: 2_000 }, "attempt 1 of 5 is waiting for a worker"],
+  [{ attempt: 1, atMs: 30_000, isRunning: true }, "running attempt 1 of 5, timeout in 30 s"],
+  [{ attempt: 2, atMs: 3 * 3_600_000, error: "down" }, "attempt 3 of 5 starts in 3 h; last error: down"],
+  [{ attempt: 2, atMs: -1 }, "attempt 3 of 5 is waiting for a worker"],
+])("describes the effect %j as %j", (fields, status) => {
+  const effects = [{ ...effect, attempt: 0, atMs: 0, ...fields }];
+  expect(workLines({ alarms: [], messages: [], effects }, 0).effects).toEqual([{ call: "mail: email()", status }]);
+});
+
+it("shows JSON on one line without changing its strings, and does not truncate inside a character", () => {
+  expect(jsonText({ a: ["x\n  y"] }, 100)).toBe('{ "a": [ "x\\n  y" ] }');
+  expect(jsonText("a😀b", 3)).toBe('"a…');
+});
