@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { pino } from "pino";
 import { MachineProcess } from "../../sandbox/machine-process.ts";
+import { noModules } from "../../sandbox/module-record.ts";
 import { startAgain } from "./start-again.ts";
 
 // Starts two processes for machines, then itself again, and says how many processes it had started before and after that.
@@ -10,7 +11,7 @@ const started = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").
 
 if (before === undefined) {
   const log = pino({ level: "silent" });
-  const helpers = [1, 2].map(() => new MachineProcess({ files: [], timeoutMs: 60_000, sources: {}, log }));
+  const helpers = [1, 2].map(() => new MachineProcess({ files: [], timeoutMs: 60_000, sources: noModules, log }));
   await Promise.all(helpers.map(({ loaded }) => loaded));
   process.env["STARTED_BEFORE"] = String(helpers.length);
   await startAgain({ close: () => Promise.resolve() }, log);
