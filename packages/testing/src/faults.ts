@@ -9,7 +9,7 @@ import type { World } from "./world.ts";
  * - `node-crash`, `partition`: one node is down or cut off for up to 3 seconds.
  * - `delay`: messages take up to 100 ms for up to 3 seconds.
  * - `worker-crash`: a worker crashes before or after a handler runs, and restarts.
- * - `lost-completion`: a worker is cut off for up to a minute when a handler ends, so its report or the response is lost.
+ * - `lost-completion`: a handler's result is lost, so its attempt times out; or its worker is cut off for up to a minute.
  * - `lost-response`: the scenario's client loses its connections during a call, whose outcome is then unknown.
  */
 export type Fault = "node-crash" | "partition" | "delay" | "worker-crash" | "lost-completion" | "lost-response";
@@ -30,6 +30,7 @@ const workerFaultsMax = 3;
 /** After a fault of a node or the network, the cluster has this long to recover before the next. */
 const calmMs = 1_500;
 const outageMsMax = 3_000;
+const cutOffMsMax = 60_000;
 
 /**
  * Injects faults when the cluster is active, because a fault in the idle time between two alarms would show nothing. A
@@ -117,7 +118,7 @@ export class FaultInjector {
     return nodes.length === 0 ? undefined : this.#stream.pick(nodes);
   }
 
-  async #intercept(...[worker, { effectId, attempt }, run]: Parameters<Intercept>): Promise<unknown> {
+  async #intercept(...[worker, { effectId, attempt, signal }, run]: Parameters<Intercept>): Promise<unknown> {
     const stream = this.#stream;
     const isSpared = this.#isStopped || this.#workerFaults >= workerFaultsMax || !stream.chance(0.3);
     const kind = isSpared ? undefined : this.#pick(["worker-crash", "lost-completion"]);
@@ -129,9 +130,20 @@ export class FaultInjector {
     const turn = new Promise<void>((resolve) => void this.#world.time.after(stream.between(1, 10), resolve));
     const [result] = await Promise.allSettled([run(), turn]);
     if (kind === "worker-crash" && !isEarly) this.#crash(worker, `after ${effect}, before it reports the result`);
+    if (kind === "lost-completion" && stream.chance(0.5) && !signal.aborted) await this.#loseResult(effect, signal);
     if (kind === "lost-completion") this.#later(stream.between(0, 4), () => this.#isolate(worker, `after ${effect}`));
     if (result.status === "rejected") throw result.reason;
     return result.value;
+  }
+
+  /** Rejects when the attempt times out. A worker that is only cut off would deliver the result later. */
+  async #loseResult(effect: string, signal: AbortSignal): Promise<never> {
+    this.#record("lost-completion", `the result of ${effect} is lost`);
+    await new Promise<void>((resolve) => {
+      signal.addEventListener("abort", () => resolve());
+      this.#world.time.after(cutOffMsMax, resolve);
+    });
+    throw new DOMException("the result was lost", "TimeoutError");
   }
 
   #crash(worker: WorkerProcess, when: string): void {
@@ -143,7 +155,7 @@ export class FaultInjector {
 
   #isolate(worker: WorkerProcess, when: string): void {
     if (worker.process?.isIsolated !== false || this.#isStopped) return;
-    const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, 60_000]));
+    const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, cutOffMsMax]));
     this.#record("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
     this.#world.partition([worker]);
     this.#recover(worker, forMs, () => this.#world.rejoin(worker));

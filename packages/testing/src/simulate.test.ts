@@ -32,6 +32,7 @@ it.each(["worker-crash", "lost-completion"] as const)(
   async (fault) => {
     const options = {
       nodes: 1,
+      seeds: 20,
       faults: [fault],
       scenario,
       invariant: (_: unknown, runs: string[]) => runs.length === 3,

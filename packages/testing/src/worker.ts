@@ -97,12 +97,13 @@ export class WorkerProcess {
     return this.#isClosed || this.#work.options?.signal?.aborted === true;
   }
 
-  /** A test expects an unreachable cluster or a call of `reject`. Any other error may be a bug in a handler. */
+  /** A test expects outages, timeouts and calls of `reject`. Any other error may be a bug in a handler. */
   readonly #logError: NonNullable<WorkOptions["onError"]> = (err, attempt) => {
-    const level = err instanceof QuorateError || (err as Error | undefined)?.name === "Refusal" ? "warn" : "error";
+    const isExpected =
+      err instanceof QuorateError || (err instanceof Error && /^(Refusal|TimeoutError)$/.test(err.name));
     const subject =
       attempt === undefined ? "a poll" : `attempt ${attempt.attempt} of effect "${attempt.name}" of ${attempt.id}`;
-    this.#host.log[level](`${this.name}: ${subject} failed: ${String(err)}`);
+    this.#host.log[isExpected ? "warn" : "error"](`${this.name}: ${subject} failed: ${String(err)}`);
   };
 
   #observed(handler: EffectHandler, crashed: AbortSignal): EffectHandler {
