@@ -637,9 +637,6 @@ importers:
       '@quorate/services':
         specifier: workspace:*
         version: link:../packages/services
-      '@quorate/shop':
-        specifier: workspace:*
-        version: link:../examples/shop
       '@quorate/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
