@@ -100,7 +100,7 @@ export class WorkerProcess {
   /** A test expects outages, timeouts and calls of `reject`. Any other error may be a bug in a handler. */
   readonly #logError: NonNullable<WorkOptions["onError"]> = (err, attempt) => {
     const isExpected =
-      err instanceof QuorateError || (err instanceof Error && /^(Refusal|TimeoutError)$/.test(err.name));
+      err instanceof QuorateError || (err instanceof Error && /^(AbortError|Refusal|TimeoutError)$/.test(err.name));
     const subject =
       attempt === undefined ? "a poll" : `attempt ${attempt.attempt} of effect "${attempt.name}" of ${attempt.id}`;
     this.#host.log[isExpected ? "warn" : "error"](`${this.name}: ${subject} failed: ${String(err)}`);
