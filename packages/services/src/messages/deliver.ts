@@ -149,7 +149,7 @@ export class BatchDelivery {
     };
     const startedAt = routes.mark();
     const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
-    const applied = await replica().transact(registers, transform, this.#deadline);
+    const applied = await replica().transact(registers, transform, clock.now() + this.#node.requestTimeoutMs);
     const { delivered, outboxes } = applied;
     workCounters.messagesDelivered += delivered.size;
     for (const [register, outbox] of outboxes)
@@ -177,9 +177,23 @@ export class BatchDelivery {
         else if (obstacle.kind === "full") this.#settle([route], obstacle);
         else this.#settle([route], { kind: "later", retryMs: obstacle.kind === "untried" ? untriedMs : elsewhereMs });
       }
-      if (slow.length > 0) void ready.then(() => this.#commit(slow, group.some(hasProgressed) ? 1 : stalls + 1));
+      if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
       if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);
     }
+  }
+
+  /**
+   * Commits deliveries whose evaluation outlasted their locks. The result is used however long it took, because a
+   * transition that is always killed after the deadline would otherwise never become a failure.
+   */
+  async #commitWhenReady(deliveries: readonly Prepared[], ready: Promise<void>, stalls: number): Promise<void> {
+    // Prepare the remaining messages again, so that their time and permissions are recent.
+    if (this.#node.clock.now() > this.#deadline) {
+      const routes = deliveries.map(({ route }) => route);
+      return this.#settle(routes, { kind: "done", hasProgressed: false });
+    }
+    await ready;
+    await this.#commit(deliveries, stalls);
   }
 
   /** The due alarms of a receiver fire before it receives a message (R24). */

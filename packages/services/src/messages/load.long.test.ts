@@ -40,12 +40,14 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect((await actors.notes("r")).length).toBeLessThan(30);
   });
 
-  it("and a message whose transition is killed becomes a failure", async () => {
+  it.each([0, 6_000])("and a message whose transition is killed after %i ms becomes a failure", async (ms) => {
     const killed = { kind: "rejected", message: "killed", isMistake: true, isFinal: true, isLate: false } as const;
     const machines = sandboxedActor(async (_, inputs) =>
-      inputs[0]?.note === "endless" ? [{ ...killed, isUntried: false }] : undefined,
+      inputs[0]?.note === "endless"
+        ? actors.cluster.sleep(ms).then(() => [{ ...killed, isUntried: false }])
+        : undefined,
     );
-    const actors = await Actors.start(["a"], () => ({ machines }));
+    const actors: Actors = await Actors.start(["a"], () => ({ machines }));
     await actors.run("s", { send: ["endless", "next"].map((note) => ["r", { note }]) });
     expect(await actors.received("r", 1)).toEqual(["next"]);
     expect(await actors.failures()).toMatchObject([{ cause: { reason: "TRANSITION_FAILED" } }]);
