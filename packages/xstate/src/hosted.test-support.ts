@@ -117,7 +117,9 @@ export class Hosted {
       });
     try {
       const context = { effectId: `effect-${name}`, signal: controller.signal, attempt: 1, id: "instance" };
-      finish(onDone, await handlers![type]!(parsed(input), context));
+      const handler = handlers?.[type];
+      if (handler === undefined) throw new Error(`no handler for ${type}`);
+      finish(onDone, await handler(parsed(input), context));
     } catch (thrown) {
       const error = thrown as Error & { readonly code?: string };
       if (onError === undefined) this.failures.push(error);

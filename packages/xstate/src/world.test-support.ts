@@ -24,7 +24,8 @@ export class World {
       ({ input, signal }) =>
         new Promise((resolve, reject) => {
           const settle = (settling: Settling) =>
-            "error" in settling ? reject(settling.error as Error) : resolve(settling.output);
+            // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- users' promises reject with any value
+            "error" in settling ? reject(settling.error) : resolve(settling.output);
           this.#pending.push({ input, signal, settle });
         }),
     );
