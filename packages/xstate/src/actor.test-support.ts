@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { type AnyMachineSnapshot, type AnyStateMachine, createActor } from "xstate";
+import { type AnyActorRef, type AnyMachineSnapshot, type AnyStateMachine, createActor } from "xstate";
 import { Hosted, virtualClock } from "./hosted.test-support.ts";
 import type { SentAction } from "./work.ts";
 import { fromXState } from "./xstate.ts";
@@ -12,7 +12,11 @@ function shown({ value, context, status, output }: AnyMachineSnapshot, actions: 
 }
 
 /** Runs the machine through the adapter and as an XState actor, and compares snapshots and actions after each step. */
-export function expectSame(machine: AnyStateMachine, happenings: readonly Happening[]): Hosted {
+export function expectSame(
+  machine: AnyStateMachine,
+  happenings: readonly Happening[],
+  prepare?: (actor: AnyActorRef) => void,
+): Hosted {
   const { clock, schedule } = virtualClock();
   const executed: SentAction[] = [];
   const actor = createActor(machine, {
@@ -21,7 +25,9 @@ export function expectSame(machine: AnyStateMachine, happenings: readonly Happen
       if (event.type !== "@xstate.action" || event.action.type.startsWith("xstate.")) return;
       executed.push(event.action as SentAction);
     },
-  }).start();
+  });
+  prepare?.(actor);
+  actor.start();
   const hosted = new Hosted(fromXState(machine)).run("start");
   for (const happening of [0, ...happenings]) {
     if (typeof happening === "number") {

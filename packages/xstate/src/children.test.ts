@@ -17,7 +17,7 @@ import {
   stopChild,
 } from "xstate";
 import { Hosted } from "./hosted.test-support.ts";
-import { type World, expectSameWithWorker } from "./world.test-support.ts";
+import { World, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const oven = (world: World) =>
@@ -260,4 +260,35 @@ it("restores an inline child with an id after its state's invoke list was reorde
   expect(after.run("send", { type: "GO" }).state.children).toMatchObject({ by1: { snapshot: { context: 2 } } });
   const removed = new Hosted(fromXState(createMachine({})), JSON.stringify(before.state));
   expect(() => removed.run("send", { type: "GO" })).toThrow(/the child "by1" .* no longer defines/);
+});
+
+describe("nothing remains in the state or pending", () => {
+  it("of a reducer that was stopped", () => {
+    const machine = createMachine({
+      initial: "counting",
+      states: { counting: { invoke: { src: fromTransition(() => 0, 0) }, on: { GO: "over" } }, over: {} },
+    });
+    expect(new Hosted(fromXState(machine)).run("start").run("send", { type: "GO" }).state.children).toEqual({});
+  });
+
+  it("of the children of a machine whose code threw", () => {
+    const fail = assign(() => {
+      throw new Error("broken");
+    });
+    const child = createMachine({ invoke: { src: oven(new World()) }, on: { GO: { actions: fail } } });
+    const machine = createMachine({
+      invoke: { id: "c", src: child, onError: {} },
+      on: { GO: { actions: forwardTo("c") } },
+    });
+    const hosted = new Hosted(fromXState(machine)).run("start");
+    expect([hosted.effects.size, hosted.run("send", { type: "GO" }).effects.size]).toEqual([1, 0]);
+  });
+
+  it("of a child's alarm that has fired", () => {
+    const child = createMachine({ entry: raise({ type: "LATER" }, { delay: 10 }) });
+    const hosted = new Hosted(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
+    expect(hosted.state.children["c"]).toHaveProperty("alarms");
+    hosted.pass(10);
+    expect(hosted.state.children["c"]).not.toHaveProperty("alarms");
+  });
 });

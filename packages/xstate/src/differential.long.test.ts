@@ -109,6 +109,30 @@ class Builder {
   }
 }
 
+/** Compares a machine with its actor, apart from the two differences that the README lists. */
+function compare(machine: AnyStateMachine, happenings: readonly Happening[]) {
+  let isSetTwice = false;
+  try {
+    return expectSame(machine, happenings, (actor) => {
+      // XState tries eventless transitions in the order in which it entered the states, and does not persist that order.
+      actor.subscribe((snapshot) => {
+        const persisted = { ...machine.getPersistedSnapshot(snapshot), historyValue: {} };
+        snapshot._nodes = machine.restoreSnapshot(persisted, {} as never)._nodes;
+      });
+      const { system } = actor;
+      const { schedule } = { ...system.scheduler };
+      system.scheduler.schedule = (source, target, event, delay, id) => {
+        const pending = Object.values(system.getSnapshot()._scheduledEvents);
+        isSetTwice ||= event.type.startsWith("xstate.after.") && pending.some((timer) => timer.id === id);
+        schedule(source, target, event, delay, id);
+      };
+    });
+  } catch (error) {
+    fc.pre(!isSetTwice);
+    throw error;
+  }
+}
+
 const choices = fc.array(fc.noBias(fc.nat(59)), { minLength: 1_500, maxLength: 1_500 });
 const happening: fc.Arbitrary<Happening> = fc.constantFrom<Happening>(
   ...events.map((type) => ({ type, value: "sent" })),
@@ -123,7 +147,7 @@ it("random statecharts behave like their XState actors", { timeout: 60_000 }, ()
   const reached = { done: 0, history: 0, timers: 0 };
   fc.assert(
     fc.property(choices, fc.array(happening, { minLength: 20, maxLength: 20 }), (chosen, happenings) => {
-      const { state } = expectSame(new Builder(chosen).build(), happenings);
+      const { state } = compare(new Builder(chosen).build(), happenings);
       if (state.status === "done") reached.done++;
       if (Object.keys(state.historyValue ?? {}).length > 0) reached.history++;
       if ("timers" in state) reached.timers++;
