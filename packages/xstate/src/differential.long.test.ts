@@ -120,7 +120,7 @@ function compare(machine: AnyStateMachine, happenings: readonly Happening[]) {
         snapshot._nodes = machine.restoreSnapshot(persisted, {} as never)._nodes;
       });
       const { system } = actor;
-      const { schedule } = { ...system.scheduler };
+      const schedule = system.scheduler.schedule.bind(system.scheduler);
       system.scheduler.schedule = (source, target, event, delay, id) => {
         const pending = Object.values(system.getSnapshot()._scheduledEvents);
         isSetTwice ||= event.type.startsWith("xstate.after.") && pending.some((timer) => timer.id === id);

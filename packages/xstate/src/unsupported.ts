@@ -18,7 +18,7 @@ export function isUnsupported(error: unknown): boolean {
 }
 
 /** Whether actor logic is a state machine. `instanceof` would fail for another copy of XState. */
-export function isMachine(logic: AnyActorLogic): logic is AnyStateMachine {
+function isMachine(logic: AnyActorLogic): logic is AnyStateMachine {
   return "root" in logic && "implementations" in logic;
 }
 
