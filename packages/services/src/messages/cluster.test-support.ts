@@ -1,7 +1,6 @@
 import { type AnyMachine, defineMachine, reject, runTransition } from "@quorate/machine";
 import { expect, onTestFinished, vi } from "vitest";
 import type { ServicesOptions } from "../assembly/services.ts";
-import type { Logger } from "../base/context.ts";
 import { silentLog } from "../testing/platform.test-support.ts";
 import { type StoredFailure, decodeFailure } from "../failures/content.ts";
 import { failurePrefix } from "../failures/failure-id.ts";
@@ -82,7 +81,7 @@ export function sandboxedActor(intercept: Intercept = () => {}): Machines {
       return (
         replaced ??
         steps.map((step) => {
-          const moment = { now: 0, seed: 0, ...momentOf(step), id };
+          const moment = momentOf(step, id);
           const result = runTransition(actor, step[0], state, step[1] ?? undefined, moment, 1);
           if (result.kind === "applied") state = result.isDeleted === true ? undefined : (result.state ?? state);
           return result;
@@ -108,7 +107,7 @@ export class Actors {
     optionsOf: (name: string) => Partial<ServicesOptions> = () => ({}),
     options: VirtualClusterOptions = {},
   ): Promise<Actors> {
-    const error = vi.fn<Logger["error"]>();
+    const error = vi.fn<(...entry: unknown[]) => void>();
     onTestFinished(() => expect(error).not.toHaveBeenCalledWith(expect.anything(), expect.stringMatching(/deliver/)));
     const all = (name: string) => ({ machines: sandboxedActor(), log: { ...silentLog, error }, ...optionsOf(name) });
     return new Actors(await VirtualCluster.of(names, { ...options, optionsOf: all }));
