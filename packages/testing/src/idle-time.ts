@@ -39,6 +39,14 @@ export class IdleTime {
     return this.#host.time.elapsedMs - this.#activeAtMs;
   }
 
+  /** How long the cluster will remain idle; 0 if it is not idle. A shorter sleep would cut the next skip short. */
+  get remainingMs(): number {
+    if (this.quietMs < quietMs || !this.#host.maySkip()) return 0;
+    // Work that has just become due is about to run.
+    const ms = this.#skippableMs(this.#renewed(), (overdueMs) => Math.min(overdueMs, this.quietMs));
+    return Number.isFinite(ms) ? Math.floor(ms) : 0;
+  }
+
   /** Records a write, a client call or a fault. */
   touch(): void {
     this.#activeAtMs = this.#host.time.elapsedMs;
@@ -58,17 +66,26 @@ export class IdleTime {
     later(checkMs);
   }
 
-  #skip(): void {
-    const { time, nodes, renewedLeases } = this.#host;
-    const renewed = renewedLeases()?.map((id) => leasePrefix + id);
-    if (renewed === undefined) return;
-    let skipMs = time.untilUnownedMs;
+  #renewed(): readonly string[] | undefined {
+    return this.#host.renewedLeases()?.map((id) => leasePrefix + id);
+  }
+
+  #skippableMs(renewed: readonly string[] | undefined, retryMs: (overdueMs: number) => number): number {
+    if (renewed === undefined) return 0;
+    let skipMs = this.#host.time.untilUnownedMs;
     for (const leftMs of this.#timesLeft(new Set(renewed))) {
       // Work that cannot proceed, such as an effect without a worker, is retried at doubling intervals.
-      if (leftMs <= 0 && this.quietMs < overdueQuietMs) return;
-      skipMs = Math.min(skipMs, leftMs > 0 ? leftMs : this.quietMs);
+      if (leftMs <= 0 && this.quietMs < overdueQuietMs) return 0;
+      skipMs = Math.min(skipMs, leftMs > 0 ? leftMs : retryMs(-leftMs));
     }
-    if (skipMs < checkMs || !Number.isFinite(skipMs)) return;
+    return skipMs;
+  }
+
+  #skip(): void {
+    const { time, nodes } = this.#host;
+    const renewed = this.#renewed();
+    const skipMs = this.#skippableMs(renewed, () => this.quietMs);
+    if (renewed === undefined || skipMs < checkMs || !Number.isFinite(skipMs)) return;
     time.skip(Math.floor(skipMs) - 1);
     for (const { services, leases } of nodes.flatMap(({ running }) => running ?? [])) {
       // Restarts the countdown, as the renewals that were skipped would have.

@@ -204,9 +204,8 @@ export class World {
       last = pending ?? last;
       const waitedMs = time.elapsedMs - beganAtMs;
       if (waitedMs >= limitMs + (pending === undefined ? quietMs + 1 : 0)) return last;
-      await this.sleep(
-        pending === undefined ? quietMs : Math.min(limitMs - waitedMs, 1_000, Math.ceil(10 + waitedMs / 10)),
-      );
+      const pollMs = Math.max(Math.min(1_000, Math.ceil(10 + waitedMs / 10)), this.#idle.remainingMs);
+      await this.sleep(pending === undefined ? quietMs : Math.min(limitMs - waitedMs, pollMs));
     }
   }
 
