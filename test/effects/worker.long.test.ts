@@ -191,6 +191,52 @@ it("returns its effects without using up an attempt when it is closed or its sig
   expect([await state("1"), aborts.length, errors]).toEqual([[1], 2, []]);
 });
 
+it("keeps its claims during a grace period that exceeds its TTL", async () => {
+  const { cluster, work, start, state } = await setUp();
+  const worker = work({ slow: (_, { signal }) => cluster.sleep("40s").then(() => signal.aborted) });
+  await start("1", { type: "slow", ...hour, ...once });
+  await cluster.advance("1s");
+  await worker.close({ graceMs: 60_000 });
+  expect(await state("1")).toEqual([false]);
+});
+
+it("lets a later close shorten the grace period, but not extend it", async () => {
+  const { cluster, work, start, aborts } = await setUp();
+  const worker = work();
+  await start("1", { type: "wait", ...hour });
+  await cluster.advance("1s");
+  const closes = [worker.close({ graceMs: 60_000 }), worker.close()];
+  await cluster.sleep("5s");
+  closes.push(worker.close({ graceMs: 2_000 }), worker.close({ graceMs: 30_000 }));
+  await cluster.sleep("1s");
+  expect(aborts).toEqual([]);
+  await cluster.sleep("2s");
+  expect(aborts).toEqual(["AbortError: the worker was closed"]);
+  await Promise.all(closes);
+});
+
+it("fails only the effect that crashes its worker, and not those that were claimed with it", async () => {
+  const { cluster, work, start, state } = await setUp();
+  const ids = Array.from({ length: 16 }, (_, id) => String(id));
+  await Promise.all(ids.map((id) => start(id, { type: "parse" })));
+  await cluster.advance("1s");
+  const worker = work({
+    async parse(_, { id }) {
+      if (id === "7") cluster.crash(worker);
+      await cluster.sleep(200);
+      return "parsed";
+    },
+  });
+  // A supervisor restarts the worker after its lease has expired.
+  for (let round = 0; round < 6; round++) {
+    await cluster.advance("15s");
+    cluster.restart(worker);
+  }
+  await cluster.settle();
+  const lost = { code: "WORKER_LOST", attempts: 5 };
+  expect((await Promise.all(ids.map(state))).flat()).toMatchObject(ids.map((id) => (id === "7" ? lost : "parsed")));
+});
+
 it("reports an unknown machine and keeps trying, even if onError throws", async () => {
   const { cluster, errors } = await setUp();
   const onError = (error: unknown): void => {
@@ -209,4 +255,14 @@ it("rejects invalid arguments", async () => {
   expect(() => work({}, { limit: 1 } as WorkOptions)).toThrow("unknown option limit");
   expect(() => work({ greet: 1 as never })).toThrow('the handler for "greet" must be a function, got number');
   expect(() => cluster.client.work("job", {})).toThrow("a worker needs a handler");
+});
+
+it("is retried for weeks while the test cluster skips the delays", async () => {
+  const { cluster, work, start, state } = await setUp();
+  const dayMs = 86_400_000;
+  work({ flaky: (_, { attempt }) => (attempt < 20 ? Promise.reject(new Error("busy")) : cluster.now) });
+  await start("1", { type: "flaky", retry: { attempts: 20, delayMs: dayMs, maxDelayMs: dayMs } });
+  await cluster.settle({ timeout: "30d" });
+  const [finishedAt] = await state("1");
+  expect(cluster.now - Number(finishedAt)).toBeLessThan(2_000);
 });

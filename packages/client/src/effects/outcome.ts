@@ -45,7 +45,7 @@ export function timedOut(timeoutMs: number): Failed {
 /** The outcome of an attempt whose worker could not renew its lease. */
 export const claimLost: Failed = {
   kind: "failed",
-  message: "the worker could not reach the cluster, and lost its claim",
+  message: "the worker lost its claim: it was cut off, or its event loop was blocked",
   code: "WORKER_LOST",
   dataJson: "",
   permanent: false,

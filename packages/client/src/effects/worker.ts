@@ -16,7 +16,8 @@ export interface Worker extends AsyncDisposable {
   /**
    * Stops claiming effects, lets running handlers continue for `graceMs` (default: 0), and then aborts their signals.
    * Results that arrive within 5 more seconds are reported. The other effects return to the cluster without using up an
-   * attempt.
+   * attempt. A later call waits for the same shutdown, and can shorten it with its own `graceMs`. A handler must not await
+   * this method, which waits for the handler.
    */
   close(options?: { readonly graceMs?: number | undefined }): Promise<void>;
 }
@@ -60,6 +61,8 @@ export class PollingWorker implements Worker {
   #expiry: Timer | undefined;
   #closed: Promise<void> | undefined;
   #isClosing = false;
+  /** Ends the grace period of `close`. */
+  readonly #graceOver = new AbortController();
   readonly #onAbort = (): void => void this.close();
 
   constructor(runner: Runner, settings: WorkSettings) {
@@ -80,7 +83,11 @@ export class PollingWorker implements Worker {
     if (typeof graceMs !== "number" || !(graceMs >= 0 && graceMs <= timeoutMsMax)) {
       throw invalid(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);
     }
+    const { platform } = this.#runner;
+    const shortens = this.#closed !== undefined && options.graceMs !== undefined;
+    const timer = shortens ? platform.setTimeout(() => this.#graceOver.abort(), graceMs) : undefined;
     await (this.#closed ??= this.#shutDown(graceMs).finally(() => openWorkers.get(this.#runner)?.delete(this)));
+    platform.clear(timer);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -94,7 +101,7 @@ export class PollingWorker implements Worker {
     this.#isClosing = true;
     this.#interrupt.abort();
     const finished = Promise.all([...this.#attempts.values()].map((each) => each.finished));
-    if (graceMs > 0) await within(platform, finished, graceMs, signal);
+    if (graceMs > 0) await within(platform, finished, graceMs, this.#graceOver.signal);
     for (const { attempt } of this.#attempts.values()) attempt.abort("the worker was closed");
     await within(platform, finished, abortGraceMs + closingMs, signal);
     this.#end("the worker was closed");
@@ -107,6 +114,7 @@ export class PollingWorker implements Worker {
 
   #end(why: string): void {
     this.#ended.abort();
+    this.#graceOver.abort();
     this.#interrupt.abort();
     this.#runner.platform.clear(this.#expiry);
     for (const { attempt } of this.#attempts.values()) attempt.abort(why);

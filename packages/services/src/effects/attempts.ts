@@ -17,6 +17,20 @@ export function claimable<Effect extends Pick<PendingEffect, "queue" | "claim">>
   });
 }
 
+/** The error of an attempt whose worker's lease expired. */
+export const lostMessage = "the worker stopped responding during the attempt";
+
+/**
+ * Whether the effect may be crashing its workers, and has one attempt left. A worker gets only one such effect at a time.
+ * Otherwise the effects that were claimed together with the cause would be retried with it until all have failed.
+ */
+export function isSuspect({ attempt, attempts, error }: PendingEffect): boolean {
+  return error === lostMessage && attempt >= 2 && attempt === attempts - 1;
+}
+
+/** Ends the claim of a suspect effect, so that any node can tell from a poll whether the worker runs one. */
+export const suspectMark = "s";
+
 /** The remaining backoff. A first attempt never waits, because `at` may come from a clock that is slightly ahead. */
 export function backoffLeftMs({ attempt, at }: Pick<PendingEffect, "attempt" | "at">, now: number): number {
   return attempt === 0 ? 0 : Math.max(0, at - now);

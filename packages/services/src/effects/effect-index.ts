@@ -3,7 +3,7 @@ import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import type { WorkCounters } from "../base/work-counters.ts";
 import type { LeaseExpiry } from "../leases/expiry.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
-import { backoffLeftMs, claimable, workerOf } from "./attempts.ts";
+import { backoffLeftMs, claimable, isSuspect, workerOf } from "./attempts.ts";
 import { instanceOf, workerPrefix } from "./names.ts";
 import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
@@ -29,6 +29,7 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
 /** What the index keeps of an effect. Inputs stay in the store. */
 interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" | "queue" | "claim"> {
   readonly bytes: number;
+  readonly isSuspect: boolean;
 }
 
 interface Entry {
@@ -164,15 +165,16 @@ export class EffectIndex {
     const time = this.#time();
     const heads = new Map<string, Summary>();
     for (const effect of claimable(effects)) {
-      const head = heads.get(effect.type);
-      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(effect.type, effect);
+      const topic = topicOf(instanceOf(register).machine, effect.type, effect.isSuspect);
+      const head = heads.get(topic);
+      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(topic, effect);
     }
-    return [...heads.values()].map((head) => {
+    return [...heads].map(([topic, head]) => {
       const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
       if (same !== undefined) return same;
       const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
       const readyMs = clock.now() + backoffLeftMs(head, time) + yieldMs;
-      return { register, topic: topicOf(instanceOf(register).machine, head.type), bytes: head.bytes, readyMs, head };
+      return { register, topic, type: head.type, bytes: head.bytes, readyMs, head };
     });
   }
 
@@ -219,8 +221,10 @@ export class EffectIndex {
   }
 }
 
-function summaryOf({ id, type, attempt, at, queue, claim, input = "" }: PendingEffect): Summary {
-  return { id, type, attempt, at, queue, claim, bytes: Buffer.byteLength(input) } as Summary;
+function summaryOf(effect: PendingEffect): Summary {
+  const { id, type, attempt, at, queue, claim, input = "" } = effect;
+  const bytes = Buffer.byteLength(input);
+  return { id, type, attempt, at, queue, claim, bytes, isSuspect: isSuspect(effect) } as Summary;
 }
 
 function workersOf(effects: readonly Summary[]): string[] {

@@ -115,6 +115,18 @@ describe("a poll", () => {
     expect(jobs.now() - cancelledAt).toBeLessThan(300);
   });
 
+  it("reports a cancellation whose write its node has missed", async () => {
+    const jobs = await Jobs.start();
+    await jobs.begin("1", { x: hour });
+    const running = [await jobs.take("c")];
+    await jobs.sleep(100);
+    jobs.nodes.cluster.network.cut("a", "c");
+    await jobs.begin("1", { x: null });
+    expect(jobs.nodes.node("c").effects.claimsOn("machine/job/1")).toHaveLength(1);
+    const polled = await jobs.poll("c", { running, limit: 0, waitMs: 10_000 });
+    expect(polled.cancelled).toEqual([running[0]?.claim]);
+  });
+
   it("works through a standby, and after a restart", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: {}, y: {} });
@@ -172,6 +184,25 @@ describe("the lease of a worker", () => {
     await jobs.take("a", { worker: "w", ttlMs: 1_000 });
     await jobs.nodes.cluster.until(async () => (await jobs.pending("1")).length === 0);
     expect(await jobs.state("1")).toMatchObject([{ code: "WORKER_LOST", attempts: 1 }]);
+  });
+
+  it("gives a worker one last attempt at a time after repeated losses, beside other effects", async () => {
+    const jobs = await Jobs.start();
+    const thrice = { ...hour, retry: { attempts: 3 } };
+    await jobs.begin("1", { x: thrice, y: thrice, z: thrice });
+    for (const worker of ["first", "second"]) {
+      expect((await jobs.poll("a", { worker, ttlMs: 1_000 })).effects).toHaveLength(3);
+      await jobs.sleep(5_000);
+    }
+    await jobs.begin("1", { fresh: hour });
+    const { effects: running } = await jobs.poll("a", { worker: "w" });
+    expect(running.map(({ name }) => name)).toEqual(["fresh", "x"]);
+    expect((await jobs.poll("b", { worker: "w", running })).effects).toEqual([]);
+    expect((await jobs.poll("c", { worker: "other" })).effects).toMatchObject([{ name: "y" }]);
+    const next = jobs.poll("a", { worker: "w", running });
+    await jobs.sleep(100);
+    await jobs.complete("a", running[1]!);
+    expect((await next).effects).toMatchObject([{ name: "z" }]);
   });
 
   it("releases a claim whose response was lost without using up an attempt, and no claim of another worker", async () => {

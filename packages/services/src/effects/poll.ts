@@ -3,7 +3,7 @@ import { type RequiredPermission, type Rights, allRights } from "../auth/rights.
 import { agreedTime } from "../base/agreed-time.ts";
 import { randomId } from "../base/random.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
-import { backoffLeftMs, claimOf, claimable, claimed, released, workerOf } from "./attempts.ts";
+import { backoffLeftMs, claimOf, claimable, claimed, isSuspect, released, suspectMark, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { prefixOf } from "./names.ts";
 import type { ReadyQueue } from "./ready-queues.ts";
@@ -68,14 +68,16 @@ export async function poll(node: EffectContext, request: Poll): Promise<Polled> 
       if (signal?.aborted === true) return { claimed: [], cancelled: [] };
       allow(node, "effect poll", workerPermission(request.machine));
       const cancelled = await endedAmong(node, waiting.running);
-      const queues = request.limit === 0 ? [] : queuesOf(node, request);
-      const started = await claimReady(node, request, queues);
+      const hasSuspect = [...waiting.running.keys()].some((claim) => claim.endsWith(suspectMark));
+      const queues = queuesOf(node, request, false);
+      const suspects = hasSuspect ? [] : queuesOf(node, request, true);
+      const started = await claimReady(node, request, queues, suspects);
       if (started.length > 0) return { claimed: started, cancelled };
       if (cancelled.length > 0 || node.clock.now() >= request.until) {
         if (lease !== undefined && waiting.running.size > 0) await renewWorker(node, lease, soon(node));
         return { claimed: [], cancelled };
       }
-      await wait(node, queues, request.until, woken, waiting.wake);
+      await wait(node, [...queues, ...suspects], request.until, woken, waiting.wake);
     }
   } finally {
     leave();
@@ -93,11 +95,12 @@ function rightsOf({ access, caller }: EffectContext): Rights | undefined {
 }
 
 /** The order starts at a random type, so that a poll for a single effect does not always prefer the first. */
-function queuesOf(node: EffectContext, { machine, types }: Poll): readonly ReadyQueue[] {
+function queuesOf(node: EffectContext, { machine, types, limit }: Poll, areSuspect: boolean): readonly ReadyQueue[] {
+  if (limit === 0) return [];
   const rights = rightsOf(node);
   const first = node.random.uint32() % types.length;
   const rotated = [...types.slice(first), ...types.slice(0, first)];
-  return rights === undefined ? [] : node.effects.ready.queuesFor(machine, rotated, rights);
+  return rights === undefined ? [] : node.effects.ready.queuesFor(machine, rotated, rights, areSuspect);
 }
 
 async function wait(
@@ -158,17 +161,26 @@ function release(node: EffectContext, register: string, claims: readonly (string
 }
 
 /** Claims ready effects, spread evenly over the instances. Rejects only if no claim succeeded and one failed. */
-async function claimReady(node: EffectContext, request: Poll, queues: readonly ReadyQueue[]): Promise<Claimed[]> {
-  const { machine, limit, lease, signal } = request;
-  const offers = node.effects.ready.take(queues, limit, inputBytesMax);
+async function claimReady(
+  node: EffectContext,
+  request: Poll,
+  queues: readonly ReadyQueue[],
+  suspects: readonly ReadyQueue[],
+): Promise<Claimed[]> {
+  const { lease, signal } = request;
+  const [suspect] = node.effects.ready.take(suspects, 1, inputBytesMax);
+  const limit = request.limit - (suspect === undefined ? 0 : 1);
+  const others = node.effects.ready.take(queues, limit, inputBytesMax);
+  const offers = suspect === undefined ? others : [...others, suspect];
   if (offers.length === 0) return [];
   // A claim without a lease would count as lost.
   if (lease !== undefined) await renewWorker(node, lease, soon(node));
   const results = await Promise.allSettled(
-    offers.map(({ register, topic }, index) => {
-      const count = Math.ceil((limit - index) / offers.length);
-      const type = topic.slice(prefixOf(machine).length);
-      return claimFrom(node, register, { type, count, bytes: inputBytesMax / offers.length, worker: lease?.key });
+    offers.map(({ register, type }, index) => {
+      const areSuspect = index === others.length;
+      const count = areSuspect ? 1 : Math.ceil((limit - index) / others.length);
+      const bytes = inputBytesMax / offers.length;
+      return claimFrom(node, register, { type, areSuspect, count, bytes, worker: lease?.key });
     }),
   );
   const started = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
@@ -184,6 +196,7 @@ async function claimReady(node: EffectContext, request: Poll, queues: readonly R
 /** How much a poll may claim from one instance. The first effect may exceed `bytes`. */
 interface Share {
   readonly type: string;
+  readonly areSuspect: boolean;
   readonly count: number;
   readonly bytes: number;
   readonly worker: string | undefined;
@@ -194,10 +207,11 @@ async function claimFrom(node: EffectContext, register: string, share: Share): P
   const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
     let bytes = 0;
     return claimable(effects)
-      .filter((effect) => effect.type === share.type && backoffLeftMs(effect, now) <= clockMarginMs)
+      .filter((effect) => effect.type === share.type && isSuspect(effect) === share.areSuspect)
+      .filter((effect) => backoffLeftMs(effect, now) <= clockMarginMs)
       .slice(0, share.count)
       .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= share.bytes || index === 0)
-      .map((effect, index) => claimed(effect, `${prefix}${index}`, now));
+      .map((effect, index) => claimed(effect, `${prefix}${index}${share.areSuspect ? suspectMark : ""}`, now));
   };
   const deadline = node.clock.now() + Math.min(claimMsMax, node.requestTimeoutMs);
   return (await updateEffects(node, register, update, deadline)).map((effect) => ({ register, effect }));

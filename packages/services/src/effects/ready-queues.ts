@@ -9,6 +9,7 @@ export interface Offer {
   readonly register: string;
   /** The machine and the type; see {@link topicOf}. */
   readonly topic: string;
+  readonly type: string;
   /** The size of the next effect's input. */
   readonly bytes: number;
   /** When this node may claim the effect, on its monotonic clock. */
@@ -33,12 +34,14 @@ export interface ReadyQueue {
 
 /** A queue that no poll has used for this long is dropped. It exceeds the longest poll. */
 const unusedMs = 60_000;
-const queuesMax = 50_000;
+/** Each type has two queues, one of them for suspect effects. */
+const typesMax = 50_000;
 /** A taken offer returns after this long, unless the claim has replaced it by then. */
 const takenMs = 1_000;
 
-export function topicOf(machine: string, type: string): string {
-  return prefixOf(machine) + type;
+/** Suspect effects have their own topic, so that they do not block the others while a worker may not take them. */
+export function topicOf(machine: string, type: string, isSuspect: boolean): string {
+  return (isSuspect ? "suspect " : "") + prefixOf(machine) + type;
 }
 
 /**
@@ -82,11 +85,11 @@ export class ReadyQueues {
   }
 
   /** The queues from which a worker with these permissions takes effects of these types. */
-  queuesFor(machine: string, types: readonly string[], rights: Rights): ReadyQueue[] {
+  queuesFor(machine: string, types: readonly string[], rights: Rights, isSuspect = false): ReadyQueue[] {
     this.#sweep();
     const scope = JSON.stringify(rights.within("write", prefixOf(machine)));
     return types.map((type) => {
-      const topic = topicOf(machine, type);
+      const topic = topicOf(machine, type, isSuspect);
       const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, rights);
       queue.usedAtMs = this.#clock.now();
       return queue;
@@ -131,8 +134,8 @@ export class ReadyQueues {
   }
 
   #create(topic: string, scope: string, rights: Rights): ReadyQueue {
-    if (this.#queueCount >= queuesMax) {
-      throw new ServiceError("OVERLOADED", `workers may poll a node for at most ${queuesMax} effect types in total`);
+    if (this.#queueCount >= 2 * typesMax) {
+      throw new ServiceError("OVERLOADED", `workers may poll a node for at most ${typesMax} effect types in total`);
     }
     const queue: ReadyQueue = {
       rights,

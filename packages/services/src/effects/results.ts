@@ -10,7 +10,7 @@ import { type AlarmDue, dueAlarmOf } from "../transitions/due-alarm.ts";
 import { elsewhereMs, prepareCall, untriedMs, updateMsMax } from "../transitions/internal-call.ts";
 import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { backoffMs, retried, workerOf } from "./attempts.ts";
+import { backoffMs, lostMessage, retried, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { instanceOf } from "./names.ts";
 import { readEffects, updateEffects } from "./store.ts";
@@ -96,7 +96,7 @@ async function expiryOf(
   }
   const worker = workerOf(effect.claim);
   if (worker === undefined || (await isWorkerAlive(node, worker, deadline))) return undefined;
-  return { code: lostCode, message: "the worker stopped responding during the attempt" };
+  return { code: lostCode, message: lostMessage };
 }
 
 async function endAttempt(
