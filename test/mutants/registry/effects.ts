@@ -76,6 +76,13 @@ export const effects: readonly Mutant[] = [
     killer: scripted(pollTests, "cannot report the result"),
   },
   {
+    name: "suspect-effects-share-worker",
+    rule: "R34",
+    breaks: "an effect that crashes workers shares its last attempt with the effects that were claimed with it",
+    rewrites: [{ file: `${folder}/poll.ts`, from: "hasSuspect ? [] : queuesOf", to: "queuesOf" }],
+    killer: scripted(pollTests, "one last attempt at a time"),
+  },
+  {
     name: "worker-sees-forbidden-effect",
     rule: "R27",
     breaks: "a worker receives the effects of instances that it may not write",
