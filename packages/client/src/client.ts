@@ -1,4 +1,4 @@
-import type { AnyHandlers, AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
+import type { AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
 import { type Autopilot, autopilotOf } from "./autopilot.ts";
 import { type Backup, type BackupEntry, type PutStateOptions, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
@@ -155,15 +155,15 @@ export interface Client {
   readonly failures: Failures;
   /**
    * Starts a worker that runs the effects of a state machine, each at least once. `handlers` add to or replace those of
-   * the definition. The worker claims only the effect types that it has a handler for.
+   * the definition. The worker claims only the effect types that it has a handler for. If the state machine is given by
+   * name, the handlers are untyped.
    */
   work<Machine extends AnyMachine>(
-    machine: Machine,
+    // With overloads, the compiler would report a mistake in a handler as a mismatch of this parameter.
+    machine: Machine | string,
     handlers?: Partial<EffectHandlers<Machine>>,
     options?: WorkOptions,
   ): Worker;
-  /** Starts a worker for the named state machine, with untyped handlers. */
-  work(machine: string, handlers: AnyHandlers, options?: WorkOptions): Worker;
   /**
    * Runs a function as an atomic transaction over keys and state machines. If data that the function read changes
    * before the commit, the function runs again. If it throws, or a transition is rejected, nothing is changed.

@@ -143,9 +143,19 @@ describe("the compiler", () => {
         l: { apply: (state) => ({ state, send: message(article, "a", "clear") }) },
         // @ts-expect-error not a message
         m: { apply: (state) => ({ state, send: [state > 0 && message(article, "a", "clear")] }) },
+        // @ts-expect-error effects need names
+        n: { apply: (state) => ({ state, effects: [{ type: "t", onDone: "plain" }] }) },
+        // @ts-expect-error effects need names
+        o: { apply: (state) => ({ state, effects: { type: "t", onDone: "plain" } }) },
+        // @ts-expect-error the field is effects
+        p: { apply: (state) => ({ state, effect: { e: { type: "t", onDone: "plain" } } }) },
+        // @ts-expect-error the field is send
+        q: { apply: (state) => ({ state, messages: [message(article, "a", "clear")] }) },
       },
     });
-    expect(runTransition(machine, "g", undefined, undefined)).toMatchObject({ isMistake: true });
+    for (const name of ["g", "n", "o", "p", "q"]) {
+      expect(runTransition(machine, name, undefined, undefined)).toMatchObject({ isMistake: true });
+    }
   });
 });
 
@@ -202,9 +212,11 @@ describe("programs written for release 0.2.0", () => {
       transitions: {
         a: { apply: (state) => ({ state, send: true, effects: ["mail"], delete: "later" }) },
         b: { apply: (state) => ({ state, send: [{ to: "a" }], effects: { mail: { type: "mail", to: "a" } } }) },
+        c: { apply: (state) => ({ state, messages: [], effect: { type: "fade" }, effects: [{ type: "log" }] }) },
+        d: { apply: (state) => ({ state, messages: ["hi"], effect: JSON.parse("0"), effects: [JSON.parse("0")] }) },
       },
     });
-    expectTypeOf<TransitionName<typeof machine>>().toEqualTypeOf<"a" | "b">();
+    expectTypeOf<TransitionName<typeof machine>>().toEqualTypeOf<"a" | "b" | "c" | "d">();
   });
 
   it("may call apply with only now and random, and declare its type", () => {

@@ -58,7 +58,31 @@ type ResultProblem<Result, Transitions> = 0 extends 1 & Result
   :
       | AlarmProblem<Values<Field<Result, "alarms">>, Transitions>
       | EffectProblem<Values<Field<Result, "effects">>, Transitions>
-      | SendProblem<Field<Result, "send">>;
+      | SendProblem<Field<Result, "send">>
+      | UnnamedEffectProblem<Field<Result, "effects">>
+      | Misspelt<Values<Field<Result, "effect">> | Field<Result, "effect">, NamesResult, "effect", "effects">
+      | Misspelt<Field<Result, "messages">, readonly Message[], "messages", "send">;
+
+type NamesResult = { readonly onDone: string } | { readonly onError: string };
+
+type UnnamedEffectProblem<Effects> = 0 extends 1 & Effects
+  ? never
+  : (Effects extends readonly (infer Item)[] ? Item : Effects) extends infer Given
+    ? 0 extends 1 & Given
+      ? never
+      : Given extends NamesResult
+        ? "effects must map names to effects: { NAME: { type, input } }"
+        : never
+    : never;
+
+/** Reports only values that also fail at run time, because earlier releases ignored unknown fields. */
+type Misspelt<Value, Meant, Name extends string, Correct extends string> = 0 extends 1 & Value
+  ? never
+  : Value extends readonly never[]
+    ? never
+    : Value extends Meant
+      ? `unknown field '${Name}'; did you mean '${Correct}'?`
+      : never;
 
 type AlarmProblem<Alarm, Transitions> = Alarm extends { readonly transition: infer Name extends string }
   ? CallProblem<"an alarm", Name, "input" extends keyof Alarm ? Alarm["input"] : undefined, Transitions>
@@ -77,8 +101,7 @@ type EffectProblem<Given, Transitions> = 0 extends 1 & Given
     : never;
 
 type EffectLike =
-  | { readonly onDone: string }
-  | { readonly onError: string }
+  | NamesResult
   | { readonly type: unknown; readonly input: unknown }
   | { readonly type: unknown; readonly timeoutMs: unknown }
   | { readonly type: unknown; readonly retry: unknown };

@@ -11,17 +11,15 @@ type MessageInput<Machine extends AnyMachine, Name extends DeclaredTransitionNam
       ? [input?: InputOf<Machine, Name>]
       : [input: InputOf<Machine, Name>];
 
-/** Creates a message to a machine that is given by name. The transition and input are checked on delivery. */
-export function message(machine: string, id: string, transition: string, input?: unknown): Message;
 /**
  * Creates a message for the `send` list of a transition's result. Throws a TypeError if the machine has no such
- * transition.
+ * transition. If the machine is given by name, the transition and input are checked on delivery.
  *
  * TypeScript cannot infer the type of a machine that refers to itself, directly or through another machine. In that
  * case, call `message` in a function whose return type is declared as {@link Message}.
  */
-export function message<Machine extends AnyMachine, Name extends DeclaredTransitionName<Machine>>(
-  machine: Machine,
+export function message<Machine extends AnyMachine, Name extends keyof Machine["transitions"] & string>(
+  machine: Machine | string,
   id: string,
   transition: Name,
   ...input: MessageInput<Machine, Name>

@@ -80,7 +80,7 @@ export class WorkerProcess {
     const crash = new AbortController();
     const handlers = [...this.#handlers].map(([type, handler]) => [type, this.#observed(handler, crash.signal)]);
     const onError = options?.onError ?? this.#logError;
-    const worker = process.client.work(machine as string, Object.fromEntries(handlers), { ...options, onError });
+    const worker = process.client.work(machine, Object.fromEntries(handlers), { ...options, onError });
     this.#current = { process, worker, crash };
   }
 
@@ -100,7 +100,8 @@ export class WorkerProcess {
   /** A test expects outages, timeouts and calls of `reject`. Any other error may be a bug in a handler. */
   readonly #logError: NonNullable<WorkOptions["onError"]> = (err, attempt) => {
     const isExpected =
-      err instanceof QuorateError || (err instanceof Error && /^(AbortError|Refusal|TimeoutError)$/.test(err.name));
+      (err instanceof QuorateError && err.reason !== "UNKNOWN_MACHINE") ||
+      (err instanceof Error && /^(AbortError|Refusal|TimeoutError)$/.test(err.name));
     const subject =
       attempt === undefined ? "a poll" : `attempt ${attempt.attempt} of effect "${attempt.name}" of ${attempt.id}`;
     this.#host.log[isExpected ? "warn" : "error"](`${this.name}: ${subject} failed: ${String(err)}`);
