@@ -195,10 +195,20 @@ it("rejects invalid arguments with their cause", async () => {
   await invalid({ nodes: 0 }, "nodes must be an integer between 1 and 7, got 0");
   await invalid({ seed: 1.5 }, "seed must be a non-negative integer, got 1.5");
   await invalid({ machines: ["timer"] }, "machines[0] must be a result of defineMachine, got 'timer'");
+  await invalid({ machines: [{ __xstatenode: true }] }, "machines[0] is an XState machine; wrap it with fromXState");
   await invalid({ machines: [timer, { ...timer }] }, "distinct names");
   const cluster = await start();
   for (const duration of ["30", "30 minutes", "", "-1s", -1, Number.NaN]) {
     await expect(cluster.advance(duration)).rejects.toThrow('a string such as "30m"');
   }
   expect(() => cluster.crash("n4")).toThrow("expected a node (n1, n2, n3) or a worker of this cluster, got 'n4'");
+});
+
+it("logs an error for a worker whose state machine is not in the cluster", async () => {
+  const errors: unknown[] = [];
+  const log = { debug() {}, info() {}, warn() {}, error: (message: unknown) => void errors.push(message) };
+  await using cluster = await testCluster({ machines: [], nodes: 1, log });
+  cluster.client.work("absent", { run() {} });
+  await cluster.advance("1s");
+  expect(errors[0]).toContain('"absent" is not loaded');
 });

@@ -53,6 +53,9 @@ export function clusterOptionsOf(
   check(Array.isArray(options.machines), "machines must be an array of machine definitions", machines);
   const named = new Map<string, AnyMachine>();
   for (const [index, machine] of machines.entries()) {
+    if ("__xstatenode" in Object(machine)) {
+      throw new TypeError(`machines[${index}] is an XState machine; wrap it with fromXState from @quorate/xstate`);
+    }
     check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
     check((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
     named.set(machine.name, machine);

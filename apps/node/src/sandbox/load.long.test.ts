@@ -186,6 +186,7 @@ describe("the machines of a node", () => {
       '"same" is already loaded',
     ],
     ["missing from the file", "export const answer = 42;", "exports no state machine (it exports answer)"],
+    ["that lacks its XState adapter", "export const chart = { __xstatenode: true };", '"chart" with fromXState'],
     ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],
     ["in a file that imports a missing one", 'import "./absent";', "Cannot find module"],
     ["in a file that throws", 'throw new Error("no luck");', "cannot be loaded: no luck"],

@@ -53,9 +53,12 @@ async function machinesIn(file: string, timeoutMs: number, modules: ModuleRecord
   const machines = new Set(Object.values(exported).filter(isMachineDefinition));
   if (machines.size === 0) {
     const names = Object.keys(exported).join(", ") || "nothing";
-    throw refusal(
-      `--machines ${file}: exports no state machine (it exports ${names}); add export default defineMachine({ … })`,
-    );
+    const chart = Object.keys(exported).find((name) => "__xstatenode" in Object(exported[name]));
+    const advice =
+      chart === undefined
+        ? "add export default defineMachine({ … })"
+        : `wrap the XState machine "${chart}" with fromXState from @quorate/xstate, and export the result`;
+    throw refusal(`--machines ${file}: exports no state machine (it exports ${names}); ${advice}`);
   }
   return [...machines];
 }
