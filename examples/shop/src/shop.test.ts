@@ -91,7 +91,8 @@ describe("an order", () => {
   });
 });
 
-describe("under faults", () => {
+// A simulation runs many seeds, which can exceed the default timeout of 5 seconds.
+describe("under faults", { timeout: 120_000 }, () => {
   const ids = ["1", "2", "3"];
 
   /** Three orders compete for the stock. Some of the successful ones are paid, and the others expire. */

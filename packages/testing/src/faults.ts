@@ -44,6 +44,8 @@ export class FaultInjector {
   readonly #beganAtMs: number;
   /** The probability that a write or call triggers a fault. */
   readonly #rate: number;
+  /** The same for a handler. A high rate reaches the only effect of a short scenario, a low one the last of a long one. */
+  readonly #workerRate: number;
   #workerFaults = 0;
   #isDisturbed = false;
   #isStopped = false;
@@ -54,6 +56,7 @@ export class FaultInjector {
     this.#kinds = kinds;
     this.#beganAtMs = world.time.elapsedMs;
     this.#rate = this.#stream.pick([0.01, 0.05, 0.2]);
+    this.#workerRate = this.#stream.pick([0.05, 0.3, 0.9, 0.9]);
     world.onActivity = () => this.#onActivity();
     world.intercept = (...args) => this.#intercept(...args);
   }
@@ -120,7 +123,7 @@ export class FaultInjector {
 
   async #intercept(...[worker, { effectId, attempt, signal }, run]: Parameters<Intercept>): Promise<unknown> {
     const stream = this.#stream;
-    const isSpared = this.#isStopped || this.#workerFaults >= workerFaultsMax || !stream.chance(0.3);
+    const isSpared = this.#isStopped || this.#workerFaults >= workerFaultsMax || !stream.chance(this.#workerRate);
     const kind = isSpared ? undefined : this.#pick(["worker-crash", "lost-completion"]);
     const effect = `attempt ${attempt} of effect ${effectId}`;
     if (kind !== undefined) this.#workerFaults++;
