@@ -38,7 +38,7 @@ it("a worker runs an XState machine's promises and actions while a node and anot
 
       // The lost attempts were retried under their effect ids, and the rejected promise was not.
       const expected = ["ada", "broke"].map((rider) => ({ rider, effectId: stuck.get(rider)?.effectId }));
-      expect(charges.toSorted((a, b) => a.rider.localeCompare(b.rider))).toEqual(expected);
+      expect(charges.toSorted((a, b) => (a.rider < b.rider ? -1 : 1))).toEqual(expected);
       const { context } = (await rental("broke").get()).state;
       expect(context.error).toMatchObject({ name: "RangeError", message: "card declined", code: 402 });
       const failures = [];
