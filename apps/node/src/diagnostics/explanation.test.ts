@@ -133,6 +133,12 @@ describe("what the stores of a cluster come to", () => {
     expect(explainRegister(three, deleted).next).toMatch(/^the next read finds no value, and the next write takes two/);
   });
 
+  it("finds no value in a deleted instance that still has undelivered messages", () => {
+    const pending = { messages: 1, effects: 0, stateless: true };
+    const all = ["n1", "n2", "n3"].map((name) => says(name, "3.4.p1", "3.4.p1", { pending }));
+    expect(explainRegister(three, all).next).toMatch(/^the next read finds no value/);
+  });
+
   it("names the transaction that holds it, and the key that decides", () => {
     const hold = { transaction: "t1", home: "kv/a\nb" };
     const all = ["n1", "n2", "n3"].map((name) => says(name, "3.4.p1", "3.4.p1", { hold }));

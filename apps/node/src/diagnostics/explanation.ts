@@ -109,7 +109,8 @@ function nextStep(situation: Situation): string {
     return { from: store, reply: { kind: "observed", accepted, value } as const };
   });
   const verdict = readVerdict(quorum, epoch, answers);
-  const found = newest?.kind === "value" ? `returns version ${newest.version}` : "finds no value";
+  const hasValue = newest?.kind === "value" && newest.pending?.stateless !== true;
+  const found = hasValue ? `returns version ${newest.version}` : "finds no value";
   if (verdict.kind === "absent") return `the next read finds no value, and the next write creates one`;
   if (verdict.kind === "value") return `the next read ${found}, and the next write ${describeNextWrite(quorum, votes)}`;
   if (chosen !== undefined && sameBallot(chosen, highest)) {
