@@ -1,14 +1,11 @@
 import { invalid } from "../base/error.ts";
 import { keyBytesMax } from "../base/context.ts";
-import type { Tag } from "../transitions/tag.ts";
+import { type Tag, isObject } from "../transitions/tag.ts";
 
-// Validates a tag that a client supplies. The schedulers of every node read it without further checks. Pure.
+// Validates a tag that a client supplies. Readers of a stored tag check only its outline. Pure.
 
 type Check = readonly [expected: string, holds: (value: unknown) => boolean];
 type Shape = Readonly<Record<string, Check>>;
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 const text: Check = ["a string", (value) => typeof value === "string"];
 const name: Check = ["a non-empty string", (value) => typeof value === "string" && value !== ""];

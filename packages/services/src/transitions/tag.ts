@@ -70,9 +70,36 @@ const recentMax = 4;
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
   for (const entry of recent) if (entry.text === text) return entry.tag;
-  const tag = JSON.parse(text) as Tag;
+  const tag = wellFormed(JSON.parse(text));
   if (recent.unshift({ text, tag }) > recentMax) recent.pop();
   return tag;
+}
+
+/** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
+function wellFormed(parsed: unknown): Tag {
+  if (!isObject(parsed)) return emptyTag;
+  const { version, alarms, outbox, effects } = parsed;
+  return {
+    ...(typeof version === "number" && { version }),
+    ...(isObject(alarms) && { alarms: Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each))) }),
+    ...(Array.isArray(outbox) && { outbox: outbox.filter(isMessage) }),
+    ...(Array.isArray(effects) && { effects: effects.filter(isEffect) }),
+  } as Tag;
+}
+
+const isAlarm = workWith("transition");
+const isMessage = workWith("machine", "id", "transition", "key");
+const isEffect = workWith("name", "id", "type");
+
+/** Tests for an object with a time and these string fields. */
+function workWith(...fields: readonly string[]): (value: unknown) => boolean {
+  return (value) =>
+    isObject(value) && typeof value["at"] === "number" && fields.every((field) => typeof value[field] === "string");
+}
+
+/** Whether a JSON value is an object. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Encodes a tag without its empty fields; undefined if nothing remains. */
