@@ -1,5 +1,5 @@
 import { cutText } from "@quorate/protos/codecs";
-import type { PendingEffect } from "../transitions/tag.ts";
+import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
 // The life cycle of an effect's attempts (R34). Pure.
 
@@ -51,6 +51,11 @@ export function retried(effect: PendingEffect, message: string, at: number): Pen
   let error = cutText(message, errorBytesMax);
   while (Buffer.byteLength(JSON.stringify(error)) > errorBytesMax + 2) error = cutText(error, error.length - 1);
   return { ...unclaimed(effect), at, error };
+}
+
+/** Stores a result. Its claim has no worker and is already due, so no worker runs the effect and the voters apply it. */
+export function withResult(effect: PendingEffect, result: StoredResult, now: number): PendingEffect {
+  return { ...effect, at: now, claim: "result", result };
 }
 
 function unclaimed(effect: PendingEffect): PendingEffect {

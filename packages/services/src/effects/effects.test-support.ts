@@ -1,4 +1,4 @@
-import { type Effect, defineMachine, reject } from "@quorate/machine";
+import { type AnyMachine, type Effect, defineMachine, reject } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
 import { z } from "zod";
 import { system } from "../auth/caller.ts";
@@ -13,7 +13,7 @@ import { type PendingEffect, parseTag } from "../transitions/tag.ts";
 const work = z.object({ effects: z.any().optional(), alarms: z.any().optional() });
 
 /** Starts the effects and alarms that it is given, and records the results in its state. */
-const job = defineMachine({
+export const job: AnyMachine = defineMachine({
   name: "job",
   initial: [] as unknown[],
   transitions: {

@@ -63,9 +63,11 @@ describe("the result of an effect", () => {
     const others = Object.fromEntries(Array.from({ length: 99 }, (_, index) => [`o${index}`, { type: "other" }]));
     await jobs.begin("1", { x: { onDone: "start" }, ...others });
     const [effect, output] = [await jobs.take(), { effects: { p: { type: "next" }, q: { type: "next" } } }];
-    await expect(jobs.complete("a", effect, output)).rejects.toMatchObject({ reason: "OVERLOADED" });
-    await jobs.begin("1", { o1: null });
     expect(await jobs.complete("a", effect, output)).toBe(true);
+    expect((await jobs.poll("a", { types: ["mail", "next"] })).effects).toEqual([]);
+    await jobs.sleep(20_000);
+    await jobs.begin("1", { o1: null });
+    await jobs.nodes.cluster.until(async () => (await jobs.pending("1")).some(({ name }) => name === "p"));
     expect(await jobs.pending("1")).toHaveLength(100);
   });
 

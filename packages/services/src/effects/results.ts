@@ -10,7 +10,7 @@ import { type AlarmDue, dueAlarmOf } from "../transitions/due-alarm.ts";
 import { elsewhereMs, prepareCall, untriedMs, updateMsMax } from "../transitions/internal-call.ts";
 import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { backoffMs, lostMessage, retried, workerOf } from "./attempts.ts";
+import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { instanceOf } from "./names.ts";
 import { readEffects, updateEffects } from "./store.ts";
@@ -47,10 +47,10 @@ export async function completeEffect(
   deadline: number,
 ): Promise<boolean> {
   const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
-  if (effect === undefined) return false;
+  if (effect === undefined || effect.result !== undefined) return false;
   if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
-  const result = { effect, transition: effect.onDone, input: output, isCurrent: () => true };
-  const isAccepted = await finish(node, register, result, deadline);
+  const result = { effect, transition: effect.onDone, input: output, isCurrent: hasNoResult };
+  const isAccepted = await finishOrStore(node, register, result, deadline);
   if (isAccepted) node.workCounters.effects.done++;
   return isAccepted;
 }
@@ -64,18 +64,21 @@ export async function failEffect(
 ): Promise<boolean> {
   node.effects.polls.finished(register, claim);
   const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
-  return effect !== undefined && (await endAttempt(node, register, effect, error, deadline));
+  if (effect === undefined || effect.result !== undefined) return false;
+  return await endAttempt(node, register, effect, error, deadline);
 }
 
-/** Fails the attempts of an instance that have timed out or lost their worker. Resolves with a retry delay, if needed. */
+/**
+ * Fails the attempts of an instance that have timed out or lost their worker, and applies its stored results. Resolves
+ * with a retry delay, if needed.
+ */
 export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
   const deadline = node.clock.now() + node.requestTimeoutMs;
   const running = (await readEffects(node, register, deadline)).filter(({ claim }) => claim !== undefined);
   const delays = await Promise.all(
     running.map(async (effect) => {
-      const error = await expiryOf(node, effect, deadline);
       try {
-        if (error !== undefined) await endAttempt(node, register, effect, error, deadline);
+        await expire(node, register, effect, deadline);
         return [];
       } catch (thrown) {
         if (thrown instanceof Postponed) return [thrown.retryMs];
@@ -84,6 +87,21 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
     }),
   );
   return delays.flat().length === 0 ? undefined : Math.min(...delays.flat());
+}
+
+async function expire(node: EffectContext, register: string, pending: PendingEffect, deadline: number): Promise<void> {
+  const { result, ...effect } = pending;
+  if (result === undefined) {
+    const error = await expiryOf(node, effect, deadline);
+    if (error !== undefined) await endAttempt(node, register, effect, error, deadline);
+  } else {
+    const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
+    await finish(node, register, { effect, transition: result.transition, input: result.input, isCurrent }, deadline);
+  }
+}
+
+function hasNoResult({ result }: PendingEffect): boolean {
+  return result === undefined;
 }
 
 async function expiryOf(
@@ -122,7 +140,9 @@ async function endAttempt(
   const cause =
     code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
   const result = { effect, transition: effect.onError, input, isCurrent, ...(!effect.onError && { cause }) };
-  const isEnded = await finish(node, register, result, deadline);
+  // An expiry is found again by the next check, and must leave the effect open to a late output until then.
+  const isExpiry = code === timeoutCode || code === lostCode;
+  const isEnded = await (isExpiry ? finish : finishOrStore)(node, register, result, deadline);
   if (isEnded) counts.failed++;
   return isEnded;
 }
@@ -140,6 +160,39 @@ interface Result {
 
 /** `ended`: the effect is no longer pending. `removed`: it had no transition to run. */
 type Finished = Ran | AlarmDue | { readonly kind: "ended" | "removed" };
+
+/**
+ * Applies a worker's result, or stores it in the effect if it must wait. Otherwise the attempt would time out meanwhile,
+ * and the handler would run again.
+ */
+async function finishOrStore(
+  node: EffectContext,
+  register: string,
+  result: Result,
+  deadline: number,
+): Promise<boolean> {
+  try {
+    return await finish(node, register, result, deadline);
+  } catch (error) {
+    const call = callOf(register, result);
+    if (!(error instanceof Postponed) || call === undefined) throw error;
+    const [stored, now] = [{ transition: call.transition, input: call.input }, agreedTime(node)];
+    const isPending = (each: PendingEffect): boolean => each.id === result.effect.id && result.isCurrent(each);
+    const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
+      effects.filter(isPending).map((each) => withResult(each, stored, now));
+    if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
+    // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not.
+    if (error.reason !== "MACHINE_OUTDATED") throw error;
+    const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
+    return await recordFailure(
+      node,
+      register,
+      { kind: "effect", effect: result.effect, result: call },
+      cause,
+      deadline,
+    );
+  }
+}
 
 /** Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if it has ended. */
 async function finish(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {

@@ -1,5 +1,6 @@
 import { type Change, Unready } from "@quorate/replica";
 import { type PendingEffect, parseTag, retagged } from "../transitions/tag.ts";
+import { instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
 
 // Linearizable access to the effects of an instance. Each result also corrects the index.
@@ -18,13 +19,15 @@ export async function readEffects(
 
 /**
  * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns the
- * replacements by their id. Resolves with the replacements that were written.
+ * replacements by their id. Resolves with the replacements that were written. With `mustFit`, nothing is written if the
+ * instance would exceed its size limits.
  */
 export async function updateEffects(
   node: EffectContext,
   register: string,
   update: (effects: readonly PendingEffect[]) => readonly PendingEffect[],
   deadline: number,
+  { mustFit = false }: { readonly mustFit?: boolean } = {},
 ): Promise<readonly PendingEffect[]> {
   const change: Change<{ readonly updated: readonly PendingEffect[]; readonly tag: string | undefined }> = (
     current,
@@ -35,6 +38,12 @@ export async function updateEffects(
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
     const write = retagged(current, { ...tag, effects });
+    const { valueBytesMax } = node;
+    const excess =
+      mustFit &&
+      (workExcess({ ...tag, effects }, valueBytesMax) ??
+        sizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax));
+    if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };
   };
   const record = node.effects.observe(register);

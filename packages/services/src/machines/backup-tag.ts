@@ -47,6 +47,7 @@ const message: Shape = {
   by: optional(text),
   effect: optional(["the name and id of an effect", (value) => problemIn(value, source, "") === undefined]),
 };
+const result: Shape = { transition: name, input: optional(json) };
 const effect: Shape = {
   name: text,
   id: token,
@@ -66,6 +67,7 @@ const effect: Shape = {
   by: optional(text),
   claim: optional(text),
   error: optional(text),
+  result: optional(["a transition and its input", (value) => problemIn(value, result, "") === undefined]),
 };
 const whole: Shape = {
   version: optional(["a positive integer", (value) => Number.isSafeInteger(value) && (value as number) >= 1]),

@@ -57,6 +57,15 @@ export interface PendingEffect extends StartedEffect, Origin {
   readonly claim?: string;
   /** The error of the last failed attempt. */
   readonly error?: string;
+  /** Set if the effect has finished, but its result could not be applied yet. `at` is then the time of the result. */
+  readonly result?: StoredResult;
+}
+
+/** The call of an effect's `onDone` or `onError` transition. */
+export interface StoredResult {
+  readonly transition: string;
+  /** JSON. */
+  readonly input?: string | undefined;
 }
 
 const emptyTag: Tag = {};
