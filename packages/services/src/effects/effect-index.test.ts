@@ -8,7 +8,7 @@ function indexOf() {
   const [clock, workCounters] = [new MovedClock(), { effectsPending: 0 }];
   const index = new EffectIndex({ clock, random: realRandom, workCounters, leaseExpiry: { tracks: () => true } });
   const store = (id: string, isOwn = true): void => {
-    const tag = JSON.stringify({ effects: [{ id, type: "mail", attempt: 0, at: 0 }] });
+    const tag = JSON.stringify({ effects: [{ id, name: id, type: "mail", attempt: 0, at: 0 }] });
     index.stored(`machine/job/${id}`, { tag }, isOwn);
   };
   const take = (rights: Rights, count: number): string[] =>
