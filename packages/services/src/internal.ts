@@ -59,5 +59,5 @@ export type { RelayedRequest } from "./relay/relay.ts";
 export { type Retirement, askAboutRetirement } from "./relay/retirement.ts";
 export { viewOf } from "./relay/view.ts";
 export { type Tag, parseTag } from "./transitions/tag.ts";
-export { machinePrefix } from "./alarms/fire.ts";
+export { machinePrefix } from "./base/instance-register.ts";
 export { randomUuid } from "./base/random.ts";

@@ -1,9 +1,10 @@
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { agreedTime } from "../base/agreed-time.ts";
+import { machinePrefix } from "../base/instance-register.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
-import { fireAlarm, isPostponed, machinePrefix } from "./fire.ts";
+import { fireAlarm, isPostponed } from "./fire.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
 /** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */

@@ -1,5 +1,6 @@
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
 import { agreedTime } from "../base/agreed-time.ts";
+import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { readRegister } from "../kv/kv.ts";
@@ -9,8 +10,6 @@ import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type PreparedCall, elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
 import { type NamedAlarm, isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-
-export const machinePrefix = "machine/";
 
 /** The retry delay for an alarm whose messages or effects do not fit into its instance yet. */
 const fullMs = 1_000;
@@ -58,10 +57,10 @@ export async function fireAlarm(
   register: string,
   alarm: NamedAlarm,
 ): Promise<number | undefined> {
-  const [machine = "", ...rest] = register.slice(machinePrefix.length).split("/");
+  const { machine, id } = instanceOf(register);
   if (!node.machines.has(machine)) return elsewhereMs;
   const deadline = node.clock.now() + node.requestTimeoutMs;
-  const instance = { machine, id: rest.join("/"), register, deadline, keepsFailures: allowsWork(node) };
+  const instance = { machine, id, register, deadline, keepsFailures: allowsWork(node) };
   const { retryMs, left } = await fire(node, instance, alarm, await callOf(node, instance, alarm));
   const now = agreedTime(node);
   // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.

@@ -1,4 +1,5 @@
 import { ServiceError } from "../base/error.ts";
+import { machinePrefix } from "../base/instance-register.ts";
 import {
   type MemberToken,
   type Role,
@@ -199,7 +200,7 @@ function checkedGrant({ right, on, isPrefix }: Grant): Grant {
     new ServiceError("INVALID_ARGUMENT", detail, { field: "permission" });
   if (!rightNames.includes(right))
     throw invalid(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
-  const isPlace = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === "machine/"));
+  const isPlace = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
   if (!isPlace || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
     throw invalid(
       `permission must apply to kv/KEY, machine/NAME/ID or a prefix of these (at most 2048 bytes), got ${JSON.stringify(on.slice(0, 80))}`,

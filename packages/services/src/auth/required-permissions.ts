@@ -1,3 +1,4 @@
+import { instancePrefix, instanceRegister } from "../base/instance-register.ts";
 import type { RequiredPermission, Right } from "./rights.ts";
 
 // Constructors for the permissions that operations require. Pure.
@@ -17,7 +18,7 @@ export function keyPermission(right: Right, key: string): RequiredPermission {
 }
 
 export function machinePermission(right: Right, machine: string, id: string): RequiredPermission {
-  return { kind: "each", wanted: [{ right, on: `machine/${machine}/${id}` }] };
+  return { kind: "each", wanted: [{ right, on: instanceRegister(machine, id) }] };
 }
 
 /** Read permission on any part of a prefix of keys or instances. The response omits the unreadable part. */
@@ -25,6 +26,6 @@ export function rangePermission(machine: string | undefined, prefix: string): Re
   return {
     kind: "some",
     right: "read",
-    within: machine === undefined ? `kv/${prefix}` : `machine/${machine}/${prefix}`,
+    within: machine === undefined ? `kv/${prefix}` : instancePrefix(machine) + prefix,
   };
 }

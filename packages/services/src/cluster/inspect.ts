@@ -2,6 +2,7 @@ import type { Member, StoredRegister as WireRegister } from "@quorate/protos/cod
 import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
+import { instanceRegister, machinePrefix } from "../base/instance-register.ts";
 import { parseTag } from "../transitions/tag.ts";
 import { wireMembers, knownMembership } from "./header.ts";
 import { invalid } from "../base/error.ts";
@@ -58,7 +59,7 @@ function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
   const { hold, note, tag, ...others } = register;
   const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
   // A machine's tag holds its alarms, and a key's own TTL lease cannot be revoked.
-  const isOpen = register.key.startsWith("machine/") || tag?.startsWith("~") === true;
+  const isOpen = register.key.startsWith(machinePrefix) || tag?.startsWith("~") === true;
   return {
     ...others,
     ...(tag !== undefined && isOpen && { tag }),
@@ -72,7 +73,7 @@ function registerNamed({ key, machine, id }: Subject): string {
   if (key !== "") throw invalid("key", "specify either a key or a state machine, not both");
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
-  return `machine/${machine}/${id}`;
+  return instanceRegister(machine, id);
 }
 
 function registerShown(register: StoredRegister, isMachine: boolean, withValue: boolean): WireRegister {

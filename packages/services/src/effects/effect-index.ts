@@ -1,10 +1,11 @@
 import type { Clock, Current, Random } from "@quorate/replica";
+import { instanceOf } from "../base/instance-register.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import type { WorkCounters } from "../base/work-counters.ts";
 import type { LeaseExpiry } from "../leases/expiry.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
 import { backoffLeftMs, claimable, isSuspect, workerOf } from "./attempts.ts";
-import { instanceOf, workerPrefix } from "./names.ts";
+import { workerPrefix } from "./worker-prefix.ts";
 import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
 

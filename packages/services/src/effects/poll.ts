@@ -1,11 +1,11 @@
 import { allow } from "../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../auth/rights.ts";
 import { agreedTime } from "../base/agreed-time.ts";
+import { instancePrefix } from "../base/instance-register.ts";
 import { randomId } from "../base/random.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import { backoffLeftMs, claimOf, claimable, claimed, isSuspect, released, suspectMark, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
-import { prefixOf } from "./names.ts";
 import type { ReadyQueue } from "./ready-queues.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import type { WaitingPoll } from "./waiting-polls.ts";
@@ -49,7 +49,7 @@ const clockMarginMs = 20;
  * because a result calls an internal transition with an input that the worker chooses (R34).
  */
 export function workerPermission(machine: string): RequiredPermission {
-  return { kind: "some", right: "write", within: prefixOf(machine) };
+  return { kind: "some", right: "write", within: instancePrefix(machine) };
 }
 
 /** Waits until it has claimed effects, a claim of the worker has ended, or the time is up. */

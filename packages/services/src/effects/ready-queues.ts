@@ -2,7 +2,7 @@ import type { Clock } from "@quorate/replica";
 import type { Rights } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
 import { Heap, type HeapItem } from "../base/heap.ts";
-import { prefixOf } from "./names.ts";
+import { instancePrefix } from "../base/instance-register.ts";
 
 /** An instance that has a claimable effect of one type. */
 export interface Offer {
@@ -41,7 +41,7 @@ const takenMs = 1_000;
 
 /** Suspect effects have their own topic, so that they do not block the others while a worker may not take them. */
 export function topicOf(machine: string, type: string, isSuspect: boolean): string {
-  return (isSuspect ? "suspect " : "") + prefixOf(machine) + type;
+  return (isSuspect ? "suspect " : "") + instancePrefix(machine) + type;
 }
 
 /**
@@ -87,7 +87,7 @@ export class ReadyQueues {
   /** The queues from which a worker with these permissions takes effects of these types. */
   queuesFor(machine: string, types: readonly string[], rights: Rights, isSuspect = false): ReadyQueue[] {
     this.#sweep();
-    const scope = JSON.stringify(rights.within("write", prefixOf(machine)));
+    const scope = JSON.stringify(rights.within("write", instancePrefix(machine)));
     return types.map((type) => {
       const topic = topicOf(machine, type, isSuspect);
       const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, rights);

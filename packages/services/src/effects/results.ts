@@ -3,6 +3,7 @@ import { type Change, type Current, Unready } from "@quorate/replica";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
+import { instanceOf } from "../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { rejected } from "../machines/execute.ts";
@@ -12,7 +13,6 @@ import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../
 import type { Ran } from "../transitions/transition-result.ts";
 import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
-import { instanceOf } from "./names.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import { isWorkerAlive } from "./worker-lease.ts";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { encoded } from "../leases/content.ts";
 import { checkLeaseLimit } from "../leases/countdown-limit.ts";
 import type { EffectContext } from "./context.ts";
-import { workerPrefix } from "./names.ts";
+import { workerPrefix } from "./worker-prefix.ts";
 
 /** The lease on which the claims of a worker depend (R34). An idle worker has none. */
 export interface WorkerLease {

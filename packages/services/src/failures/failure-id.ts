@@ -1,3 +1,4 @@
+import { instanceRegister, machinePrefix } from "../base/instance-register.ts";
 import { type WorkKind, workKinds } from "../base/work-counters.ts";
 
 // A failure is stored in the register `failure/MACHINE/ID/KIND-SLOT`. Its id is `MACHINE/ID/KIND-SLOT.NONCE`, so that a
@@ -22,7 +23,7 @@ export interface FailurePlace {
 
 /** The register of a failure of the instance with this register. */
 export function failureRegister(instance: string, kind: WorkKind, slot: string): string {
-  return `${failurePrefix}${instance.slice("machine/".length)}/${kind}-${slot}`;
+  return `${failurePrefix}${instance.slice(machinePrefix.length)}/${kind}-${slot}`;
 }
 
 /** Parses the name of a failure's register; undefined if it is malformed. */
@@ -30,7 +31,7 @@ export function placeOf(register: string): FailurePlace | undefined {
   const [, machine, id, name] = /^failure\/([^/]+)\/(.+)\/([a-z]+)-[0-9a-z]{1,32}$/s.exec(register) ?? [];
   const kind = workKinds.find((each) => each === name);
   if (machine === undefined || id === undefined || kind === undefined) return undefined;
-  return { machine, id, kind, register, instance: `machine/${machine}/${id}` };
+  return { machine, id, kind, register, instance: instanceRegister(machine, id) };
 }
 
 /** The id by which clients name a failure. */

@@ -2,6 +2,7 @@ import { compareKeys, keyAfter, withPrefix } from "@quorate/replica";
 import type { Rights } from "../auth/rights.ts";
 import { keyBytesMax } from "../base/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
+import { instancePrefix, machinePrefix } from "../base/instance-register.ts";
 import { workKinds } from "../base/work-counters.ts";
 import { checkText, shown } from "../kv/kv.ts";
 import type { Page } from "../kv/list.ts";
@@ -107,8 +108,8 @@ async function scan(
 function prefixesOf(rights: Rights, { machine, id, kind }: FailureQuery): readonly string[] {
   if (id !== "") return [`${failurePrefix}${machine}/${id}/${kind}`];
   const prefixes = rights
-    .within("read", machine === "" ? "machine/" : `machine/${machine}/`)
-    .map(({ on, isPrefix }) => `${failurePrefix}${on.slice("machine/".length)}${isPrefix ? "" : "/"}`);
+    .within("read", machine === "" ? machinePrefix : instancePrefix(machine))
+    .map(({ on, isPrefix }) => `${failurePrefix}${on.slice(machinePrefix.length)}${isPrefix ? "" : "/"}`);
   const disjoint: string[] = [];
   for (const prefix of prefixes.toSorted(compareKeys)) {
     const last = disjoint.at(-1);

@@ -2,6 +2,7 @@ import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorat
 import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
 import { unreachable } from "@quorate/synod";
+import { instanceRegister } from "../base/instance-register.ts";
 import { type NamedAlarm, versionIn, withState } from "../transitions/tag.ts";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
@@ -224,5 +225,5 @@ export function machineNamed(node: MachineContext, name: string): HostedMachine 
 /** The register of an instance. */
 export function registerOf(machine: HostedMachine, id: string): string {
   checkText("id", id, keyBytesMax);
-  return `machine/${machine.name}/${id}`;
+  return instanceRegister(machine.name, id);
 }

@@ -1,4 +1,5 @@
 import { decodeState } from "@quorate/machine";
+import { instancePrefix } from "../base/instance-register.ts";
 import { type Page, type PageQuery, listPage } from "../kv/list.ts";
 import { machineNamed, presentPayload } from "./execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -19,7 +20,7 @@ export function listStates(
   deadline: number,
 ): Promise<Page<StateEntry>> {
   const machine = machineNamed(node, name);
-  const room = `machine/${name}/`;
+  const room = instancePrefix(name);
   return listPage(node, { ...query, keysOnly: false, room }, deadline, (entries) =>
     Promise.all(
       entries

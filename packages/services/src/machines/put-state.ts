@@ -3,6 +3,7 @@ import type { Change } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
 import { keyBytesMax } from "../base/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
+import { instanceRegister } from "../base/instance-register.ts";
 import { checkText, checkedValue } from "../kv/kv.ts";
 import { allowsWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -45,7 +46,7 @@ export async function putState(
     if (excess !== undefined) return { kind: "keep", output: { kind: "full", excess } };
     return { ...retagged(entry, tag), output: { kind: "written" } };
   };
-  const { output, ...applied } = await node.replica().change(`machine/${machine}/${id}`, change, deadline);
+  const { output, ...applied } = await node.replica().change(instanceRegister(machine, id), change, deadline);
   if (output.kind === "full") {
     throw new ServiceError(
       "OVERLOADED",
@@ -82,7 +83,7 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   if (actor === undefined || rights?.isAdministrator === true) return tag;
   // The caller could otherwise forge a message that calls an internal transition of any instance that it may execute.
   const wanted = (tag.outbox ?? []).map(
-    ({ machine, id }) => ({ right: "admin", on: `machine/${machine}/${id}` }) as const,
+    ({ machine, id }) => ({ right: "admin", on: instanceRegister(machine, id) }) as const,
   );
   if (wanted.length > 0) allow(node, "putState", { kind: "each", wanted });
   return attributedTo(tag, actor);

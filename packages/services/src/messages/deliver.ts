@@ -1,6 +1,7 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
 import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
+import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -97,7 +98,7 @@ export class BatchDelivery {
     const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
     const all = route.messages ?? nextOf((await outbox)?.filter(isOnRoute) ?? []).messages;
     const messages = route.isAlone ? all.slice(0, 1) : all;
-    const origin = { sender: route.sender.split("/")[1] ?? "", from: "a message" };
+    const origin = { sender: instanceOf(route.sender).machine, from: "a message" };
     const calls = await Promise.all(
       messages.map((message) => prepareCall(this.#node, { ...message, ...origin }, this.#deadline)),
     );

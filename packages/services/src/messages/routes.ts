@@ -1,3 +1,4 @@
+import { instanceRegister } from "../base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
 // The undelivered messages that this node knows of, by sender and receiver. They are hints only. Pure.
@@ -12,7 +13,7 @@ const cachedBytesMax = 32 * 1024 * 1024;
 
 /** The register of a message's receiver. */
 export function receiverOf({ machine, id }: PendingMessage): string {
-  return `machine/${machine}/${id}`;
+  return instanceRegister(machine, id);
 }
 
 /** The messages that the next delivery of a route takes, and their approximate size. */

@@ -1,6 +1,7 @@
 import { type Change, Unready } from "@quorate/replica";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
+import { instanceRegister } from "../base/instance-register.ts";
 import type { MachineContext } from "./context.ts";
 import { stepOf } from "./job.ts";
 import type { EffectSource } from "./tag.ts";
@@ -52,7 +53,7 @@ export type PreparedCall =
 /** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
 export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
   const { machine: name, id, transition, by, effect } = call;
-  const register = `machine/${name}/${id}`;
+  const register = instanceRegister(name, id);
   if (by !== undefined && !(await node.access.mayExecute(by, register))) {
     const from = call.from ?? (effect === undefined ? "an alarm or message" : "an effect");
     node.access.audit.refused({ user: by, from, call: transition, on: register }, "PERMISSION_DENIED");

@@ -1,5 +1,6 @@
 import type { Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
+import { machinePrefix } from "../base/instance-register.ts";
 
 /** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
 export interface Tag {
@@ -134,7 +135,7 @@ export function withState<Stored extends Pick<Current, "payload">>(current: Stor
 
 /** Like {@link withState}, for a register that may also be a key, whose value can be empty. */
 export function visibleContent(register: string, current: Current | undefined): Current | undefined {
-  return register.startsWith("machine/") ? withState(current) : current;
+  return register.startsWith(machinePrefix) ? withState(current) : current;
 }
 
 /** A decision for the register of an instance, without its output. */

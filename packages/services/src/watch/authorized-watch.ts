@@ -1,3 +1,4 @@
+import { instancePrefix } from "../base/instance-register.ts";
 import {
   type WatchNotification,
   type WatchRequest,
@@ -129,7 +130,7 @@ class BoundWatch implements Subscription {
 
   get #room(): string {
     const { machine } = this.#request;
-    return machine === undefined ? "kv/" : `machine/${machine}/`;
+    return machine === undefined ? "kv/" : instancePrefix(machine);
   }
 
   #required(): RequiredPermission {

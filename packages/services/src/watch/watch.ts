@@ -1,6 +1,7 @@
 import { decodeState } from "@quorate/machine";
 import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
+import { instancePrefix } from "../base/instance-register.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { checkText } from "../kv/kv.ts";
 import { machineNamed, presentPayload } from "../machines/execute.ts";
@@ -59,7 +60,7 @@ export interface Subscription {
 /** Starts a watch without permission checks, and converts its registers to keys and states. Throws a ServiceError. */
 export function beginWatch(node: WatchContext, request: WatchRequest): Subscription {
   const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
-  const room = machine === undefined ? "kv/" : `machine/${machine.name}/`;
+  const room = machine === undefined ? "kv/" : instancePrefix(machine.name);
   const range = rangeOf(room, request, machine === undefined ? "key" : "id");
   const { keysOnly, after } = request;
   if (after !== "") checkText("after", after, keyBytesMax);

@@ -3,7 +3,7 @@ import { cutText } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../auth/required-permissions.ts";
 import { invalid } from "../../base/error.ts";
-import { instanceOf } from "../../effects/names.ts";
+import { instanceOf } from "../../base/instance-register.ts";
 import { type Claimed, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
 import { completeEffect, failEffect } from "../../effects/results.ts";
 import { workerKey } from "../../effects/worker-lease.ts";

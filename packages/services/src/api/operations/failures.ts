@@ -1,5 +1,6 @@
 import { anyUser, machinePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission, Right } from "../../auth/rights.ts";
+import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
 import type { WorkKind } from "../../base/work-counters.ts";
 import type { FailedWork } from "../../failures/content.ts";
 import { parseFailureId } from "../../failures/failure-id.ts";
@@ -32,7 +33,7 @@ export const listFailures: Operation<FailureQuery, { failures: readonly WireFail
   permission: ({ machine, id }) =>
     machine !== "" && id !== ""
       ? machinePermission("read", machine, id)
-      : { kind: "some", right: "read", within: machine === "" ? "machine/" : `machine/${machine}/` },
+      : { kind: "some", right: "read", within: machine === "" ? machinePrefix : instancePrefix(machine) },
   async run(context, query, { deadline }) {
     const { entries, next = "" } = await list(context, query, deadline);
     return { failures: entries.map(wireFailure), next };
