@@ -7,16 +7,14 @@ import { readRegister } from "../kv/kv.ts";
 import { allowsWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
-import { type PreparedCall, elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
+import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
+import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
 import { type NamedAlarm, isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 
-/** The retry delay for an alarm whose messages or effects do not fit into its instance yet. */
-const fullMs = 1_000;
-
 /** Whether an alarm with this retry delay may wait for a long time, so that operations must not wait for it. */
 export function isPostponed(retryMs: number | undefined): boolean {
-  return retryMs === elsewhereMs || retryMs === fullMs;
+  return retryMs === outdatedRetryMs || retryMs === fullRetryMs;
 }
 
 /** An instance of a machine that runs on this node, and the deadline for firing its alarms. */
@@ -58,7 +56,7 @@ export async function fireAlarm(
   alarm: NamedAlarm,
 ): Promise<number | undefined> {
   const { machine, id } = instanceOf(register);
-  if (!node.machines.has(machine)) return elsewhereMs;
+  if (!node.machines.has(machine)) return outdatedRetryMs;
   const deadline = node.clock.now() + node.requestTimeoutMs;
   const instance = { machine, id, register, deadline, keepsFailures: allowsWork(node) };
   const { retryMs, left } = await fire(node, instance, alarm, await callOf(node, instance, alarm));
@@ -94,7 +92,7 @@ async function fire(
   const change = firing(alarm, call, keepsFailures);
   const { output } = await node.replica().change(register, inBatch(change, batch, index), deadline);
   const { ran, cause, left, isHeld = false } = output;
-  if (ran !== undefined && "isOutdated" in ran && ran.isLevel !== true) return { retryMs: elsewhereMs, left: [] };
+  if (ran !== undefined && "isOutdated" in ran && ran.isLevel !== true) return { retryMs: outdatedRetryMs, left: [] };
   if (cause === undefined) return { retryMs: ran && retryMsOf(ran), left, isHeld };
   const place = { machine, id, transition: alarm.transition };
   // The runner has already logged a transition that it killed.
@@ -107,13 +105,6 @@ async function fire(
     node.log.error({ ...place, alarm: alarm.name }, message);
   }
   return { retryMs: undefined, left };
-}
-
-/** The retry delay if the alarm stays set: the transition was not attempted, needs an update, or does not fit yet. */
-function retryMsOf(ran: Ran): number | undefined {
-  if ("isOutdated" in ran) return elsewhereMs;
-  if ("isFull" in ran) return fullMs;
-  return "isUntried" in ran && ran.isUntried ? untriedMs : undefined;
 }
 
 interface Made {

@@ -8,7 +8,8 @@ import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { rejected } from "../machines/execute.ts";
 import { type AlarmDue, dueAlarmOf } from "../transitions/due-alarm.ts";
-import { elsewhereMs, prepareCall, untriedMs, updateMsMax } from "../transitions/internal-call.ts";
+import { prepareCall } from "../transitions/internal-call.ts";
+import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
@@ -25,15 +26,13 @@ export interface AttemptError extends Omit<EffectError, "attempts"> {
 /** The code of an attempt that exceeded its `timeoutMs`. */
 const timeoutCode = "EFFECT_TIMEOUT";
 const lostCode = "WORKER_LOST";
-/** The retry delay for a result that does not fit in its instance. */
-const fullMs = 1_000;
 
 /** The result cannot be applied yet, and the effect stays pending. */
 class Postponed extends ServiceError {
   readonly retryMs: number;
 
   constructor(retryMs: number, why: string) {
-    const reason = retryMs === elsewhereMs ? "MACHINE_OUTDATED" : "OVERLOADED";
+    const reason = retryMs === outdatedRetryMs ? "MACHINE_OUTDATED" : "OVERLOADED";
     super(reason, `the result of the effect cannot be applied yet: ${why}`);
     this.retryMs = retryMs;
   }
@@ -227,13 +226,13 @@ function callOf(register: string, { effect, transition, input }: Result): Pendin
 
 /** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */
 function causeOf(node: EffectContext, call: PendingMessage, ran: Extract<Ran, { kind: "rejected" }>): FailureCause {
-  if ("isOutdated" in ran) throw new Postponed(elsewhereMs, ran.message);
+  if ("isOutdated" in ran) throw new Postponed(outdatedRetryMs, ran.message);
   if ("isFull" in ran) {
     // The instance may be full of effects whose results all wait for space.
-    if (agreedTime(node) < call.at + updateMsMax) throw new Postponed(fullMs, ran.message);
+    if (agreedTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, ran.message);
     return { reason: "OVERLOADED", message: ran.message };
   }
-  if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedMs, ran.message);
+  if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedRetryMs, ran.message);
   const { machine, id, transition } = call;
   const { reason, message } = rejected(node, { machine, id, transition }, ran);
   return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };

@@ -1,6 +1,7 @@
 import { type Change, type Contents, type Current, type Decision, type Resolution, Unready } from "@quorate/replica";
 import type { DueBy } from "../alarms/catch-up.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
+import { retryMsOf } from "../transitions/retry-delays.ts";
 import { type NamedAlarm, type PendingMessage, parseTag, withState } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { InstanceDraft } from "./instance-draft.ts";
@@ -158,7 +159,7 @@ async function receive(
       decision = change(draft.current);
     }
     const ran = decision.output;
-    if (ran.kind === "rejected" && isPermanent(ran)) {
+    if (ran.kind === "rejected" && retryMsOf(ran) === undefined) {
       if (earlier?.kind === "rejected") earlier.rejected.push({ message, ran });
       else obstacles.set(delivery, { kind: "rejected", rejected: [{ message, ran }] });
     } else if (earlier === undefined) {
@@ -178,10 +179,6 @@ function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decis
   if ("isFull" in ran) return { kind: "full", message, isOutboxFull: draft.isOutboxFull };
   const own = delivery.sender === delivery.receiver ? message : undefined;
   return draft.apply(decision, own, delivery.mayOverfill) ? undefined : { kind: "full", message, isOutboxFull: true };
-}
-
-function isPermanent(ran: Ran): boolean {
-  return !("isOutdated" in ran || "isFull" in ran || ("isUntried" in ran && ran.isUntried));
 }
 
 /**

@@ -5,7 +5,8 @@ import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { elsewhereMs, prepareCall, untriedMs } from "../transitions/internal-call.ts";
+import { prepareCall } from "../transitions/internal-call.ts";
+import { outdatedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
 import { type PendingMessage, parseTag } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { type Applied, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
@@ -176,7 +177,11 @@ export class BatchDelivery {
         } else if (obstacle.kind === "alarm") due.push(delivery);
         else if (obstacle.kind === "rejected") void this.#fail(route, this.#causesOf(obstacle.rejected));
         else if (obstacle.kind === "full") this.#settle([route], obstacle);
-        else this.#settle([route], { kind: "later", retryMs: obstacle.kind === "untried" ? untriedMs : elsewhereMs });
+        else
+          this.#settle([route], {
+            kind: "later",
+            retryMs: obstacle.kind === "untried" ? untriedRetryMs : outdatedRetryMs,
+          });
       }
       if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
       if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);

@@ -4,15 +4,9 @@ import { ServiceError } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
 import type { MachineContext } from "./context.ts";
 import { stepOf } from "./job.ts";
+import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
 import type { Ran } from "./transition-result.ts";
-
-/** The retry delay for a transition that was not attempted because similar ones had to be killed. */
-export const untriedMs = 3_000;
-/** The retry delay for a call that only another node may have the code for. */
-export const elsewhereMs = 10_000;
-/** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */
-export const updateMsMax: number = 60 * 60_000;
 
 /** A transition that an alarm, a message or the result of an effect calls. It may be internal. */
 export interface InternalCall {
@@ -66,7 +60,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
     // either cannot tell that the machine was removed, however old the call is.
     return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
-      ? { kind: "later", retryMs: elsewhereMs }
+      ? { kind: "later", retryMs: outdatedRetryMs }
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
@@ -78,7 +72,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     return { kind: "ready", change: bounded(machine.change(id, step, node), node.valueBytesMax) };
   }
   if (check.kind === "rejected") {
-    if (check.isUntried) return { kind: "later", retryMs: untriedMs };
+    if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
     return { kind: "failed", reason: "TRANSITION_FAILED", message: `${name}.${transition} failed: ${check.message}` };
   }
   return unlessElsewhere(
@@ -116,12 +110,12 @@ function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
 function unlessElsewhere(node: MachineContext, call: InternalCall, failure: PreparedCall): PreparedCall {
   const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === call.code);
   return !hasCode && node.isSoleCode !== true && isRollingOut(node, call)
-    ? { kind: "later", retryMs: elsewhereMs }
+    ? { kind: "later", retryMs: outdatedRetryMs }
     : failure;
 }
 
 function isRollingOut(node: MachineContext, { at }: InternalCall): boolean {
-  return agreedTime(node) < at + updateMsMax;
+  return agreedTime(node) < at + rolloutMsMax;
 }
 
 function tooBusy(): ServiceError {
