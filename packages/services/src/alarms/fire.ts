@@ -89,7 +89,7 @@ async function fire(
   if (call.kind === "later") {
     return { retryMs: call.retryMs, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
   }
-  const change = firing(alarm, call, keepsFailures);
+  const change = fireChange(alarm, call, keepsFailures);
   const { output } = await node.replica().change(register, inBatch(change, batch, index), deadline);
   const { ran, cause, left, isHeld = false } = output;
   if (ran !== undefined && "isOutdated" in ran && ran.isLevel !== true) return { retryMs: outdatedRetryMs, left: [] };
@@ -107,7 +107,8 @@ async function fire(
   return { retryMs: undefined, left };
 }
 
-interface Made {
+/** The output of the change that fires an alarm. */
+interface Firing {
   readonly ran?: Ran | undefined;
   /** Set if the alarm failed. */
   readonly cause?: FailureCause | undefined;
@@ -115,34 +116,34 @@ interface Made {
   readonly isHeld?: true;
 }
 
-function firing(
+function fireChange(
   alarm: NamedAlarm,
   call: Exclude<PreparedCall, { kind: "later" }>,
   keepsFailures: boolean,
-): Change<Made> {
+): Change<Firing> {
   const change = call.kind === "ready" ? call.change : undefined;
   return (current) => {
-    if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Made>;
+    if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Firing>;
     const cleared = withoutAlarm(current?.tag, alarm.name, alarm);
-    if (current === undefined || cleared === undefined) return keeping(current, {});
+    if (current === undefined || cleared === undefined) return unchanged(current, {});
     const { payload, revision, version } = current;
     const decision = change?.({ payload, revision, version, tag: cleared.tag });
     if (decision instanceof Unready) return decision as Unready<never>;
     const ran = decision?.output;
     if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsInOrder(decision.tag) } };
     if (decision?.kind === "delete") return { kind: "delete", output: { ran, left: [] } };
-    if (ran !== undefined && retryMsOf(ran) !== undefined) return keeping(current, { ran });
+    if (ran !== undefined && retryMsOf(ran) !== undefined) return unchanged(current, { ran });
     const cause = call.kind === "failed" ? call : ran?.kind === "rejected" ? causeOf(ran) : undefined;
     // The transaction that stores the failure clears the alarm (R35).
-    if (cause !== undefined && keepsFailures) return keeping(current, { ran, cause });
+    if (cause !== undefined && keepsFailures) return unchanged(current, { ran, cause });
     return { kind: "write", payload, tag: cleared.tag, output: { ran, cause, left: alarmsInOrder(cleared.tag) } };
   };
 }
 
-function inBatch(change: Change<Made>, batch: Batch, index: number): Change<Made> {
+function inBatch(change: Change<Firing>, batch: Batch, index: number): Change<Firing> {
   return (current) => {
     if (current instanceof Unready) return change(current);
-    if (index > batch.failedIndex) return keeping(current, { isHeld: true });
+    if (index > batch.failedIndex) return unchanged(current, { isHeld: true });
     const decision = change(current);
     if (decision.kind === "keep" && !(decision instanceof Unready) && decision.output.cause !== undefined) {
       batch.failedIndex = index;
@@ -151,6 +152,6 @@ function inBatch(change: Change<Made>, batch: Batch, index: number): Change<Made
   };
 }
 
-function keeping(current: Current | undefined, made: Omit<Made, "left">): Decision<Made> {
-  return { kind: "keep", output: { ...made, left: alarmsInOrder(current?.tag) } };
+function unchanged(current: Current | undefined, firing: Omit<Firing, "left">): Decision<Firing> {
+  return { kind: "keep", output: { ...firing, left: alarmsInOrder(current?.tag) } };
 }

@@ -10,7 +10,7 @@ export const failurePrefix = "failure/";
 /** Fits the longest machine name and instance id, and is within the size limit of a register's name. */
 export const failureIdBytesMax = 1_700;
 
-/** What the name of a failure's register tells. */
+/** The parts of the name of a failure's register. */
 export interface FailurePlace {
   readonly machine: string;
   readonly id: string;

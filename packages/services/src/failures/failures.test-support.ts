@@ -1,11 +1,10 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
+import { z } from "zod";
 import type { RequestContext } from "../assembly/services.ts";
 import { execute, readState } from "../machines/execute.ts";
 import { pendingWork } from "../machines/pending-work.ts";
 import { type FailureQuery, listFailures } from "./list.ts";
 import { discardFailure, retryFailure } from "./resolve.ts";
-
-const anything = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
 
 /** A machine whose state is the list of notes that it has taken. It accepts `gated` only after the note "open". */
 export const job: AnyMachine = defineMachine({
@@ -14,12 +13,12 @@ export const job: AnyMachine = defineMachine({
   transitions: {
     /** Returns its input as the result. */
     do: {
-      input: anything,
+      input: z.unknown(),
       apply: (state, result) => ({ state, ...(result as object) }),
     },
-    note: { input: anything, apply: (state, note) => ({ state: [...state, note] }) },
+    note: { input: z.unknown(), apply: (state, note) => ({ state: [...state, note] }) },
     gated: {
-      input: anything,
+      input: z.unknown(),
       apply: (state, note) => (state.includes("open") ? { state: [...state, note] } : reject("CLOSED")),
     },
     double: { apply: (state) => ({ state: [...state, ...state] }) },

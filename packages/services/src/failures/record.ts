@@ -198,7 +198,7 @@ function without(tag: Tag, work: FailedWork): Tag | undefined {
     const outbox = tag.outbox?.filter(({ key }) => key !== work.message.key) ?? [];
     return outbox.length < (tag.outbox?.length ?? 0) ? { ...tag, outbox } : undefined;
   }
-  // A retry keeps the id but not the time, so a late verdict on the earlier run does not remove it.
+  // A retry keeps the id but not the time, so a delayed failure of the earlier run does not remove it.
   const { id, attempt, at } = work.effect;
   const effects = tag.effects?.filter((each) => each.id !== id || each.attempt !== attempt || each.at !== at) ?? [];
   return effects.length < (tag.effects?.length ?? 0) ? { ...tag, effects } : undefined;

@@ -172,7 +172,7 @@ export async function presentPayload(
   id: string,
   current: Pick<Current, "payload" | "tag"> | undefined,
 ): Promise<Uint8Array | undefined> {
-  // A watch holds its machine for long, and `quorate dev` may replace the code meanwhile.
+  // A watch keeps its machine for its whole lifetime, and `quorate dev` may replace the code meanwhile.
   const machine = node.machines.get(held.name) ?? held;
   const version = versionIn(current?.tag);
   if (current === undefined || version === machine.version) return current?.payload;

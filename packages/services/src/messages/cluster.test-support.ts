@@ -1,5 +1,6 @@
 import { type AnyMachine, defineMachine, reject, runTransition } from "@quorate/machine";
 import { expect, onTestFinished, vi } from "vitest";
+import { z } from "zod";
 import type { ServicesOptions } from "../assembly/services.ts";
 import { silentLog } from "../testing/platform.test-support.ts";
 import { type StoredFailure, decodeFailure } from "../failures/content.ts";
@@ -24,8 +25,6 @@ export interface Script {
   readonly forward?: readonly [hops: number, ...ids: string[]];
 }
 
-const anything = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
-
 const call = (id: string, input: Script) => ({ machine: "actor", id, transition: "run", input });
 
 /** A machine that does what its input says. Its state is the list of notes. */
@@ -34,7 +33,7 @@ export const actor: AnyMachine = defineMachine({
   initial: [] as string[],
   transitions: {
     run: {
-      input: anything,
+      input: z.unknown(),
       apply: (state, input, { id }) => {
         const script = input as Script;
         if (script.reject !== undefined) reject(script.reject);

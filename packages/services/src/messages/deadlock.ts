@@ -3,7 +3,7 @@ import type { Route } from "./routes.ts";
 /** The maximum number of instances that one search visits. */
 const visitsMax = 10_000;
 
-/** The routes that wait for room in their receiver, as a wait-for graph between instances. Pure. */
+/** The routes that wait for space in their receiver, as a wait-for graph between instances. Pure. */
 export class BlockedRoutes {
   readonly #receivers = new Map<string, Set<string>>();
 
@@ -16,7 +16,7 @@ export class BlockedRoutes {
     if (receivers?.delete(receiver) === true && receivers.size === 0) this.#receivers.delete(sender);
   }
 
-  /** Whether the receiver waits, directly or through other instances, for room in the sender. */
+  /** Whether the receiver waits, directly or through other instances, for space in the sender. */
   isDeadlocked({ sender, receiver }: Route): boolean {
     // The iteration also visits the instances that are added during it.
     const reached = new Set([receiver]);

@@ -21,7 +21,7 @@ export type Outcome =
   /** No obstacle remains. */
   | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
   | { readonly kind: "later"; readonly retryMs: number }
-  /** The receiver has no room for the result of `message`. */
+  /** The receiver has no space for the result of `message`. */
   | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
   /** The batch did not fit into one transaction. */
   | { readonly kind: "too-large" }
@@ -133,9 +133,9 @@ export class BatchDelivery {
     if (deliveries.length === 0) return;
     try {
       const now = agreedTime(this.#node);
-      this.#follow(deliveries, await this.#transact(deliveries, stalls, () => now), stalls);
+      this.#handleApplied(deliveries, await this.#transact(deliveries, stalls, () => now), stalls);
     } catch (error) {
-      this.#threw(deliveries, error);
+      this.#handleError(deliveries, error);
     }
   }
 
@@ -160,7 +160,7 @@ export class BatchDelivery {
   }
 
   /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
-  #follow(deliveries: readonly Prepared[], { obstacles, delivered, overfilled }: Applied, stalls: number): void {
+  #handleApplied(deliveries: readonly Prepared[], { obstacles, delivered, overfilled }: Applied, stalls: number): void {
     const hasProgressed = ({ changes }: Prepared): boolean => [...changes.keys()].some((key) => delivered.has(key));
     for (const [receiver, group] of Map.groupBy(deliveries, (delivery) => delivery.receiver)) {
       const [slow, due]: [Prepared[], Prepared[]] = [[], []];
@@ -215,7 +215,7 @@ export class BatchDelivery {
           const applied = await this.#transact(waiting, stalls, dueBy);
           const others = waiting.filter((delivery) => alarmIn(applied.obstacles, delivery) === undefined);
           [waiting, obstacles] = [waiting.filter((delivery) => !others.includes(delivery)), applied.obstacles];
-          this.#follow(others, applied, stalls);
+          this.#handleApplied(others, applied, stalls);
         }
         isFirst = false;
         const [next] = waiting;
@@ -223,11 +223,11 @@ export class BatchDelivery {
         if (next !== undefined && alarm !== undefined) throw new AlarmsDue(new Map([[next.receiver, alarm]]));
       });
     } catch (error) {
-      this.#threw(waiting, error);
+      this.#handleError(waiting, error);
     }
   }
 
-  #threw(deliveries: readonly Prepared[], error: unknown): void {
+  #handleError(deliveries: readonly Prepared[], error: unknown): void {
     const routes = deliveries.map(({ route }) => route);
     if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") {
       return this.#settle(routes, { kind: "error", error });

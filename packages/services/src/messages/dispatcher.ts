@@ -97,7 +97,7 @@ export class MessageDispatcher {
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
     this.#routes.stored(register, parseTag(current?.tag).outbox ?? [], bytes, isOwn);
-    this.#report();
+    this.#updateGauge();
   }
 
   /** Ends the retry delay of all messages, for example because the machine code has changed. */
@@ -173,16 +173,17 @@ export class MessageDispatcher {
     if (route.stage === "ready") return;
     const pauseMs = route.pausedUntilMs - this.#clock.now();
     if (pauseMs > 0) return this.#wait(route, pauseMs);
-    if (this.#leave(route)) return;
+    if (this.#handOver(route)) return;
     this.#timers.clear(route.name);
     route.stage = "ready";
     this.#ready.add(route);
     this.#dispatchSoon();
   }
 
-  /** Returns true if the route is now left to the coordinator, which gets one more chance after a takeover. */
-  #leave(route: Route): boolean {
-    if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isLeft(this.#node, route)) return false;
+  /** Returns true if the route is now handed over to the coordinator, which gets one more chance after a takeover. */
+  #handOver(route: Route): boolean {
+    if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isHandedOver(this.#node, route))
+      return false;
     route.isOwn = false;
     this.#wait(route, overdueMs);
     return true;
@@ -210,7 +211,7 @@ export class MessageDispatcher {
 
   async #deliver(node: MachineContext, batch: Batch): Promise<void> {
     for (const route of batch.routes) route.stage = "active";
-    const routes = batch.routes.filter((route) => !this.#leave(route));
+    const routes = batch.routes.filter((route) => !this.#handOver(route));
     const share = Math.ceil(batch.bytes / batch.routes.length);
     for (const route of routes) this.#receiving.set(route.receiver, route);
     this.#committing += routes.length;
@@ -221,7 +222,7 @@ export class MessageDispatcher {
       this.#active--;
       this.#activeBytes -= share;
       if (route.stage === "active" && !this.#isStopped) this.#settle(node, route, outcome);
-      this.#report();
+      this.#updateGauge();
       this.#dispatchSoon();
     };
     await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
@@ -234,7 +235,7 @@ export class MessageDispatcher {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
     if (!route.isOwn) return this.#wait(route, overdueMs);
-    if (outcome.kind === "full") return this.#waitForRoom(node, route, outcome);
+    if (outcome.kind === "full") return this.#waitForSpace(node, route, outcome);
     if (outcome.kind === "later") return this.#wait(route, outcome.retryMs);
     if (outcome.kind === "error") return this.#backOff(route);
     route.isAlone = outcome.kind === "too-large";
@@ -250,7 +251,7 @@ export class MessageDispatcher {
   }
 
   /** Instances that are full and wait for each other first exceed their limit, and as a last resort fail a message. */
-  #waitForRoom(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
+  #waitForSpace(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
     if (!isOutboxFull) {
       this.#unblock(route);
       return this.#backOff(route);
@@ -279,12 +280,12 @@ export class MessageDispatcher {
     this.#blocked.delete(route);
   }
 
-  #report(): void {
+  #updateGauge(): void {
     if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
   }
 }
 
-/** A route that waits for code or for room is not being delivered: another node may have the code, or see a deadlock. */
+/** A route that waits for code or for space is not being delivered: another node may have the code, or see a deadlock. */
 function isDelivering(route: Route | undefined): boolean {
   if (route === undefined || route.isWaitingForReceiver || route.attempts > attemptsMax) return false;
   return route.isOwn || route.isInquiring;

@@ -6,7 +6,7 @@ import type { Route, Routes } from "./routes.ts";
 const handoverFormat = 0x90;
 
 /** How long a node leaves a register to the coordinator, which must deliver for longer, and when the node asks again. */
-const leaveMs = 600;
+const handoverMs = 600;
 const adoptMs = 1_000;
 const renewMs = 200;
 /** How long a node delivers by itself after the coordinator did not accept. */
@@ -43,8 +43,8 @@ export class Handovers {
   }
 
   /** Whether the coordinator delivers this route. Asks it to do so if a register of the route is contended. */
-  isLeft(node: BaseContext, { sender, receiver }: Route): boolean {
-    return this.#isLeft(node, receiver) || this.#isLeft(node, sender);
+  isHandedOver(node: BaseContext, { sender, receiver }: Route): boolean {
+    return this.#isHandedOver(node, receiver) || this.#isHandedOver(node, sender);
   }
 
   /** Whether another node has left this route to this one. */
@@ -61,7 +61,7 @@ export class Handovers {
     return isNew ? this.#routes.touching(register) : [];
   }
 
-  #isLeft({ replica, clock, requestTimeoutMs }: BaseContext, register: string): boolean {
+  #isHandedOver({ replica, clock, requestTimeoutMs }: BaseContext, register: string): boolean {
     const { relay } = replica();
     const nowMs = clock.now();
     const asked = this.#asked.get(register);
@@ -69,8 +69,8 @@ export class Handovers {
     if (asked?.isRefused === true ? isRecent(refusedMs) : isRecent(renewMs)) return asked?.isRefused === false;
     const coordinator = relay?.coordinator();
     if (relay === undefined || coordinator === undefined) return false;
-    const isLeft = asked?.isRefused === false && isRecent(leaveMs);
-    if (!isLeft && !this.#isShared(register) && !relay.isContended(register, nowMs - contentionMs)) return false;
+    const isHandedOver = asked?.isRefused === false && isRecent(handoverMs);
+    if (!isHandedOver && !this.#isShared(register) && !relay.isContended(register, nowMs - contentionMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
     remember(this.#asked, register, entry);
     const request = encodeCommand(handoverFormat, Buffer.from(register));

@@ -39,7 +39,7 @@ export class Route {
   takeovers = 0;
   /** Whether this node is about to take the route over, unless another one is delivering it. */
   isInquiring = false;
-  /** Routes that stem from the same request share a flow, and flows take turns. */
+  /** Routes that originate from the same request share a flow, and flows take turns. */
   flow = 0;
   /** The key of the first message, and when this node first saw that message in this place. */
   head = "";
@@ -93,7 +93,7 @@ export class RouteIndex<Key> extends Map<Key, Set<Route>> {
 }
 
 export interface RouteEvents {
-  /** The route is new, or has a new first message. `isOwn` tells whether this process wrote that. */
+  /** The route is new, or has a new first message. `isOwn` is true if this process wrote it. */
   readonly advanced: (route: Route, isOwn: boolean) => void;
   readonly removed: (route: Route) => void;
 }

@@ -23,7 +23,7 @@ export interface InternalCall {
   readonly at: number;
   /** Set for the result of an effect. The input is then dropped if the transition takes none. */
   readonly effect?: EffectSource | undefined;
-  /** The machine that sent a message. An alarm or effect stems from `machine` itself. */
+  /** The machine that sent a message. An alarm or effect belongs to `machine` itself. */
   readonly sender?: string;
   /** Names the caller in the audit log, such as "an alarm". */
   readonly from?: string;
