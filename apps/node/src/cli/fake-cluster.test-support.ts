@@ -63,6 +63,11 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
         // It is no promise, though it has any method.
         if (method === "then") return undefined;
         if (method === "leases" || method === "auth") return given[method];
+        if (method === "failures")
+          return {
+            list: () =>
+              listed(async () => await (given.answers?.["failures"] === undefined ? [] : answer("failures")()), []),
+          };
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({

@@ -156,6 +156,7 @@ it("retries all failures of a machine, reports those that it must skip, and coun
   expect(stdout).toMatch(
     /^gate\/sender\/\S+, message to gate receiver: add, .*\(CLOSED\), closed\\u001b\[2J \{"value":1\}\n$/,
   );
+  expect((await cli("state", "gate", "sender")).stderr).toContain("failed message: closed\\u001b[2J");
 
   await client.machine(gate, "deleted").delete();
   for (const id of ["receiver", "other"]) await client.machine(gate, id).execute("open");
@@ -218,6 +219,7 @@ it("shows the alarms of an instance on a node of release 0.2.0, which has no oth
   const answers = {
     state: { state: 1, revision: "r", version: 1 },
     pending: failure("UNIMPLEMENTED", "not-applied", 12),
+    failures: failure("UNIMPLEMENTED", "not-applied", 12),
     alarms: [{ name: "wake", at: new Date(0), transition: "ring" }],
   };
   const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";

@@ -82,6 +82,8 @@ async function show({ client, shell, writeOut }: Session, machine: string, id: s
     writeJson(shell.stdout, state);
     // Pending work goes to stderr, because scripts parse the state on stdout.
     for (const line of linesOf(work)) shell.stderr.write(`${cellOf(line)}\n`);
+    const note = await failureNote(client, machine, id).catch(unlessUnimplemented);
+    if (note !== undefined) shell.stderr.write(`${cellOf(note)}\n`);
     return;
   }
   const row = [JSON.stringify(state), revision ?? "", String(version)];
@@ -100,6 +102,14 @@ function linesOf({ alarms, messages, effects }: PendingWork): readonly string[] 
       return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${cause}`;
     }),
   ];
+}
+
+/** Failed work is no longer pending, so an instance that waits for its result would otherwise look idle. */
+async function failureNote(client: Client, machine: string, id: string): Promise<string | undefined> {
+  for await (const { kind, message } of client.failures.list({ machine, id, limit: 1 })) {
+    return `failed ${kind}: ${message}; see \`quorate failures list\` for all failures`;
+  }
+  return undefined;
 }
 
 /** A node of release 0.2.0 has only alarms, and one of 0.1.0 has no pending work at all. */
