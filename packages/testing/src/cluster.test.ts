@@ -182,7 +182,7 @@ it("rejects pending and later waits when it is closed", async () => {
   const waits = Promise.allSettled([cluster.advance("1h"), cluster.client.get("key")]);
   await cluster.close();
   expect(await waits).toMatchObject([
-    { reason: { message: "the test cluster is closed" } },
+    { reason: { message: "the test cluster is closed; is an await missing?" } },
     { reason: { reason: "CLIENT_CLOSED" } },
   ]);
   await expect(cluster.settle()).rejects.toThrow("closed");

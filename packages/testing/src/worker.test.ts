@@ -65,7 +65,7 @@ it("advance leaves later retries pending, and settle uses them up", async () => 
   );
   await cluster.settle();
   expect(await state()).toBe("failed: error 5");
-  expect(logged).toContain('worker 1: attempt 5 of effect "run" of a failed: Error: error 5');
+  expect(logged).toContain('worker 1: attempt 5 of effect run of instance "a" failed: Error: error 5');
 });
 
 it("a crash aborts the running handler and loses its result, and a restart repeats the effect", async () => {

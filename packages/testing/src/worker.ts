@@ -103,7 +103,9 @@ export class WorkerProcess {
       (err instanceof QuorateError && err.reason !== "UNKNOWN_MACHINE") ||
       (err instanceof Error && /^(AbortError|Refusal|TimeoutError)$/.test(err.name));
     const subject =
-      attempt === undefined ? "a poll" : `attempt ${attempt.attempt} of effect "${attempt.name}" of ${attempt.id}`;
+      attempt === undefined
+        ? "a poll"
+        : `attempt ${attempt.attempt} of effect ${attempt.type} of instance "${attempt.id}"`;
     this.#host.log[isExpected ? "warn" : "error"](`${this.name}: ${subject} failed: ${String(err)}`);
   };
 

@@ -179,7 +179,7 @@ export class World {
 
   /** Stops everything. Rejects if a node has failed. */
   async close(): Promise<void> {
-    this.#end(new Error("the test cluster is closed"));
+    this.#end(new Error("the test cluster is closed; is an await missing?"));
     await this.driver.stop();
     if (this.#failure !== undefined) throw this.#failure;
   }
