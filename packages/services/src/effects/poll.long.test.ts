@@ -36,11 +36,11 @@ describe("a poll", () => {
     const first = await next();
     expect(first.map(({ name }) => name)).toEqual(["x", "free"]);
     expect(await next()).toEqual([]);
-    await jobs.fail("a", first[0]);
+    for (const effect of first.slice(0, 1)) await jobs.fail("a", effect);
     for (const name of ["x", "y", "z"]) {
       const effects = await next();
       expect(effects).toMatchObject([{ name }]);
-      await jobs.complete("a", effects[0], name);
+      for (const effect of effects) await jobs.complete("a", effect, name);
     }
   });
 
@@ -169,7 +169,7 @@ describe("the lease of a worker", () => {
     const worker = { worker: "w", ttlMs: 3_000 };
     const running = [await jobs.take("a", worker)];
     for (let round = 0; round < 20; round++) {
-      const polled = await jobs.poll(names[round % 3], { ...worker, running });
+      const polled = await jobs.poll("abc".charAt(round % 3), { ...worker, running });
       expect(polled).toMatchObject({ effects: [], cancelled: [] });
     }
     const killedAt = jobs.now();
@@ -201,7 +201,7 @@ describe("the lease of a worker", () => {
     expect((await jobs.poll("c", { worker: "other" })).effects).toMatchObject([{ name: "y" }]);
     const next = jobs.poll("a", { worker: "w", running });
     await jobs.sleep(100);
-    await jobs.complete("a", running[1]!);
+    for (const suspect of running.slice(1)) await jobs.complete("a", suspect);
     expect((await next).effects).toMatchObject([{ name: "z" }]);
   });
 
