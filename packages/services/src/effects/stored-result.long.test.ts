@@ -1,6 +1,7 @@
 import { type AnyMachine, defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
+import { pendingWork } from "../machines/pending-work.ts";
 import { StandbyCluster } from "../testing/standby-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { Jobs, job } from "./effects.test-support.ts";
@@ -44,6 +45,9 @@ describe("R34: a result that the receiving node has no code for", () => {
     ]);
     expect((await jobs.poll("a")).effects).toEqual([]);
     expect(await jobs.failures()).toEqual([]);
+    expect((await pendingWork(jobs.nodes.node("a"), "job", "1", Infinity)).effects).toMatchObject([
+      { isRunning: false, error: 'the handler has finished, but transition "note" cannot run yet' },
+    ]);
     for (const name of names) jobs.nodes.cluster.host(name).wallErrorMs = 3_600_000;
     await ended(jobs);
     expect(await jobs.failures()).toMatchObject([{ reason }]);

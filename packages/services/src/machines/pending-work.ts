@@ -25,6 +25,12 @@ export async function pendingWork(
   return {
     alarms: alarmsInOrder(tag),
     messages: outbox,
-    effects: effects.map((effect) => ({ ...effect, isRunning: effect.claim !== undefined && now < effect.at })),
+    effects: effects.map((effect) => ({
+      ...effect,
+      isRunning: effect.claim !== undefined && effect.result === undefined && now < effect.at,
+      ...(effect.result !== undefined && {
+        error: `the handler has finished, but transition ${JSON.stringify(effect.result.transition)} cannot run yet`,
+      }),
+    })),
   };
 }
