@@ -212,7 +212,7 @@ export class World {
   #observed(client: Client): Client {
     const work = (machine: Work["machine"], handlers: Work["handlers"], options: Work["options"]): unknown => {
       // The real client validates the arguments. With an aborted signal, its worker never polls.
-      client.work(machine as string, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
+      client.work(machine, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
       const worker = new WorkerProcess(
         `worker ${this.workers.length + 1}`,
         { machine, handlers, options },

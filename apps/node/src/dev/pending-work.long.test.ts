@@ -1,4 +1,4 @@
-import { type AnyMachine, defineMachine } from "@quorate/machine";
+import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { type DevProcess, Project } from "./dev-process.test-support.ts";
 
@@ -83,7 +83,7 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
       initial: [],
       transitions: { start: { apply: (state) => ({ state }) } },
     });
-    await using _worker = dev.client.work(definition as AnyMachine, handlers, {
+    await using _worker = dev.client.work(definition, handlers, {
       onError: (error) => void errors.push(error),
     });
     for (const id of ["1", "2"]) await dev.execute(`a/${id}`, "start");
