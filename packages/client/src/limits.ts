@@ -11,8 +11,8 @@ export const timeoutMsMax = 86_400_000;
 export const connectMs = 1_000;
 
 /**
- * The timeout of one read attempt, after which the next endpoint is tried. It doubles after each pass over all
- * endpoints.
+ * The timeout of one read attempt, after which the next endpoint is tried. It doubles after each timeout, and at least
+ * once per pass over all endpoints.
  */
 export const readAttemptMs = 1_250;
 

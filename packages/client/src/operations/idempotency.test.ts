@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, never } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
@@ -80,6 +80,20 @@ describe("a write with an idempotency key", () => {
     await client.put("k", "v");
     await Promise.all([client.put("k", "v", once), client.put("k", "v", { idempotencyKey: "b", ttlMs: 1_000 })]);
     expect(node.messages.map(({ requests }) => requests)).toEqual([1, 2]);
+  });
+
+  it("gives the next node more time after an attempt has timed out on a slow cluster", async () => {
+    const [first, second] = await nodes(2);
+    first.on["TxnOnce"] = () => {
+      vi.advanceTimersByTime(900);
+      return Promise.reject(new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
+    };
+    second.on["TxnOnce"] = () => {
+      vi.advanceTimersByTime(1_500);
+      return applied;
+    };
+    await clientOf([first, second]).put("k", "v", once);
+    expect([first.count("TxnOnce"), second.count("TxnOnce")]).toEqual([1, 1]);
   });
 
   it("has an unknown outcome if its first attempt on an open session is lost and the retry is denied", async () => {

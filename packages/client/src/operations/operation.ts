@@ -68,6 +68,7 @@ export async function perform<Response>(
   const startBy = startedAt + operation.startMs - reserveMs(operation);
   let refusal: Judgement | undefined;
   let attempts = 0;
+  let timeouts = 0;
   let onlyUnreachable = true;
   let mistakes = "";
   let first = begun?.answer === undefined ? undefined : { endpoint: begun.endpoint, answer: begun.answer };
@@ -85,9 +86,16 @@ export async function perform<Response>(
       }
       tried.add(endpoint);
       attempts++;
+      const attemptedAt = first === undefined ? platform.now() : startedAt;
       const last =
         first === undefined
-          ? await attempt(network, operation, endpoint, { startBy, endBy, round, stop, interruption })
+          ? await attempt(network, operation, endpoint, {
+              startBy,
+              endBy,
+              doublings: Math.max(round, timeouts),
+              stop,
+              interruption,
+            })
           : settle(network, operation, endpoint, first.answer, interruption);
       first = undefined;
       if (last.kind === "done") {
@@ -96,6 +104,7 @@ export async function perform<Response>(
         return last.response;
       }
       if (last.kind === "over") throw last.error;
+      if (hasTimedOut(last, platform.now() - attemptedAt)) timeouts++;
       refusal = mostTelling(refusal, last);
       // A connection attempt that the deadline cut short does not contradict the failed attempts before it.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
@@ -106,6 +115,14 @@ export async function perform<Response>(
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (mistakes = found));
     await rest(platform, round, startBy, stop);
   }
+}
+
+/**
+ * Whether an attempt ran out of time, in the client or on the node, whose deadline is earlier. The next attempt then gets
+ * longer: on a slow cluster, equally short attempts would all fail, and compete with each other for the same keys.
+ */
+function hasTimedOut({ kind }: Attempt<unknown>, tookMs: number): boolean {
+  return kind === "late" || (kind === "refused" && tookMs >= readAttemptMs / 2);
 }
 
 /** An error from a node is more informative than a later timeout or broken connection. */
@@ -123,8 +140,8 @@ interface Progress {
   /** The latest time at which a request may be sent. */
   readonly startBy: number;
   readonly endBy: number;
-  /** The number of completed passes over all endpoints. */
-  readonly round: number;
+  /** How often the timeout of a read attempt has doubled. */
+  readonly doublings: number;
   readonly stop: AbortSignal;
   readonly interruption: (outcome: "not-applied" | "unknown") => QuorateError;
 }
@@ -184,11 +201,11 @@ async function send<Response>(
   network: Network,
   operation: Operation<Response>,
   endpoint: Endpoint,
-  { endBy, round, interruption }: Progress,
+  { endBy, doublings, interruption }: Progress,
 ): Promise<Attempt<Response>> {
   const { kind } = operation;
   const left = endBy - endpoint.platform.now();
-  const limitMs = kind === "read" ? Math.min(left, readAttemptMs * 2 ** round) : left;
+  const limitMs = kind === "read" ? Math.min(left, readAttemptMs * 2 ** doublings) : left;
   const silence = kind === "write" ? watchSilence(endpoint) : undefined;
   const answer = await operation.call(endpoint, limitMs);
   endpoint.platform.clear(silence);
