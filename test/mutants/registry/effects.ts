@@ -21,6 +21,13 @@ export const effects: readonly Mutant[] = [
     killer: scripted(resultTests, "comes after a due alarm"),
   },
   {
+    name: "waiting-result-not-stored",
+    rule: "R34",
+    breaks: "a result that cannot be applied yet is not stored, so its handler runs again",
+    rewrites: [{ file: results, from: "await finishOrStore(node,", to: "await finish(node," }],
+    killer: scripted(`${folder}/stored-result.long.test.ts`, "does not repeat the handler"),
+  },
+  {
     name: "stale-attempt-fails-effect",
     rule: "R34",
     breaks: "the error of an attempt that has timed out ends the next attempt",
