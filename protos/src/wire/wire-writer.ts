@@ -2,6 +2,7 @@ import { varintLength, writeVarint } from "@quorate/varint";
 import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wire-format.ts";
 
 const chunkBytes = 64 * 1024;
+const sharedChunkBytesMax = 4 * chunkBytes;
 
 /**
  * Writes the protobuf wire format field by field, without intermediate objects. Every field is written, even with its
@@ -85,6 +86,14 @@ export class WireWriter {
     this.#position += encoded.length;
   }
 
+  /** Inserts encoded fields before everything written since the last {@link finish}. No nested message may be open. */
+  prepend(encoded: Uint8Array): void {
+    this.#reserve(encoded.length);
+    this.#chunk.copyWithin(this.#start + encoded.length, this.#start, this.#position);
+    this.#chunk.set(encoded, this.#start);
+    this.#position += encoded.length;
+  }
+
   /**
    * Starts a nested message, which {@link end} completes. `expectedBytes` estimates its size. If the length prefix
    * turns out to have a different width, the content has to be moved.
@@ -127,6 +136,8 @@ export class WireWriter {
       throw new Error("internal error: WireWriter.finish() was called after begin() without a matching end()");
     const message = this.#chunk.subarray(this.#start, this.#position);
     this.#start = this.#position;
+    // Later messages would keep a large chunk alive until only a full garbage collection can free it.
+    if (this.#chunk.length > sharedChunkBytesMax) this.#grow(0);
     return message;
   }
 

@@ -86,6 +86,28 @@ function written(build: (writer: WireWriter) => void): Buffer {
 }
 
 describe("the wire format", () => {
+  it("prepends fields without changing finished messages", () => {
+    const writer = new WireWriter();
+    fc.assert(
+      fc.property(message, message, (head, tail) => {
+        writer.text(1, "earlier");
+        const earlier = writer.finish();
+        write(writer, tail);
+        writer.prepend(written((other) => write(other, head)));
+        expect(writer.finish().equals(written((other) => write(other, [...head, ...tail])))).toBe(true);
+        expect(earlier).toEqual(written((other) => other.text(1, "earlier")));
+      }),
+    );
+  });
+
+  it("does not retain a large message's buffer for later messages", () => {
+    const writer = new WireWriter();
+    writer.bytes(1, new Uint8Array(1_000_000));
+    const large = writer.finish();
+    writer.varint(1, 1);
+    expect(writer.finish().buffer === large.buffer).toBe(false);
+  });
+
   it("brings back what was written, whatever the messages before it were", () => {
     const writer = new WireWriter();
     fc.assert(

@@ -17,7 +17,7 @@ import { ProcessTable } from "./process-table.ts";
 import { type RunBody, isRunBody, runAt, runBytes, writeRun } from "./run-codec.ts";
 
 /** Reused for every frame. This is safe because encoding is synchronous. */
-const frames = new WireWriter();
+const headers = new WireWriter();
 const bodies = new WireWriter();
 
 /**
@@ -28,39 +28,37 @@ export function encodeFrame(frame: Frame): Buffer {
     return encoded(frame);
   } finally {
     // Discard any partial output of a frame that failed to encode.
-    frames.reset();
+    headers.reset();
     bodies.reset();
   }
 }
 
 function encoded(frame: Frame): Buffer {
   const processes = new ProcessTable();
+  headers.text(1, frame.cluster);
+  headers.text(2, frame.from.node);
+  headers.text(3, frame.from.store);
+  headers.text(4, frame.from.process);
+  headers.text(5, frame.to);
+  headers.double(6, count(frame.epoch));
+  headers.text(7, frame.configuration);
+  headers.double(8, count(frame.durable));
   for (const { process, durable } of frame.seen) {
-    bodies.begin(9);
-    bodies.varint(1, processes.position(process));
-    bodies.double(2, count(durable));
-    bodies.end();
+    headers.begin(9);
+    headers.varint(1, processes.position(process));
+    headers.double(2, count(durable));
+    headers.end();
   }
-  const seen = bodies.finish();
   for (let start = 0; start < frame.messages.length; ) start = writeMessages(frame.messages, start, processes);
-  const messages = bodies.finish();
-  frames.text(1, frame.cluster);
-  frames.text(2, frame.from.node);
-  frames.text(3, frame.from.store);
-  frames.text(4, frame.from.process);
-  frames.text(5, frame.to);
-  frames.double(6, count(frame.epoch));
-  frames.text(7, frame.configuration);
-  frames.double(8, count(frame.durable));
-  frames.fields(seen);
-  // The table precedes the messages, which refer to processes by index.
-  for (const id of processes.ids) frames.text(10, id);
-  frames.fields(messages);
-  if (frame.isFull === true) frames.varint(12, 1);
-  if (frame.wallMs !== undefined) frames.double(13, frame.wallMs);
-  if (frame.agreedMs !== undefined) frames.double(14, frame.agreedMs);
-  if (frame.isLeaving === true) frames.varint(15, 1);
-  return frames.finish();
+  // The table precedes the messages, which refer to processes by index, but is complete only now. Moving the messages in
+  // place avoids a second buffer for large values.
+  for (const id of processes.ids) headers.text(10, id);
+  bodies.prepend(headers.finish());
+  if (frame.isFull === true) bodies.varint(12, 1);
+  if (frame.wallMs !== undefined) bodies.double(13, frame.wallMs);
+  if (frame.agreedMs !== undefined) bodies.double(14, frame.agreedMs);
+  if (frame.isLeaving === true) bodies.varint(15, 1);
+  return bodies.finish();
 }
 
 /** Writes the message or run that begins at `start`, and returns the index of the next message. */

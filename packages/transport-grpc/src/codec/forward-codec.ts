@@ -2,6 +2,7 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import type { ForwardBody, ForwardReply, ForwardedAnswer, ForwardedOperation, ForwardedOutput } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import type { Processes } from "./process-table.ts";
+import { retained } from "./retained.ts";
 import { readBallot, there, writeBallot } from "./round-codec.ts";
 
 type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;
@@ -9,6 +10,8 @@ type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;
 /** Codecs for forwarded operations and their outcomes. */
 export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "declined"> = {
   forward: {
+    bytes: ({ key, operations }) =>
+      operations.reduce((sum, { command }) => sum + 13 + (command?.length ?? 0), 25 + key.length),
     write: (writer, { key, birth, operations }, processes) => {
       writer.text(1, key);
       writeBallot(writer, 2, birth, processes);
@@ -64,8 +67,7 @@ function readOperation(reader: WireReader): ForwardedOperation {
   let number = 0;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
-    // Copy, because a view would retain the whole frame for the lifetime of the command.
-    if (field === 1) command = new Uint8Array(reader.bytes());
+    if (field === 1) command = retained(reader.bytes(), (bytes) => new Uint8Array(bytes));
     else if (field === 2) number = counted(reader.double());
     else reader.skip();
   }

@@ -2,6 +2,7 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import { type Ballot, type Message, copyBriefly, isBallot } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
+import { retained } from "./retained.ts";
 
 type BodyOf<Kind> = Extract<Message["body"], { readonly kind: Kind }>;
 
@@ -65,8 +66,7 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) accepted = readBallot(reader, processes);
-    // Copy, because a view would retain the whole frame for the lifetime of the value.
-    else if (field === 2) value = copyBriefly(reader.bytes());
+    else if (field === 2) value = retained(reader.bytes(), copyBriefly);
     else if (field === 3) floor = readBallot(reader, processes);
     else reader.skip();
   }

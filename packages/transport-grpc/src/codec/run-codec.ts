@@ -9,6 +9,7 @@ import {
   isBallot,
 } from "@quorate/replica";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
+import { retained } from "./retained.ts";
 import { checkedBallot, isNobodys } from "./round-codec.ts";
 
 /**
@@ -181,8 +182,7 @@ function readRounds(reader: WireReader, processes: Processes): Rounds {
     if (field === 3) keys.push(reader.text());
     else if (field === 4) counters.push(reader.varint());
     else if (field === 5) nexts.push(reader.varint());
-    // Copy, because a view would retain the whole frame for the lifetime of the value.
-    else if (field === 6) values.push(copyOf(reader.bytes()));
+    else if (field === 6) values.push(retained(reader.bytes(), copyOf));
     else if (field === 1) epoch = reader.double();
     else if (field === 2) position = reader.varint();
     else reader.skip();
@@ -233,7 +233,7 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
     if (field === 1) epochs.push(reader.varint());
     else if (field === 2) counters.push(reader.varint());
     else if (field === 3) positions.push(reader.varint());
-    else if (field === 4) values.push(copyBriefly(reader.bytes()));
+    else if (field === 4) values.push(retained(reader.bytes(), copyBriefly));
     else reader.skip();
   }
   reader.leave(outer);
