@@ -12,6 +12,7 @@ export {
   peerServerOptions,
 } from "./options.ts";
 export { type Encrypt, PeerCredentials } from "./peer-credentials.ts";
+export { widenServerWindows } from "./server-window.ts";
 export { type Place, placeOf, targetOf } from "./target.ts";
 export { type GrpcTransport, type PeerService, createGrpcTransport } from "./transport.ts";
 export { defaultTransportLimits } from "./default-limits.ts";

@@ -1,24 +1,25 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
-import { exchangeMethod } from "@quorate/protos/contract";
 import { flowControlWindowBytes } from "./options.ts";
 
 const created = "http2.server.stream.created";
 
 /**
- * Raises the HTTP/2 flow control window of this process's servers above 64 KiB, as `channelOptions` does for clients.
- * grpc-js has no server option for it and exposes its connections only through stream notifications. Returns a function
- * that stops this for new streams.
+ * Raises the HTTP/2 flow control window from 64 KiB to 1 MiB for each connection on which a server of this process
+ * receives a call of the gRPC method `path`. grpc-js has no server option for it and exposes its connections only through
+ * stream notifications. Returns a function that stops this for new streams.
  */
-export function widenServerWindows(): () => void {
-  subscribe(created, widen);
-  return () => void unsubscribe(created, widen);
+export function widenServerWindows(path: string): () => void {
+  const onCreated = (message: unknown): void => {
+    const { stream, headers } = message as { readonly stream: ServerHttp2Stream; readonly headers: IncomingHttpHeaders };
+    if (headers[":path"] === path) widen(stream);
+  };
+  subscribe(created, onCreated);
+  return () => void unsubscribe(created, onCreated);
 }
 
-function widen(message: unknown): void {
-  const { stream, headers } = message as { readonly stream: ServerHttp2Stream; readonly headers: IncomingHttpHeaders };
-  const { session } = stream;
-  if (headers[":path"] !== exchangeMethod.path || session === undefined || session.destroyed) return;
+function widen({ session }: ServerHttp2Stream): void {
+  if (session === undefined || session.destroyed) return;
   // Only once per connection: too many unacknowledged SETTINGS frames would close it.
   if (session.state.effectiveLocalWindowSize === flowControlWindowBytes) return;
   session.setLocalWindowSize(flowControlWindowBytes);

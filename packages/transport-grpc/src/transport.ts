@@ -65,7 +65,7 @@ class PeerTransport implements GrpcTransport {
   constructor(options: GrpcTransportOptions) {
     this.#options = options;
     this.#credential = options.authentication?.credential();
-    this.#leaveWindows = widenServerWindows();
+    this.#leaveWindows = widenServerWindows(exchangeMethod.path);
   }
 
   listen(receive: FrameReceiver): void {

@@ -4,11 +4,13 @@ import { Client, type ServiceError, credentials, status } from "@grpc/grpc-js";
 import { clients, exchangeMethod, services } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import * as memoryLimit from "../base/memory-limit.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { type GrpcServer, createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
+const mebibyte = 1024 * 1024;
 const log = pino({ level: "silent" });
 const channels: Client[] = [];
 let server: GrpcServer;
@@ -41,6 +43,25 @@ function ask(target: string): Promise<{ readonly code: number; readonly reason: 
     );
   });
 }
+
+describe("the flow control window of a session", () => {
+  it.each([
+    { memory: 1024 * mebibyte, window: mebibyte },
+    { memory: 512 * mebibyte, window: 65_535 },
+  ])("is $window bytes on a node with $memory bytes of memory", async ({ memory, window }) => {
+    vi.spyOn(memoryLimit, "memoryBytes").mockReturnValueOnce(memory);
+    const connection = connect(`http://${await serve(1)}`);
+    try {
+      const { path } = services.Session.Operate;
+      const stream = connection.request({ ":method": "POST", ":path": path, "content-type": "application/grpc" });
+      // The server sends its settings before it ends the call.
+      await once(stream.end().resume(), "close");
+      expect(connection.remoteSettings.initialWindowSize).toBe(window);
+    } finally {
+      connection.destroy();
+    }
+  });
+});
 
 describe("a node with all the clients it takes", () => {
   it("tells the next one, serves another node, and takes clients again when one has left", async () => {

@@ -1,9 +1,12 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
+import { operatePath } from "@quorate/protos/calls";
 import { type ReceivedOperation, RpcServer, type Services, anyUser } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
-import type { PeerService } from "@quorate/transport-grpc";
+import { type PeerService, widenServerWindows } from "@quorate/transport-grpc";
 import { addMethods, guardStream } from "./adapter.ts";
+import { plentyBytes } from "../base/memory-budget.ts";
+import { memoryBytes } from "../base/memory-limit.ts";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
@@ -106,13 +109,21 @@ export function createGrpcServer(
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
   };
   setHealth("NOT_SERVING");
+  let stopWidening: (() => void) | undefined;
   return {
-    listen: (url) => listener.listen(url),
+    listen: async (url) => {
+      const port = await listener.listen(url);
+      // With the default window, a 1 MB value takes 16 round trips and delays the other operations of its session. A
+      // paused session buffers a whole window, which a node with little memory cannot afford.
+      if (memoryBytes() >= plentyBytes) stopWidening ??= widenServerWindows(operatePath);
+      return port;
+    },
     setHealth,
     isServing: () => health.isServing,
     drain: () => rpc.drain(),
     stop: async (timeoutMs) => {
       listener.close();
+      stopWidening?.();
       rpc.close();
       health.end();
       const servers = [served, spare, ...(forNodes === undefined ? [] : [forNodes])];
