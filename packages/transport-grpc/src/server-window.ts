@@ -11,7 +11,10 @@ const created = "http2.server.stream.created";
  */
 export function widenServerWindows(path: string): () => void {
   const onCreated = (message: unknown): void => {
-    const { stream, headers } = message as { readonly stream: ServerHttp2Stream; readonly headers: IncomingHttpHeaders };
+    const { stream, headers } = message as {
+      readonly stream: ServerHttp2Stream;
+      readonly headers: IncomingHttpHeaders;
+    };
     if (headers[":path"] === path) widen(stream);
   };
   subscribe(created, onCreated);

@@ -12,7 +12,10 @@ const question = { kind: "question", attempt: 1 } as const;
 const answer = { kind: "answer", attempt: 1, process } as const;
 const messages: Readonly<Record<string, Message>> = {
   accept: { ...question, body: { kind: "accept", key: "k", ballot, value, next: undefined } },
-  forward: { ...question, body: { kind: "forward", key: "k", birth: ballot, operations: [{ number: 1, command: value }] } },
+  forward: {
+    ...question,
+    body: { kind: "forward", key: "k", birth: ballot, operations: [{ number: 1, command: value }] },
+  },
   promised: { ...answer, body: { kind: "promised", accepted: ballot, value, floor: ballot } },
   observed: { ...answer, body: { kind: "observed", accepted: ballot, value } },
 };
