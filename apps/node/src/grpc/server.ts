@@ -109,27 +109,29 @@ export function createGrpcServer(
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
   };
   setHealth("NOT_SERVING");
-  let stopWidening: (() => void) | undefined;
+  const stopWidening = widenSessionWindows();
   return {
-    listen: async (url) => {
-      const port = await listener.listen(url);
-      // With the default window, a 1 MB value takes 16 round trips and delays the other operations of its session. A
-      // paused session buffers a whole window, which a node with little memory cannot afford.
-      if (memoryBytes() >= plentyBytes) stopWidening ??= widenServerWindows(operatePath);
-      return port;
-    },
+    listen: (url) => listener.listen(url),
     setHealth,
     isServing: () => health.isServing,
     drain: () => rpc.drain(),
     stop: async (timeoutMs) => {
       listener.close();
-      stopWidening?.();
+      stopWidening();
       rpc.close();
       health.end();
       const servers = [served, spare, ...(forNodes === undefined ? [] : [forNodes])];
       await Promise.all(servers.map((server) => stop(server, timeoutMs)));
     },
   };
+}
+
+/**
+ * With the default flow control window, a 1 MB value takes 16 round trips and delays the other operations of its session.
+ * A paused session buffers a whole window, which a node with little memory cannot afford.
+ */
+function widenSessionWindows(): () => void {
+  return memoryBytes() >= plentyBytes ? widenServerWindows(operatePath) : () => {};
 }
 
 function injectorOf(server: Server): ReturnType<Server["createConnectionInjector"]> {
