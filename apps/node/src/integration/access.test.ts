@@ -144,16 +144,17 @@ describe("a change of the users", () => {
     await enable();
     const register = "machine/reminder/1";
     await ada.machine("reminder", "1").execute("set");
-    const alarms = () => alarmsIn(replica.registers.get(register)?.tag);
-    const [alarm] = Object.values(alarms());
+    const read = () => replica.read(register, realClock.now() + 10_000);
+    const [alarm] = Object.values(alarmsIn((await read())?.tag));
     expect(alarm).toMatchObject({ by: "id-of-ada" });
     await change({ kind: "deleteUser", user: "ada", id: "" });
     await change({ kind: "addUser", user: "ada", id: "another" });
     await change({ kind: "giveRole", user: "ada", role: "ada" });
     await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
     if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
-    expect(alarms()).toEqual({});
-    expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 0 });
+    const after = await read();
+    expect(alarmsIn(after?.tag)).toEqual({});
+    expect(JSON.parse(Buffer.from(after?.payload ?? []).toString())).toEqual({ rung: 0 });
   });
 
   it("reaches alarms that somebody has put back from a backup, unless an administrator did", async () => {
