@@ -108,7 +108,7 @@ export class Audit {
     this.pending.messages += outbox.length;
     for (const { id: to, transition, input } of outbox) {
       if (transition === "review") addRejectable();
-      if (transition === "review" || transition === "mailed") continue;
+      if (transition === "review" || transition === "mailed" || transition === "proceed") continue;
       const pair = `${id} ${to}`;
       this.#inFlight.set(pair, [...this.#between(pair), { ...(JSON.parse(input) as Numbered), transition }]);
     }

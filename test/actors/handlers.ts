@@ -12,12 +12,14 @@ export interface EffectRun {
 export function handlersOf(onRun: (run: EffectRun) => void): EffectHandlers<typeof order> {
   const begin = async (name: string, { id, effectId }: EffectContext, longestMs: number): Promise<void> => {
     onRun({ order: id, name, effectId });
-    await new Promise((resolve) => setTimeout(resolve, Math.random() * longestMs));
+    await sleep(Math.random() * longestMs);
   };
   return {
     async charge({ fate }, context) {
       // The slow charges race with the expiry, which cancels them.
       await begin("charge", context, fate === "expired" ? 400 : 40);
+      // Outlasts the expiry, and due alarms fire before a result is applied.
+      if (fate === "late") await sleep(400);
       if (fate === "declined") reject("DECLINED");
       if (fate === "flaky" && context.attempt < 3) throw new Error("the payment provider is down");
       return { effectId: context.effectId };
@@ -27,5 +29,11 @@ export function handlersOf(onRun: (run: EffectRun) => void): EffectHandlers<type
       if (fate === "bounced" && Math.random() < 0.5) throw new Error("the mail bounced");
       return { effectId: context.effectId };
     },
+    pause: () => sleep(200).then(() => null),
   };
+}
+
+/** Uses the global `setTimeout`, which the simulator replaces. */
+function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -20,7 +20,18 @@ export const fates = [
   "reminded",
 ] as const;
 
-const placement = z.object({ sku: z.string(), count: z.number(), fate: z.enum(fates), isDeleted: z.boolean() });
+/** The kinds of pending work. */
+export const workKinds = ["message", "alarm", "effect"] as const;
+
+const placement = z.object({
+  sku: z.string(),
+  count: z.number(),
+  /** A `late` order always expires, whereas an `expired` one races with its charge. */
+  fate: z.enum([...fates, "late"]),
+  isDeleted: z.boolean(),
+  /** Until `allow` is called, the order reserves nothing and always has pending work of this kind. */
+  waitsWith: z.enum(workKinds).optional(),
+});
 export type Placement = z.infer<typeof placement>;
 
 /** Every message except `review` carries its number among those from its sender to its receiver, starting at 1. */
@@ -151,6 +162,24 @@ function toArticle(state: Order, id: string, name: "reserve" | "note" | "sell" |
   return message(article, placementOf(state).sku, name, { from: id, number: ++state.sent, count });
 }
 
+function toSelf(id: string): Message {
+  return message(order, id, "proceed", null);
+}
+
+/** Starts the work that calls `proceed`. The order never closes if it is lost, and reserves twice if it is duplicated. */
+function waiting(state: Order, id: string) {
+  const { waitsWith } = placementOf(state);
+  const alarm = { afterMs: 200, transition: "proceed", input: null } as const;
+  const retry = { ...policy.retry, attempts: 1_000_000 };
+  const effect = { type: "pause", input: null, onDone: "proceed", ...policy, retry } as const;
+  return {
+    state,
+    send: waitsWith === "message" ? [toSelf(id)] : [],
+    alarms: { wait: waitsWith === "alarm" ? alarm : null },
+    effects: { wait: waitsWith === "effect" ? effect : null },
+  };
+}
+
 /** Passes on the units that the order holds, and sends the final mail. */
 function settled(state: Order, id: string, status: Order["status"]) {
   const { fate } = placementOf(state);
@@ -177,11 +206,20 @@ export const order = defineMachine({
       input: placement,
       apply(old, input, { id }) {
         const state: Order = { ...old, status: "placed", placement: input };
+        if (input.waitsWith !== undefined) return waiting(state, id);
         const review = input.fate === "reviewed" ? [message(article, input.sku, "review", id)] : [];
         const send = [toArticle(state, id, "note"), ...review, toArticle(state, id, "reserve", input.count)];
         if (input.fate !== "reminded") return { state, send };
         return { state, send, alarms: { remind: { afterMs: 50, transition: "remind" } } };
       },
+    },
+    proceed: {
+      internal: true,
+      input: z.null(),
+      apply: (state, _, { id }) =>
+        state.isAllowed
+          ? { state, send: [toArticle(state, id, "note"), toArticle(state, id, "reserve", placementOf(state).count)] }
+          : waiting(state, id),
     },
     remind: {
       internal: true,
@@ -203,7 +241,7 @@ export const order = defineMachine({
         return {
           state: { ...withReceived(state, input), status: "reserved" },
           effects: { charge: { type: "charge", input: { fate }, onDone: "paid", onError: "declined", ...policy } },
-          alarms: { expire: fate === "expired" ? { afterMs: 150, transition: "expire" } : null },
+          alarms: { expire: fate === "expired" || fate === "late" ? { afterMs: 150, transition: "expire" } : null },
         };
       },
     },

@@ -17,8 +17,10 @@ export async function snapshotOf(client: Client): Promise<readonly BackupEntry[]
 
 /** Receives what {@link retryFailures} does. */
 export interface Operator {
-  /** Called with the kind of a failure that this call has retried. */
-  readonly onRetry: (kind: string) => void;
+  /** Called before a failure is retried. A retry whose response is lost still takes effect. */
+  readonly onAttempt?: (failure: Failure) => void;
+  /** Called with the kind of a failure that this call is known to have retried. */
+  readonly onRetry?: (kind: string) => void;
   /** Called for a failure that the workload does not explain. */
   readonly onUnexpected: (problem: string) => void;
   /** May discard the failed review of an order, concurrently with its retry. */
@@ -26,7 +28,8 @@ export interface Operator {
 }
 
 /** Removes the cause of every listed failure and retries it, as an operator would. */
-export async function retryFailures(client: Client, { onRetry, onUnexpected, onReview }: Operator): Promise<void> {
+export async function retryFailures(client: Client, operator: Operator): Promise<void> {
+  const { onAttempt, onRetry, onUnexpected, onReview } = operator;
   const failures = await collect(client.failures.list());
   const retry = async (failure: Failure): Promise<void> => {
     const { kind, id, name, to, failureId } = failure;
@@ -34,8 +37,9 @@ export async function retryFailures(client: Client, { onRetry, onUnexpected, onR
     if (isReview) await client.machine(article, to.id).execute("allow", id);
     else if (name === "mail" || name === "remind") await client.machine(order, id).execute("allow");
     else return onUnexpected(`unexpected failure ${JSON.stringify(failure)}`);
+    onAttempt?.(failure);
     const [, isRetried] = await Promise.all([isReview && onReview?.(id, failureId), client.failures.retry(failureId)]);
-    if (isRetried) onRetry(kind);
+    if (isRetried) onRetry?.(kind);
   };
   for (let start = 0; start < failures.length; start += 16) {
     const results = await Promise.allSettled(failures.slice(start, start + 16).map(retry));

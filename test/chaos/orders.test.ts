@@ -27,7 +27,8 @@ it.each([
     ]) {
       expect(original.counts[event], event).toBeGreaterThan(0);
     }
-    // Otherwise the backup held no pending work.
-    expect(restored.counts["effects"]).toBeGreaterThan(0);
+    for (const event of ["pending messages", "pending alarms", "pending effects", "effects"]) {
+      expect(restored.counts[event], event).toBeGreaterThan(0);
+    }
   },
 );

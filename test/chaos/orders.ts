@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { Audit } from "../actors/audit.ts";
-import { order } from "../actors/machines.ts";
+import { type Placement, order, workKinds } from "../actors/machines.ts";
 import { drawPlacement, retryFailures, snapshotOf } from "../actors/operations.ts";
 import { eventually, inParallel } from "../cluster/support/bed.ts";
 import { ShopCluster } from "./orders-cluster.ts";
@@ -32,6 +32,17 @@ const batchMax = 400;
 const batchesMin = 6;
 /** The orders of a batch are spread over at least this long, so that faults and the backup find work in flight. */
 const batchMs = 4_000;
+/** The fates of the first orders. For every seed, they cause an expiry and a failed message, alarm and effect. */
+const firstFates = ["late", "reviewed", "reminded", "held"] as const;
+const plainOrder: Placement = { sku: "a0", count: 1, fate: "paid", isDeleted: false };
+
+interface Backup {
+  readonly file: string;
+  /** The orders that the backup must contain. */
+  readonly placed: readonly string[];
+  /** The orders that have pending work in the backup, and wait for `allow`. */
+  readonly waiting: readonly string[];
+}
 
 /**
  * Places orders while nodes and workers are killed and voters are replaced. Then restores a backup that was taken
@@ -53,6 +64,7 @@ export async function runOrders(options: OrdersOptions): Promise<Record<"origina
     await second.start({ file: backup.file, token: first.token });
     const copy = new Shop(second, backup.placed, (line) => options.echo(`restored: ${line}`));
     await Promise.all([second.killNode().then(() => second.replaceVoter()), second.killWorker()]);
+    await copy.release(backup.waiting);
     return { original, restored: await copy.finish(false) };
   } catch (error) {
     options.echo(current.logs());
@@ -68,6 +80,8 @@ class Shop {
   readonly #placed: string[];
   readonly #echo: (line: string) => void;
   readonly #violations = new Set<string>();
+  /** The ids of the failures that were retried. The final audit verifies that their work was applied. */
+  readonly #retried = new Set<string>();
   readonly #counts: Record<string, number> = {};
   readonly #startedAt = performance.now();
 
@@ -77,39 +91,45 @@ class Shop {
     this.#echo = (line) => echo(`${line} (${((performance.now() - this.#startedAt) / 1_000).toFixed(0)} s)`);
   }
 
-  /** Resolves with the backup and the orders that it must contain. */
-  async placeAll(orders: number, random: Random): Promise<{ file: string; placed: readonly string[] }> {
+  /** Places the orders under faults, and resolves with a backup that was taken halfway. */
+  async placeAll(orders: number, random: Random): Promise<Backup> {
     const cluster = this.#cluster;
     const batches = Math.max(batchesMin, Math.ceil(orders / batchMax));
     const articles = Math.ceil(orders / ordersPerArticle);
-    const backup = { file: "", placed: this.#placed };
+    let backup: Backup | undefined;
     for (let batch = 0; batch < batches; batch++) {
       const client = cluster.client();
       const [from, to] = [Math.floor((batch * orders) / batches), Math.floor(((batch + 1) * orders) / batches)];
       const ids = Array.from({ length: to - from }, (_, index) => `o${from + index}`);
+      const isHalfway = batch === Math.floor(batches / 2);
+      const waiting = isHalfway ? ids.splice(-workKinds.length) : [];
       const startedAt = performance.now();
       const placing = inParallel(ids.entries(), width, async ([index, id]) => {
         await sleep(Math.max(0, startedAt + (batchMs * index) / ids.length - performance.now()));
-        const [placement, idempotencyKey] = [drawPlacement((limit) => random.below(limit), articles), id];
-        const place = () => client.machine(order, id).execute("place", placement, { idempotencyKey });
-        await eventually(`the placement of ${id}`, stallMs, place);
-        this.#placed.push(id);
+        const fate = firstFates.at(from + index);
+        const drawn = drawPlacement((limit) => random.below(limit), articles);
+        await this.#place(client, id, fate === undefined ? drawn : { ...plainOrder, fate });
       });
       const disturb = async (): Promise<void> => {
         await sleep(random.between(100, 700));
-        if (batch !== Math.floor(batches / 2)) {
-          await Promise.all([batch % 4 === 1 ? cluster.replaceVoter() : cluster.killNode(), cluster.killWorker()]);
-          return;
-        }
-        backup.placed = [...this.#placed];
-        backup.file = await cluster.saveBackup();
+        if (isHalfway) backup = await this.#backUp(client, waiting);
+        else await Promise.all([batch % 4 === 1 ? cluster.replaceVoter() : cluster.killNode(), cluster.killWorker()]);
       };
       await Promise.all([placing, disturb(), this.#retry(client)]);
       const audit = await this.#audit(client, false);
       this.#echo(`${to} orders placed; pending ${JSON.stringify(audit.pending)}`);
       client.close();
     }
-    return backup;
+    return backup!;
+  }
+
+  /** Lets the waiting orders proceed, and counts the pending work that they have until then. */
+  async release(waiting: readonly string[]): Promise<void> {
+    const client = this.#cluster.client();
+    const { pending } = await this.#audit(client, false);
+    for (const kind of workKinds) this.#counts[`pending ${kind}s`] = pending[`${kind}s`];
+    await this.#allow(client, waiting);
+    client.close();
   }
 
   /** Retries failures until no work is left. `knowsRuns` is false if some results came from another cluster's workers. */
@@ -135,9 +155,35 @@ class Shop {
     }
   }
 
+  async #place(client: Client, id: string, placement: Placement): Promise<void> {
+    const place = () => client.machine(order, id).execute("place", placement, { idempotencyKey: id });
+    await eventually(`the placement of ${id}`, stallMs, place);
+    this.#placed.push(id);
+  }
+
+  /** Takes a backup while the `waiting` orders have a pending message, alarm and effect. */
+  async #backUp(client: Client, waiting: readonly string[]): Promise<Backup> {
+    await Promise.all(
+      waiting.map((id, index) => this.#place(client, id, { ...plainOrder, waitsWith: workKinds.at(index)! })),
+    );
+    const placed = [...this.#placed];
+    const file = await this.#cluster.saveBackup();
+    await this.#allow(client, waiting);
+    return { file, placed, waiting };
+  }
+
+  async #allow(client: Client, ids: readonly string[]): Promise<void> {
+    for (const id of ids) {
+      await eventually(`the release of ${id}`, stallMs, () => client.machine(order, id).execute("allow"));
+    }
+  }
+
   async #retry(client: Client): Promise<void> {
     await retryFailures(client, {
-      onRetry: (kind) => this.#count(`retried ${kind}s`),
+      onAttempt: ({ kind, failureId }) => {
+        if (!this.#retried.has(failureId)) this.#count(`retried ${kind}s`);
+        this.#retried.add(failureId);
+      },
       onUnexpected: (problem) => this.#violations.add(problem),
     }).catch((error: unknown) => {
       // The next round retries what is still listed.
