@@ -10,14 +10,22 @@ export const effects: readonly Mutant[] = [
     name: "effect-result-applied-twice",
     rule: "R34",
     breaks: "a result runs its transition without checking, in the same change, that the effect is pending",
-    rewrites: [{ file: results, from: "current === undefined || pending === undefined", to: "current === undefined" }],
+    rewrites: [
+      {
+        file: "packages/services/src/transitions/consume-work.ts",
+        from: "remaining.length < effects.length",
+        to: "remaining.length <= effects.length",
+      },
+    ],
     killer: scripted(resultTests, "is applied once"),
   },
   {
     name: "effect-result-before-alarm",
     rule: "R34",
     breaks: "the result of an effect overtakes a due alarm",
-    rewrites: [{ file: results, from: "dueAlarmOf(current, dueBy)", to: "dueAlarmOf(current, undefined)" }],
+    rewrites: [
+      { file: results, from: "unlessAlarmDue(change, dueBy(register))", to: "unlessAlarmDue(change, undefined)" },
+    ],
     killer: scripted(resultTests, "comes after a due alarm"),
   },
   {

@@ -2,9 +2,12 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const services = "packages/services/src";
 const test = `${services}/failures/failures.test.ts`;
-const [fire, list, record, resolve] = ["alarms/fire", "failures/list", "failures/record", "failures/resolve"].map(
-  (name) => `${services}/${name}.ts`,
-) as [string, string, string, string];
+const [fire, list, resolve, consume] = [
+  "alarms/fire",
+  "failures/list",
+  "failures/resolve",
+  "transitions/consume-work",
+].map((name) => `${services}/${name}.ts`) as [string, string, string, string];
 
 /** Failed alarms, messages and effects. */
 export const failures: readonly Mutant[] = [
@@ -12,7 +15,7 @@ export const failures: readonly Mutant[] = [
     name: "failed-alarm-cleared-first",
     rule: "R35",
     breaks: "a failed alarm is cleared before its failure is stored",
-    rewrites: [{ file: fire, from: "if (cause !== undefined && keepsFailures)", to: "if (cause === null)" }],
+    rewrites: [{ file: fire, from: "!keepsFailures && causeIn(output)", to: "causeIn(output)" }],
     killer: scripted(test, "stays set until its failure is stored"),
   },
   {
@@ -26,7 +29,7 @@ export const failures: readonly Mutant[] = [
     name: "failure-stored-twice",
     rule: "R35",
     breaks: "a failure is stored for a message that is no longer pending",
-    rewrites: [{ file: record, from: "outbox.length < (tag.outbox", to: "outbox.length <= (tag.outbox" }],
+    rewrites: [{ file: consume, from: "remaining.length < keys.size", to: "remaining.length < 0" }],
     killer: scripted(test, "is not undone by a late report"),
   },
   {

@@ -147,7 +147,7 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is taken for one that was set later under the same name",
     rewrites: [
       {
-        file: "packages/services/src/transitions/tag.ts",
+        file: "packages/services/src/transitions/consume-work.ts",
         from: "return alarm !== undefined && isSameAlarm(alarm, expected) ?",
         to: "return alarm !== undefined && expected !== undefined ?",
       },

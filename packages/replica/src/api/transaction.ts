@@ -19,6 +19,11 @@ export interface Resolution<Output> {
    * The writes must still fit into a peer message.
    */
   readonly mayExceedValueLimit?: boolean | undefined;
+  /**
+   * With `mayExceedValueLimit`, the size limit for the value of the primary (lowest) key, in place of the configured one.
+   * The other writes may use the rest of a peer message, so no operation may ever write a larger value to that key.
+   */
+  readonly primaryBytesMax?: number | undefined;
   /** The value returned to the caller. */
   readonly output: Output;
 }

@@ -109,8 +109,9 @@ export class Evaluation {
     const verdict = this.#checked(member, unchecked);
     const isWriting = verdict.kind === "resolved" && verdict.resolution.writes.size > 0;
     if (isWriting) {
-      // The first writer fits if it passed the size check for a commit record, or if its key is the only one.
-      const mustFit = draft.isChanged || (member.keys.length === 1 && this.#group.locked.size > 1);
+      // The first writer has passed a size check, but some checks assume that its lowest key is the group's primary key.
+      const assumesPrimary = member.keys.length === 1 || verdict.resolution.primaryBytesMax !== undefined;
+      const mustFit = draft.isChanged || (assumesPrimary && this.#group.locked.size > member.keys.length);
       if (mustFit && draft.bytesWith(verdict.resolution) > writesBytesMax(this.#options)) return false;
       draft.apply(verdict.resolution);
     }

@@ -217,6 +217,16 @@ describe("a group", () => {
     expect(commits()).toBe(2);
   });
 
+  it("commits a transaction that sets the limit of its primary key in a group of its own", async () => {
+    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
+    const large = () => ({ writes, mayExceedValueLimit: true, primaryBytesMax: 5_000, output: undefined });
+    await Promise.all([transact(["a", "b"], reading), transact(["b", "c"], large)]);
+    expect((await texts("b"))[0]).toHaveLength(5_000);
+    expect(commits()).toBe(2);
+    await expect(transact(["a", "b"], large)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+  });
+
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
     const { n3, hooks, append } = await start();
     const records: string[][] = [];

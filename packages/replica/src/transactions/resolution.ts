@@ -26,11 +26,11 @@ export function writesBytesMax(limits: ResolutionBounds, otherBytes = 0): number
 }
 
 /** The space that a frame has for a commit record, beside the largest value of its primary key. */
-function recordBytesMax({ bounds, frameBytesMax }: ResolutionBounds): number {
-  return frameBytesMax - bounds.payloadBytesMax - envelopeBytes;
+function recordBytesMax({ bounds, frameBytesMax }: ResolutionBounds, primaryBytesMax = bounds.payloadBytesMax): number {
+  return frameBytesMax - primaryBytesMax - envelopeBytes;
 }
 
-/** Returns a transaction's resolution. Throws if it is invalid or exceeds a limit. */
+/** Returns the resolution of a transaction whose keys are given in sorted order. Throws if it is invalid or exceeds a limit. */
 export function checked<Output>(
   resolution: Resolution<Output>,
   keys: readonly string[],
@@ -39,15 +39,17 @@ export function checked<Output>(
   const { bounds } = limits;
   const { payloadBytesMax } = bounds;
   const isExempt = resolution.mayExceedValueLimit === true;
+  const primaryBytesMax = (isExempt ? resolution.primaryBytesMax : undefined) ?? payloadBytesMax;
   checkKeys(resolution, keys);
   // The commit record also lists the keys that are only unlocked.
   const released = keys.reduce((sum, key) => sum + (resolution.writes.has(key) ? 0 : writeBytes + 3 * key.length), 0);
-  const together = isExempt ? recordBytesMax(limits) - released : writesBytesMax(limits, released);
+  const together = isExempt ? recordBytesMax(limits, primaryBytesMax) - released : writesBytesMax(limits, released);
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
     if (payload !== undefined) checkPayload(payload);
     const length = (payload?.length ?? 0) + (isExempt ? 0 : textBytes(resolution.tags?.get(key) ?? ""));
-    if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
+    const lengthMax = key === keys[0] ? primaryBytesMax : payloadBytesMax;
+    if (length > lengthMax) throw tooLarge("each value in a transaction", length, lengthMax);
     bytes += writeBytesOf(key, payload, resolution.tags?.get(key));
   }
   // A single key needs no commit record entry, so only the value limit applies.

@@ -1,15 +1,16 @@
-import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
+import { type Change, Unready } from "@quorate/replica";
 import { agreedTime } from "../base/agreed-time.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { readRegister } from "../kv/kv.ts";
 import { allowsWork } from "../transitions/commit.ts";
+import { type Ended, alarmRemoval, consumeWork, withoutTransition } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
 import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
-import { type NamedAlarm, isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
+import { type NamedAlarm, isSameAlarm } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 
 /** Whether an alarm with this retry delay may wait for a long time, so that operations must not wait for it. */
@@ -116,42 +117,39 @@ interface Firing {
   readonly isHeld?: true;
 }
 
+type Failed = Extract<PreparedCall, { kind: "failed" }>;
+
 function fireChange(
   alarm: NamedAlarm,
   call: Exclude<PreparedCall, { kind: "later" }>,
   keepsFailures: boolean,
 ): Change<Firing> {
-  const change = call.kind === "ready" ? call.change : undefined;
+  const change: Change<Ran | Failed> = call.kind === "ready" ? call.change : withoutTransition(call);
+  const causeIn = (output: Ran | Failed | Ended): FailureCause | undefined => {
+    if (output.kind === "failed") return output;
+    return output.kind === "rejected" && retryMsOf(output) === undefined ? causeOf(output) : undefined;
+  };
+  // The transaction that stores a failure clears the alarm (R35).
+  const isDropped = (output: Ran | Failed): boolean => !keepsFailures && causeIn(output) !== undefined;
+  const consume = consumeWork(alarmRemoval(alarm), change, (output) => output.kind === "applied" || isDropped(output));
   return (current) => {
-    if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Firing>;
-    const cleared = withoutAlarm(current?.tag, alarm.name, alarm);
-    if (current === undefined || cleared === undefined) return unchanged(current, {});
-    const { payload, revision, version } = current;
-    const decision = change?.({ payload, revision, version, tag: cleared.tag });
+    const decision = consume(current);
     if (decision instanceof Unready) return decision as Unready<never>;
-    const ran = decision?.output;
-    if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsInOrder(decision.tag) } };
-    if (decision?.kind === "delete") return { kind: "delete", output: { ran, left: [] } };
-    if (ran !== undefined && retryMsOf(ran) !== undefined) return unchanged(current, { ran });
-    const cause = call.kind === "failed" ? call : ran?.kind === "rejected" ? causeOf(ran) : undefined;
-    // The transaction that stores the failure clears the alarm (R35).
-    if (cause !== undefined && keepsFailures) return unchanged(current, { ran, cause });
-    return { kind: "write", payload, tag: cleared.tag, output: { ran, cause, left: alarmsInOrder(cleared.tag) } };
+    const { output } = decision;
+    const ran = output.kind === "ended" || output.kind === "failed" ? undefined : output;
+    const tag = decision.kind === "keep" ? current?.tag : decision.kind === "write" ? decision.tag : undefined;
+    return { ...decision, output: { ran, cause: causeIn(output), left: alarmsInOrder(tag) } };
   };
 }
 
 function inBatch(change: Change<Firing>, batch: Batch, index: number): Change<Firing> {
   return (current) => {
     if (current instanceof Unready) return change(current);
-    if (index > batch.failedIndex) return unchanged(current, { isHeld: true });
+    if (index > batch.failedIndex) return { kind: "keep", output: { isHeld: true, left: alarmsInOrder(current?.tag) } };
     const decision = change(current);
     if (decision.kind === "keep" && !(decision instanceof Unready) && decision.output.cause !== undefined) {
       batch.failedIndex = index;
     }
     return decision;
   };
-}
-
-function unchanged(current: Current | undefined, firing: Omit<Firing, "left">): Decision<Firing> {
-  return { kind: "keep", output: { ...firing, left: alarmsInOrder(current?.tag) } };
 }

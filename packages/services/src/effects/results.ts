@@ -1,5 +1,5 @@
 import type { EffectError } from "@quorate/machine";
-import { type Change, type Current, Unready } from "@quorate/replica";
+import type { Change } from "@quorate/replica";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { agreedTime } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
@@ -7,10 +7,11 @@ import { instanceOf } from "../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { rejected } from "../machines/execute.ts";
-import { type AlarmDue, dueAlarmOf } from "../transitions/due-alarm.ts";
+import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
+import { unlessAlarmDue } from "../transitions/due-alarm.ts";
 import { prepareCall } from "../transitions/internal-call.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
-import { type PendingEffect, type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
+import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
@@ -157,9 +158,6 @@ interface Result {
   readonly cause?: FailureCause;
 }
 
-/** `ended`: the effect is no longer pending. `removed`: it had no transition to run. */
-type Finished = Ran | AlarmDue | { readonly kind: "ended" | "removed" };
-
 /**
  * Applies a worker's result, or stores it in the effect if it must wait. Otherwise the attempt would time out meanwhile,
  * and the handler would run again.
@@ -200,9 +198,11 @@ async function finish(node: EffectContext, register: string, result: Result, dea
   const prepared = call && (await prepareCall(node, call, deadline));
   if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
   const refusal = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
-  const change = prepared?.kind === "ready" ? prepared.change : refusal && keep;
+  const change = prepared?.kind === "ready" ? prepared.change : refusal === undefined ? succeed : refuse;
+  const remove = effectRemoval(effect.id, result.isCurrent);
   const output = await afterDueAlarms(node, deadline, async (dueBy) => {
-    const { output } = await node.replica().change(register, finishing(result, change, dueBy(register)), deadline);
+    const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
+    const { output } = await node.replica().change(register, consume, deadline);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     return output;
   });
@@ -212,8 +212,10 @@ async function finish(node: EffectContext, register: string, result: Result, dea
   return await recordFailure(node, register, work, cause, deadline);
 }
 
-/** Stands in for a transition that cannot run, so that the effect stays until its failure is recorded. */
-const keep: Change<Ran> = () => ({ kind: "keep", output: { kind: "rejected", message: "" } });
+/** For an effect without a transition. */
+const succeed: Change<Ran> = withoutTransition({ kind: "applied", output: "null" });
+/** For a transition that cannot run, so that the effect stays until its failure is recorded. */
+const refuse: Change<Ran> = withoutTransition({ kind: "rejected", message: "" });
 
 /** The result transition, in the form in which a failure stores it for a retry. */
 function callOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
@@ -236,29 +238,4 @@ function causeOf(node: EffectContext, call: PendingMessage, ran: Extract<Ran, { 
   const { machine, id, transition } = call;
   const { reason, message } = rejected(node, { machine, id, transition }, ran);
   return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };
-}
-
-/** Removes the effect and runs the transition in one change, so that the result is applied exactly once (R34). */
-function finishing(result: Result, change: Change<Ran> | undefined, dueBy: number | undefined): Change<Finished> {
-  return (current) => {
-    if (current instanceof Unready)
-      return (change === keep ? current : (change?.(current) ?? current)) as Unready<never>;
-    const { effects = [], ...others } = parseTag(current?.tag);
-    const pending = effects.find((effect) => effect.id === result.effect.id && result.isCurrent(effect));
-    if (current === undefined || pending === undefined) return { kind: "keep", output: { kind: "ended" } };
-    const alarm = dueAlarmOf(current, dueBy);
-    if (alarm !== undefined) return { kind: "keep", output: { kind: "alarm-due", alarm } };
-    const removal = retagged(current, { ...others, effects: effects.filter((effect) => effect !== pending) });
-    const before: Current = {
-      payload: current.payload,
-      revision: current.revision,
-      version: current.version,
-      tag: removal.tag,
-    };
-    const decision = change?.(before);
-    if (decision === undefined) return { ...removal, output: { kind: "removed" } };
-    if (decision instanceof Unready || decision.kind !== "keep" || decision.output.kind === "rejected") return decision;
-    // The transition left the state unchanged.
-    return { ...removal, output: decision.output };
-  };
 }

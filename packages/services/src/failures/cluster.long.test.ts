@@ -1,5 +1,5 @@
 import { withPrefix } from "@quorate/replica";
-import { expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { callsOn, due, job } from "./failures.test-support.ts";
@@ -58,4 +58,39 @@ it("a failure can be retried in a cluster that was restored from its registers",
   const { retry, state } = callsOn(restored.node("r1"));
   expect(await retry(await firstId())).toBe(true);
   await restored.until(async () => JSON.stringify(await state()) === '["open","woke"]');
+});
+
+describe("R35: a failure is stored in one transaction", () => {
+  async function start(valueBytesMax: number) {
+    const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ ...optionsOf(), valueBytesMax }) });
+    const node = cluster.node("n1");
+    const calls = callsOn(node);
+    const transact = vi.spyOn(node.replica(), "transact");
+    const isMoved = (): boolean => transact.mock.settledResults.at(-1)?.type === "fulfilled";
+    const failed = (count: number) => cluster.until(async () => (await calls.list()).length === count && isMoved());
+    return { ...calls, failed };
+  }
+
+  it("if it is larger than the value limit", async () => {
+    const { run, failed, list, pending, retry, discard, firstId } = await start(1_024);
+    const input = "€".repeat(60_000);
+    const send = [1, 2].map(() => ({ machine: "job", id: "b", transition: "crash" }));
+    await run("do", { send }, "sender");
+    await run("do", { alarms: { wake: due("gated", input) } });
+    await failed(3);
+    expect(await list({ kind: "alarm" })).toMatchObject([{ work: { alarm: { input: JSON.stringify(input) } } }]);
+    expect([await pending(), await pending("sender")]).toMatchObject([{ alarms: [] }, { messages: [] }]);
+    expect(await retry(await firstId())).toBe(true);
+    await failed(3);
+    expect(await discard(await firstId())).toBe(true);
+  });
+
+  it("beside the largest state, and can be retried", async () => {
+    const valueBytesMax = 2 * 1024 * 1024;
+    const { run, failed, pending, retry, firstId } = await start(valueBytesMax);
+    await run("do", { state: ["x".repeat(valueBytesMax - 4)], alarms: { wake: due("gated", "€".repeat(60_000)) } });
+    await failed(1);
+    expect((await pending()).alarms).toEqual([]);
+    expect(await retry(await firstId())).toBe(true);
+  });
 });

@@ -14,6 +14,12 @@ export type FailedWork =
       readonly result?: PendingMessage | undefined;
     };
 
+/**
+ * The size limit of a failure, which is independent of the configured value limit. It fits an effect and its result, of
+ * 256 KiB each, and leaves enough of a peer message for the largest instance.
+ */
+export const failureBytesMax: number = 640 * 1024;
+
 /** Why work failed. */
 export interface FailureCause {
   /** The error reason that a client would have received, or EFFECT_FAILED or EFFECT_TIMEOUT. */

@@ -1,4 +1,3 @@
-import { OperationError } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { fireAlarm } from "../alarms/fire.ts";
 import { noCredentials, storedToken } from "../auth/caller.ts";
@@ -117,14 +116,6 @@ describe("R35: a failed alarm", () => {
     await fire();
     expect(transact.mock.settledResults).toMatchObject([{ type: "fulfilled" }]);
     expect(await retry(await firstId())).toBe(true);
-  });
-
-  it("is stored even if the state is too large to share a peer message with it", async () => {
-    const { replica, run, fire, pending, list } = setUp();
-    await run("do", { alarms: { wake: due("crash") } });
-    vi.spyOn(replica, "transact").mockRejectedValue(new OperationError("VALUE_TOO_LARGE", "not-applied", "too large"));
-    await fire();
-    expect([(await pending()).alarms, await list()]).toMatchObject([[], [{ count: 1 }]]);
   });
 
   it("is dropped below format level 4, which older nodes could not store", async () => {

@@ -8,7 +8,7 @@ import { checkText, readRegister, shown } from "../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type Origin, type PendingMessage, type Tag, parseTag, retagged, withState } from "../transitions/tag.ts";
 import { alarmExcess, instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
-import { type FailedWork, type StoredFailure, decodeFailure } from "./content.ts";
+import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
 
 /** Deletes a failure. Resolves with false if it does not exist. */
@@ -70,7 +70,7 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     }
     const writes = new Map([[instance, write.payload]]).set(register, undefined);
     const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);
-    return { writes, tags, mayExceedValueLimit: true, output: true };
+    return { writes, tags, mayExceedValueLimit: true, primaryBytesMax: failureBytesMax, output: true };
   };
   const output = await node.replica().transact([instance, register], transform, deadline);
   if (output instanceof ServiceError) throw output;

@@ -181,14 +181,3 @@ export function attributedTo({ alarms = none, outbox = [], effects = [], ...othe
 export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
   return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);
 }
-
-/** The tag without this alarm; undefined if the alarm is no longer set. */
-export function withoutAlarm(
-  tag: string | undefined,
-  name: string,
-  expected: PendingAlarm,
-): { readonly tag: string | undefined } | undefined {
-  const { [name]: alarm, ...alarms } = alarmsIn(tag);
-  const remaining = () => ({ tag: encodeTag({ ...parseTag(tag), alarms }) });
-  return alarm !== undefined && isSameAlarm(alarm, expected) ? remaining() : undefined;
-}

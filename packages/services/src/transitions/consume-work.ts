@@ -1,0 +1,71 @@
+import { type Change, Unready } from "@quorate/replica";
+import {
+  type NamedAlarm,
+  type PendingEffect,
+  type PendingMessage,
+  type Tag,
+  isSameAlarm,
+  parseTag,
+  retagged,
+} from "./tag.ts";
+
+// Removes an alarm, message or effect from its instance, in the same write as its consequence. Pure.
+
+/** Returns a tag without one item of work; undefined if the item is no longer pending. */
+export type Removal = (tag: Tag) => Tag | undefined;
+
+/** The output of a change whose work was no longer pending. */
+export interface Ended {
+  readonly kind: "ended";
+}
+
+/** Removes an alarm, but not a later one with the same name. */
+export function alarmRemoval(expected: NamedAlarm): Removal {
+  return (tag) => {
+    const { [expected.name]: alarm, ...alarms } = tag.alarms ?? {};
+    return alarm !== undefined && isSameAlarm(alarm, expected) ? { ...tag, alarms } : undefined;
+  };
+}
+
+/** Removes messages, if all of them are still in the outbox. */
+export function messageRemoval(messages: readonly PendingMessage[]): Removal {
+  const keys = new Set(messages.map(({ key }) => key));
+  return ({ outbox = [], ...others }) => {
+    const remaining = outbox.filter(({ key }) => !keys.has(key));
+    return outbox.length - remaining.length < keys.size ? undefined : { ...others, outbox: remaining };
+  };
+}
+
+/** Removes the effect with this id, if it satisfies `isCurrent`. */
+export function effectRemoval(id: string, isCurrent: (effect: PendingEffect) => boolean): Removal {
+  return ({ effects = [], ...others }) => {
+    const remaining = effects.filter((effect) => effect.id !== id || !isCurrent(effect));
+    return remaining.length < effects.length ? { ...others, effects: remaining } : undefined;
+  };
+}
+
+/**
+ * Removes pending work and runs its transition in one change, so that the transition runs exactly once (R24, R34). If the
+ * transition writes nothing, the work stays pending unless `isFinished` accepts the output.
+ */
+export function consumeWork<Output>(
+  remove: Removal,
+  change: Change<Output>,
+  isFinished: (output: Output) => boolean,
+): Change<Output | Ended> {
+  return (current) => {
+    if (current instanceof Unready) return change(current);
+    const remaining = remove(parseTag(current?.tag));
+    if (current === undefined || remaining === undefined) return { kind: "keep", output: { kind: "ended" } };
+    const removal = retagged(current, remaining);
+    const { payload, revision, version } = current;
+    const decision = change({ payload, revision, version, tag: removal.tag });
+    if (decision instanceof Unready || decision.kind !== "keep" || !isFinished(decision.output)) return decision;
+    return { ...removal, output: decision.output };
+  };
+}
+
+/** Stands in for a transition that is absent or cannot run. It writes nothing. */
+export function withoutTransition<const Output>(output: Output): Change<Output> {
+  return (current) => (current instanceof Unready ? (current as Unready<Output>) : { kind: "keep", output });
+}
