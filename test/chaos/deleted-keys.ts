@@ -1,10 +1,8 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
-import { type Cluster, createCluster, within } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, within } from "@quorate/demo";
 import { inParallel } from "../cluster/support/bed.ts";
-import { lastingPort } from "./fleet/port.ts";
-import { seeded } from "./random.ts";
 
 /** The options of the deleted-keys test. */
 export interface DeletedKeysOptions {
@@ -58,9 +56,8 @@ export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promis
 type Restart = (name: string) => Promise<void>;
 
 async function found(cluster: Cluster): Promise<Restart> {
-  const random = seeded(process.pid);
   const ports = new Map<string, number>();
-  for (const name of NODES) ports.set(name, await lastingPort(random));
+  for (const name of NODES) ports.set(name, await freePort());
   const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
   for (const name of NODES) {
     const word = cluster.running().length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];

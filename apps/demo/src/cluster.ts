@@ -1,6 +1,5 @@
 import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,6 +7,7 @@ import { connect, QuorateError } from "@quorate/client";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { within } from "./deadline.ts";
 import { lastLines, type NodeProcess, type ReadyNode, spawnNode, whenReady } from "./node-process.ts";
+import { freePort } from "./ports.ts";
 
 export interface ClusterOptions {
   /** The names of the initial members. */
@@ -144,33 +144,6 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     },
     logs: () => processes.map((node) => `${node.name}${lastLines(node.logs())}`).join("\n"),
   };
-}
-
-/** Below the ephemeral port range, so that the system does not reassign the port of a node that is down. */
-const PORTS = { first: 20_000, count: 12_000 };
-const given = new Set<number>();
-
-/**
- * A loopback port that was free a moment ago, for nodes that restart on it or must know each other's URLs in advance.
- */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = PORTS.first + Math.floor(Math.random() * PORTS.count);
-    if (given.has(port) || !(await isFree(port))) continue;
-    given.add(port);
-    return port;
-  }
-}
-
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  return await new Promise((resolve, reject) => {
-    server.once("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "EADDRINUSE") resolve(false);
-      else reject(error);
-    });
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  });
 }
 
 /** Adds all nodes as members, through the first. */

@@ -3,7 +3,6 @@ export {
   type ClusterOptions,
   createCluster,
   type Founder,
-  freePort,
   type NodeSettings,
   startCluster,
 } from "./cluster.ts";
@@ -19,3 +18,4 @@ export {
   spawnNode,
   startNode,
 } from "./node-process.ts";
+export { freePort } from "./ports.ts";

@@ -2,11 +2,10 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { rmSync } from "node:fs";
 import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Exit, machineFiles, within } from "@quorate/demo";
+import { type Exit, freePort, machineFiles, within } from "@quorate/demo";
 import { Network } from "../network/network.ts";
 import type { Random } from "../random.ts";
 import { type Disk, limitedDisk, smallDisk } from "./disk.ts";
-import { lastingPort } from "./port.ts";
 import { Slot, type StrangeEnd } from "./slot.ts";
 import { type View, viewOf } from "./view.ts";
 
@@ -69,7 +68,7 @@ export class Fleet {
     const by = goFirst(priority);
     for (let index = 0; index < count; index++) {
       const name = `n${index + 1}`;
-      const port = await lastingPort(random);
+      const port = await freePort();
       const disk = await diskFor(join(directory, name), index % 2 === 1);
       const url = await network.front(name, port);
       slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));

@@ -1,9 +1,8 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { type Cluster, createCluster, type ReadyNode } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, type ReadyNode } from "@quorate/demo";
 import { inParallel } from "../../cluster/support/bed.ts";
-import { lastingPort } from "../fleet/port.ts";
 import type { Random } from "../random.ts";
 
 /** The data directories of a crashed three-node cluster, and the writes acknowledged before the crash. */
@@ -25,7 +24,7 @@ const WRITERS = 32;
 export async function makeImages(random: Random): Promise<Images> {
   const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
   const ports = new Map<string, number>();
-  for (const name of NODES) ports.set(name, await lastingPort(random));
+  for (const name of NODES) ports.set(name, await freePort());
   const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
   const acknowledged = new Map<string, string>();
   for (let session = 1; session <= SESSIONS; session++) {

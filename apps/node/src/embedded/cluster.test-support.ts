@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
 import { onTestFinished } from "vitest";
+import { freePort } from "../net/ports.test-support.ts";
 import { type OpenNode, open } from "./open.ts";
 import type { OpenOptions } from "./options.ts";
 
@@ -32,7 +33,7 @@ export function testNodes(): TestNodes {
     const pending = open({
       name,
       dir: directoryOf(name),
-      listen: urls.get(name) ?? `${options.tls === undefined ? "http" : "https"}://127.0.0.1:0`,
+      listen: urls.get(name) ?? `${options.tls === undefined ? "http" : "https"}://127.0.0.1:${await freePort()}`,
       log: (entry) => void logs.set(name, `${logOf(name)}${JSON.stringify(entry)}\n`),
       signal: finished.signal,
       ...options,

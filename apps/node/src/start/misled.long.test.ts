@@ -1,11 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
-import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startBare, startNode } from "./process.test-support.ts";
 import { LogThrottle } from "../base/log-throttle.ts";
+import { freePort } from "../net/ports.test-support.ts";
 
 const slow = { timeout: 60_000 };
 let folder: string;
@@ -20,15 +19,6 @@ afterEach(async () => {
   node = undefined;
   rmSync(folder, { recursive: true });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 describe("a node that was given its own URL", () => {
   it("to join is refused with what to name instead", slow, async () => {

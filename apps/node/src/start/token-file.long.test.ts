@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { ExitCode } from "../base/exit-code.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
+import { freePort } from "../net/ports.test-support.ts";
 import { startNode } from "./process.test-support.ts";
 
 it("needs the token file to join, and not to restart", async () => {
@@ -29,12 +30,13 @@ it("needs the token file to join, and not to restart", async () => {
   expect(early.stderr()).toContain("cannot read the token file");
 
   writeFileSync(file, token);
-  const joined = start();
-  const { grpcUrl } = await joined.ready();
+  const listen = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
+  const joined = start(...listen);
+  await joined.ready();
   joined.child.kill("SIGTERM");
   await joined.ended();
 
   rmSync(file);
-  await start("--listen-url", grpcUrl).ready();
+  await start(...listen).ready();
   await n1.put("needs", "both members");
 });

@@ -1,0 +1,17 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { freePort } from "./ports.ts";
+
+it("does not give a port to a second process, although nothing listens on it", async () => {
+  const port = await freePort();
+  // The first candidate of the other process is the same port.
+  const program = `
+    const { freePort } = await import(${JSON.stringify(new URL("ports.ts", import.meta.url).href)});
+    const { random } = Math;
+    Math.random = () => ((Math.random = random), (${port} - 21_000 + 0.5) / 11_000);
+    process.stdout.write(String(await freePort()));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
+  expect(stdout).toMatch(/^\d{5}$/);
+  expect(Number(stdout)).not.toBe(port);
+});
