@@ -121,12 +121,14 @@ it("pages through the instances, with one request per poll whatever the number o
   await soon(shown).toEqual(ids.slice(0, 100));
 
   const requests: { readonly url: string; readonly at: number }[] = [];
+  // Not the time of the first event, which may be delivered late.
+  const startedAt = performance.now();
   page.on("request", (request) => {
     if (request.url().includes("/v1/machines/")) requests.push({ url: request.url(), at: performance.now() });
   });
   await soon(() => requests.length, 40_000).toBeGreaterThanOrEqual(3);
   expect(new Set(requests.map(({ url }) => url)).size).toBe(1);
-  expect((requests[2]?.at ?? 0) - (requests[0]?.at ?? 0)).toBeGreaterThan(3_000);
+  expect((requests[2]?.at ?? 0) - startedAt).toBeGreaterThan(3_000);
 
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p12");
   await soon(shown).toEqual(ids.slice(120));

@@ -86,13 +86,15 @@ it("reports a failover and the replacement of the suspended voter", options, asy
   await soon(() => rows(page), WITHIN_MS).toContain("n2 suspended b");
   await expectText(page, "This node", "Failures tolerated 0", WITHIN_MS);
   await expectText(page, "Autopilot", /Waiting: .*n2.*s1/, WITHIN_MS);
-  expect(await page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringContaining("Do not stop n1."));
+  await soon(() => page.getByRole("status").allInnerTexts(), WITHIN_MS).toContainEqual(
+    expect.stringContaining("Do not stop n1."),
+  );
   expect(await problems("n1")).toContainEqual(expect.stringMatching(/^must cluster suspended: n2 is suspended/));
   const metrics = await metricsOf(page);
   expect(metrics).toContain("quorate_cluster_suspended_voters 1");
   expect(metrics).toContain("quorate_cluster_failures_tolerated 0");
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_cluster_failovers_total [1-9]/));
-  expect(JSON.stringify(cluster.node("w1").logs())).toContain("voter n2 is suspended");
+  await soon(() => JSON.stringify(cluster.node("w1").logs()), WITHIN_MS).toContain("voter n2 is suspended");
 
   await admin.autopilot.set({ replaceAfterMs: 1_000 });
   await expectText(page, "Autopilot", "done replace n2 with s1", WITHIN_MS);

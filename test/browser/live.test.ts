@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
 import { type Cluster, freePort, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
 import { region, textOf } from "./support/acting.ts";
 import { useVisits } from "./support/bed.ts";
 import { expectText, soon } from "./support/expecting.ts";
@@ -30,18 +30,21 @@ it("says which member may lack what the others hold, until it has caught up", as
   await soon(() => dataOf(page, "n3")).toBe("unknown");
 
   const others = cluster.running();
+  const resume = (): void => others.forEach((other) => other.resume());
   for (const other of others) other.pause();
-  // Nobody is there to compare itself with.
+  // The later tests share the cluster.
+  onTestFinished(resume);
+  // n3 cannot catch up while its peers are paused.
   const returned = cluster.start("n3", n3Flags);
   const isServed = () =>
     fetch(`${n3Url}/v1/status`).then(
       ({ ok }) => ok,
       () => false,
     );
-  await soon(isServed).toBe(true);
+  await soon(isServed, 60_000).toBe(true);
   const own = await visits.open(`${n3Url}/ui/#live`);
   await soon(() => dataOf(own, "n3")).toBe("catching up");
-  for (const other of others) other.resume();
+  resume();
   await returned;
   for (const each of [own, page]) await soon(() => dataOf(each, "n3")).toBe("up to date");
 });

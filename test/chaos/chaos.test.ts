@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { keepEvidence } from "./evidence.ts";
+import { isNetworkFault } from "./faults/network.ts";
 import { readSeed } from "./random.ts";
 import { reportInWords } from "./report.ts";
 import { runChaos } from "./run.ts";
@@ -18,7 +19,7 @@ it(`loses nothing while nodes crash and hang, links fail and members change (SEE
   expect(report.violations).toEqual([]);
   expect(report.kills).toBeGreaterThan(0);
   expect(report.keysChecked).toBeGreaterThan(0);
-  expect([...report.faults.keys()].filter((kind) => /^(links: |nodes isolated)/.test(kind))).not.toEqual([]);
+  expect([...report.faults.keys()].filter(isNetworkFault)).not.toEqual([]);
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
 

@@ -1,7 +1,7 @@
 import { within } from "@quorate/demo";
 import { Administrator } from "./faults/administrator.ts";
 import { AutopilotOperator } from "./faults/autopilot.ts";
-import { disturbNetwork } from "./faults/network.ts";
+import { disturbNetwork, isNetworkFault } from "./faults/network.ts";
 import { disturbProcesses } from "./faults/processes.ts";
 import { Tally } from "./faults/tally.ts";
 import { Fleet } from "./fleet/fleet.ts";
@@ -106,7 +106,7 @@ export async function runChaos(
       disturbNetwork({ ...faults, random: random.fork() }),
       administrator.work(),
     ];
-    await during(options.durationMs, work, { fleet, load, bank, failures });
+    await during(options.durationMs, work, { fleet, load, bank, failures, tally });
     stop.abort();
     await settle({ fleet, load, bank, services, administrator, work, failures, tally });
     failures.findings.push(...(await load.checkAll()));
@@ -162,21 +162,26 @@ interface Run {
   readonly load: Load;
   readonly bank: Bank;
   readonly failures: Failures;
+  readonly tally: Tally;
 }
 
 /** Keeps nodes running and checks completed histories, until the time is up or a violation is found. */
 async function during(
   durationMs: number,
   work: readonly Promise<unknown>[],
-  { fleet, load, bank, failures }: Run,
+  { fleet, load, bank, failures, tally }: Run,
 ): Promise<void> {
   const until = performance.now() + durationMs;
   let checkAt = performance.now() + CHECK_MS;
   const broken = Promise.all(work);
   broken.catch(() => undefined);
-  // A run without an applied write and read checks nothing, and on a busy machine a short one may have none yet.
-  const isEmpty = (): boolean => !load.keys.outcomes.has("put applied") || !load.keys.outcomes.has("get applied");
-  while (performance.now() < until + (isEmpty() ? OVERTIME_MS : 0)) {
+  // A run needs an applied write and read, a process fault and a network fault. A short one may not have them all yet.
+  const isIncomplete = (): boolean =>
+    !load.keys.outcomes.has("put applied") ||
+    !load.keys.outcomes.has("get applied") ||
+    tally.total("kills", "pauses") === 0 ||
+    ![...tally.counts().keys()].some(isNetworkFault);
+  while (performance.now() < until + (isIncomplete() ? OVERTIME_MS : 0)) {
     await Promise.race([new Promise((resolve) => setTimeout(resolve, KEEP_MS)), broken]);
     await fleet.keep();
     if (performance.now() >= checkAt) {
@@ -202,7 +207,6 @@ async function settle({
   readonly services: ServiceLoad | undefined;
   readonly administrator: Pick<Administrator, "healed">;
   readonly work: readonly Promise<unknown>[];
-  readonly tally: Tally;
 }): Promise<void> {
   tally.note("the faults end");
   fleet.network.heal();

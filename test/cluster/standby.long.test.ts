@@ -4,7 +4,9 @@ import { expect, it, onTestFinished } from "vitest";
 import { eventually } from "./support/bed.ts";
 import { WitnessBed, withinMs } from "./witness/bed.ts";
 
-it("serves through a standby while its voters restart, die and are replaced, with TLS and authentication", async () => {
+it("serves through a standby while its voters restart, die and are replaced, with TLS and authentication", {
+  timeout: 4 * withinMs,
+}, async () => {
   const bed = await WitnessBed.create();
   onTestFinished(() => bed.close());
   await bed.start("a", "--form");
@@ -60,5 +62,7 @@ it("serves through a standby while its voters restart, die and are replaced, wit
   expect(await bed.cli("s", "backup", "save", join(bed.process("s").directory, "..", "backup"))).toMatchObject({
     code: 0,
   });
-  expect([await bed.hasOnDisk("s", "without b"), await bed.hasOnDisk("b", "last")]).toEqual([false, true]);
+  // The quorum of the write need not include b.
+  await expect.poll(() => bed.hasOnDisk("b", "last"), { timeout: withinMs }).toBe(true);
+  expect(await bed.hasOnDisk("s", "without b")).toBe(false);
 });

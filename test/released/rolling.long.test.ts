@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, type ListOptions, connect } from "@quorate/client";
+import type { Cluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
 import { clientWrite, Ledger, paced, rawRead, readBack, startWriter, type Writer } from "../cluster/support/load.ts";
@@ -12,6 +13,8 @@ const names = ["n3", "n2", "n1"];
 const writesEach = 20;
 const writesMs = 30_000;
 const readyMs = 30_000;
+/** Covers the six restarts, each of which has its own deadlines. */
+const rolloutMs = 400_000;
 
 async function eachWrites(writers: readonly Writer[]): Promise<void> {
   const enough = writers.map((writer) => writer.acknowledged() + writesEach);
@@ -30,9 +33,11 @@ describe.each(releases)("a cluster of release %s", (release) => {
   });
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-  it("becomes one of today's node by node, each after the one before is ready, and goes back, without a failed write", async () => {
+  it("becomes one of today's node by node, each after the one before is ready, and goes back, without a failed write", {
+    timeout: rolloutMs + 10_000,
+  }, async () => {
     const script = join(project, "node_modules/@quorate/node/dist/main.js");
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const rollOut = async (cluster: Cluster): Promise<void> => {
       await cluster.form(...names.map((name) => ({ name, script })));
       for (const next of [undefined, script]) {
         const isBack = next !== undefined;
@@ -63,7 +68,8 @@ describe.each(releases)("a cluster of release %s", (release) => {
           node.close();
         }
       }
-    });
+    };
+    await withEmptyCluster({ flags: [] }, rollOut, rolloutMs);
   });
 });
 

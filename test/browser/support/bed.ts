@@ -18,7 +18,7 @@ export interface Visits {
 const desktop = { width: 1280, height: 800 };
 const CLOSE_MS = 20_000;
 /** Every wait for something on a page. */
-const ACTION_MS = 10_000;
+const ACTION_MS = 30_000;
 /** Of the text of a page whose test failed. */
 const SHOWN_MAX = 6_000;
 

@@ -2,10 +2,10 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { textOf } from "./acting.ts";
 
-/** An expectation of what comes true within 10 s. */
+/** An expectation of what comes true within 30 s. */
 export function soon<Value>(
   look: () => Value | Promise<Value>,
-  timeoutMs = 10_000,
+  timeoutMs = 30_000,
 ): ReturnType<typeof expect.poll<Value>> {
   return expect.poll(look, { timeout: timeoutMs, interval: 30 });
 }

@@ -26,6 +26,11 @@ export async function disturbNetwork(options: FaultOptions): Promise<void> {
   }
 }
 
+/** Whether a kind in the tally is one that {@link disturbNetwork} counts. */
+export function isNetworkFault(kind: string): boolean {
+  return /^(links: |nodes isolated)/.test(kind);
+}
+
 /** Injects a fault into one link. */
 async function fail({ fleet, tally, stop }: FaultOptions, members: readonly string[], random: Random): Promise<void> {
   const [to = "", from = ""] = random.shuffled(members);

@@ -13,8 +13,9 @@ export async function withCluster(
 export async function withEmptyCluster(
   options: Omit<ClusterOptions, "names">,
   body: (cluster: Cluster) => Promise<void>,
+  withinMs: number = BODY_MS,
 ): Promise<void> {
-  await used(await createCluster(options), body);
+  await used(await createCluster(options), body, withinMs);
 }
 
 /** Polls `look` until it returns a value. On timeout, rejects with its last error. */
@@ -57,11 +58,7 @@ const POLL_MOST_MS = 150;
 /** Shorter than the test runner's timeout, which would leave the nodes running. */
 const BODY_MS = 110_000;
 
-async function used(
-  cluster: Cluster,
-  body: (cluster: Cluster) => Promise<void>,
-  withinMs: number = BODY_MS,
-): Promise<void> {
+async function used(cluster: Cluster, body: (cluster: Cluster) => Promise<void>, withinMs: number): Promise<void> {
   try {
     await within("the test", withinMs, body(cluster));
   } catch (error) {
