@@ -384,8 +384,8 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
   const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
   const bounds = { payloadBytesMax, hasRoom, mayTag };
-  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds };
-  const forwardReceiver = new ForwardReceiver(receiving);
+  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds, clock };
+  const forwardReceiver = new ForwardReceiver({ ...receiving, decisionOn: (key) => transactions.decisionOn(key) });
   const pendingMax = limits.pendingOperationsMax;
   const transactions: Transactions = new Transactions({
     read: (key, deadline, behind) => reader.read(key, deadline, undefined, behind),

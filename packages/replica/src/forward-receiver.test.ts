@@ -1,6 +1,7 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ForwardReply } from "./api/frame.ts";
+import type { Transform } from "./api/transaction.ts";
 import {
   type Forwarding,
   attempted,
@@ -211,5 +212,39 @@ describe("Forwarding: operations that another node sent", () => {
     await node.forward();
     expect(await replies()).toEqual([{ kind: "declined" }]);
     expect(node.made()).toBe(0);
+  });
+});
+
+describe("Forwarding: operations on a key that a transaction of this node is using", () => {
+  /** Starts a transaction whose primary key is "k", and confirms both of its locks. */
+  async function lock(transform: Transform<undefined>): Promise<void> {
+    await own();
+    node.replica.transact(["k", "l"], transform, node.clock.now() + 10_000).catch(() => undefined);
+    node.say(await acceptFor(), accepted());
+    await node.promise();
+    node.say(await acceptFor(), accepted());
+    await node.clock.settle();
+  }
+
+  it("wait for its commit instead of being declined", async () => {
+    const { promise: evaluated, resolve } = Promise.withResolvers<void>();
+    await lock(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
+    await node.forward();
+    expect(await replies()).toEqual([]);
+    resolve();
+    node.say(await acceptFor(), accepted());
+    const proposed = (await node.take("accept")).map((sent) => proposalIn(sent).text);
+    expect(proposed).toContain("tx");
+  });
+
+  it("are declined before their origin times out, and reads immediately", async () => {
+    await lock(() => new Promise(() => {}));
+    await node.forward();
+    await node.clock.advance(24);
+    expect(await replies()).toEqual([]);
+    await node.clock.advance(1);
+    expect(await replies()).toEqual([{ kind: "declined" }]);
+    await node.forward({ operations: [{ number: 0, command: undefined }] });
+    expect(await replies()).toEqual([{ kind: "declined" }]);
   });
 });

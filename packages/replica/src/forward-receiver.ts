@@ -6,6 +6,7 @@ import { type Batch, type BatchOperation, batchMax } from "./operations/batch.ts
 import { type Bounded, type Bounds, boundChange } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
+import type { Clock } from "./api/ports.ts";
 import { stageOf } from "./content/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
@@ -22,7 +23,13 @@ export interface ForwardReceiverOptions {
   readonly commands: Commands | undefined;
   readonly keyBytesMax: number;
   readonly bounds: Bounds;
+  readonly clock: Clock;
+  /** See `Transactions.decisionOn`. */
+  readonly decisionOn: (key: string) => Promise<void> | undefined;
 }
+
+/** How long a batch waits for a transaction of this node. Its origin waits at least 30 ms for a silent owner. */
+const transactionWaitMs = 25;
 
 /** Receives forwarded operations: accepts those that this node may and can apply, and declines the rest at once. */
 export class ForwardReceiver {
@@ -34,6 +41,26 @@ export class ForwardReceiver {
 
   /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
+    const { clock, decisionOn } = this.#options;
+    const decision = decisionOn(body.key);
+    // Reads never wait, because the reply barrier is one.
+    if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
+      return this.#admit(header, origin, body, reply);
+    }
+    // A locked key would decline the batch, and the origin's own round would then preempt the transaction's rounds.
+    // After the wait, which is equivalent to a network delay, the batch shares the round that unlocks the key.
+    let isWaiting = true;
+    const admit = (): void => {
+      if (!isWaiting) return;
+      isWaiting = false;
+      cancel();
+      this.#admit(header, origin, body, reply);
+    };
+    const cancel = clock.after(transactionWaitMs, admit);
+    void decision.then(admit);
+  }
+
+  #admit(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { proposer } = this.#options;
     const isIn = this.#isForUs(header) && this.#isSound(header, body);
     // Check this before decoding the commands, which a declined batch does not need.

@@ -86,6 +86,11 @@ export class Transactions {
     return this.#queue.isInUse(key);
   }
 
+  /** Resolves when the group that is using a key has committed or failed. Undefined if there is no such group. */
+  decisionOn(key: string): Promise<void> | undefined {
+    return this.isInUse(key) ? this.#queue.groupOf(key)?.decided : undefined;
+  }
+
   /** Runs a transaction on keys that are given in sorted order. See `Replica.transact`. */
   async run<Output>(
     keys: readonly string[],

@@ -102,3 +102,21 @@ describe("R33: a message", () => {
     expect(batches.length).toBeLessThan(10);
   });
 });
+
+it("R33: a sender that keeps sending is left unlocked between batches for as long as a batch took", async () => {
+  const machines = sandboxedActor((id) => (id === "s" ? undefined : actors.cluster.sleep(20)));
+  const actors: Actors = await Actors.start(["a"], () => ({ machines }));
+  const replica = actors.cluster.node("a").replica();
+  const transact = replica.transact.bind(replica);
+  const spans: { readonly startMs: number; endMs?: number }[] = [];
+  const to = (...ids: string[]) => ({ send: ids.map((id) => [id, { note: "hello" }] as const) });
+  replica.transact = async (...request) => {
+    const span: (typeof spans)[number] = { startMs: actors.cluster.now() };
+    if (spans.push(span) === 1) await actors.run("s", to("r1", "r2", "r3", "r4"));
+    return await transact(...request).finally(() => (span.endMs = actors.cluster.now()));
+  };
+  await actors.run("s", to("first"));
+  await actors.received("r4", 1);
+  expect(spans).toHaveLength(2);
+  expect((spans[1]?.startMs ?? 0) - (spans[0]?.endMs ?? 0)).toBeGreaterThanOrEqual(20);
+});

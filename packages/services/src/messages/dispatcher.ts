@@ -21,6 +21,9 @@ const activeBytesMax = 32 * 1024 * 1024;
 const retryMsMin = 100;
 const retryMsMax = 5_000;
 
+/** The longest pause between two batches of a sender. */
+const pauseMsMax = 50;
+
 /** Other members start to wait their turn when a message has been undelivered for this long. */
 const overdueMs = 200;
 /** A member waits for this share of a message's age before it asks again whether another one is delivering it. */
@@ -225,10 +228,25 @@ export class MessageDispatcher {
       this.#updateGauge();
       this.#dispatchSoon();
     };
+    const startedAt = this.#clock.now();
     await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
     this.#committing -= routes.length;
-    this.#ready.release(batch);
+    this.#release(batch, this.#clock.now() - startedAt);
+  }
+
+  /**
+   * Frees the registers of a batch. A sender that keeps sending is left to its own transitions for as long as the batch
+   * took. Otherwise it would be locked nearly all the time, and each batch would find only a few messages.
+   */
+  #release(batch: Batch, tookMs: number): void {
+    const paused = this.#ready.activeSenders(batch);
+    this.#ready.release(batch, (register) => !paused.has(register));
     this.#dispatchSoon();
+    if (paused.size === 0) return;
+    this.#clock.after(Math.min(tookMs, pauseMsMax), () => {
+      this.#ready.release(batch, (register) => paused.has(register));
+      this.#dispatchSoon();
+    });
   }
 
   #settle(node: MachineContext, route: Route, outcome: Outcome): void {

@@ -9,6 +9,9 @@ const messagesMax = 256;
 /** A route between two busy registers might never find both free, so it stops waiting for that. */
 const skipsMax = 3;
 
+/** A conversation between a few instances stays below this number of waiting routes, and so is never delayed. */
+const activeRoutesMin = 4;
+
 /** Routes that share a register. */
 export interface Batch {
   readonly routes: readonly Route[];
@@ -74,9 +77,24 @@ export class ReadyQueue {
     return undefined;
   }
 
-  release({ routes }: Batch): void {
+  /**
+   * The senders of a batch that have sent to several further receivers meanwhile, but to too few for a full batch. An
+   * instance that also receives messages is excluded, because its next batch is what makes it send more.
+   */
+  activeSenders({ routes }: Batch): ReadonlySet<string> {
+    const receivers = new Set(routes.map(({ receiver }) => receiver));
+    const isActive = (sender: string): boolean => {
+      if (receivers.has(sender) || this.#to.has(sender)) return false;
+      const waiting = this.#from.get(sender)?.size ?? 0;
+      return waiting >= activeRoutesMin && waiting < routesMax;
+    };
+    return new Set(routes.map(({ sender }) => sender).filter(isActive));
+  }
+
+  /** Frees the registers of a batch, or those that `isSelected` accepts. */
+  release({ routes }: Batch, isSelected: (register: string) => boolean = () => true): void {
     for (const route of routes) {
-      for (const register of [route.sender, route.receiver]) {
+      for (const register of [route.sender, route.receiver].filter(isSelected)) {
         this.#busy.remove(register, route);
         this.#resume(register);
       }
