@@ -34,8 +34,10 @@ const IN_FLIGHT = 64;
 const DRAINED_WITHIN_MS = 120_000;
 const POLL_MS = 25;
 const IDLE_MS = 10_000;
-/** Longer than a member waits before it takes over a message, or collects a deleted register. */
-const SETTLE_MS = 5_000;
+
+const undelivered = "quorate_machine_messages_pending";
+/** The gauges of work that causes rounds after the last request has ended. */
+const backlogs = [undelivered, "quorate_proposer_pending", "quorate_store_tombstones", "quorate_repair_missing"];
 
 type Operation = (client: Client) => Promise<unknown>;
 
@@ -86,7 +88,6 @@ export function idleCell(instances: number): Cell {
             await client.machine("mailbox", from).execute("send", { to, wantsReply: true });
           }
         });
-        await drained(cluster);
         const samples = [
           { contender: "quorate, empty", repetition: 1, metrics: empty, errors: {} },
           { contender: "quorate", repetition: 1, metrics: await idleUsage(cluster), errors: {} },
@@ -98,7 +99,7 @@ export function idleCell(instances: number): Cell {
 }
 
 async function idleUsage(cluster: StoreCluster): Promise<Sample["metrics"]> {
-  await sleep(SETTLE_MS);
+  await drained(cluster, backlogs);
   const operations = () => totalOf(cluster, "quorate_proposer_requests_total");
   const before = await operations();
   const { rounds, cpuSeconds, seconds } = await usageOf(cluster, () => sleep(IDLE_MS));
@@ -132,7 +133,7 @@ async function measure(
         }
       }
     });
-    drainMs = await drained(cluster);
+    drainMs = await drained(cluster, [undelivered]);
   });
   const metrics = {
     perSecond: count / seconds,
@@ -145,12 +146,14 @@ async function measure(
   return { metrics, errors };
 }
 
-/** Waits until no node has an undelivered message, and resolves with the time that took. */
-async function drained(cluster: StoreCluster): Promise<number> {
+/** Waits until each of these gauges in turn is zero on all nodes, and resolves with the time that took. */
+async function drained(cluster: StoreCluster, gauges: readonly string[]): Promise<number> {
   const startedAt = performance.now();
-  while ((await totalOf(cluster, "quorate_machine_messages_pending")) > 0) {
-    if (performance.now() - startedAt > DRAINED_WITHIN_MS) throw new Error("messages were not delivered in 2 minutes");
-    await sleep(POLL_MS);
+  for (const gauge of gauges) {
+    while ((await totalOf(cluster, gauge)) > 0) {
+      if (performance.now() - startedAt > DRAINED_WITHIN_MS) throw new Error(`${gauge} did not reach 0 in 2 minutes`);
+      await sleep(POLL_MS);
+    }
   }
   return performance.now() - startedAt;
 }
