@@ -1,8 +1,10 @@
+import { readFileSync } from "node:fs";
 import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
 import { defineMachine, message, reject } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { failure, quorate } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
+import { testPki } from "../net/tls/pki.test-support.ts";
 
 const patiently = { timeout: 20_000, interval: 25 };
 const number = {
@@ -224,4 +226,51 @@ it("shows the alarms of an instance on a node of release 0.2.0, which has no oth
   };
   const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";
   expect(await quorate(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
+});
+
+it.each(["voter", "standby"] as const)("checks the permissions of each call over TLS to a %s", async (via) => {
+  const { issue } = testPki();
+  const { start } = testNodes();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const optionsOf = async (name: string) => {
+    const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
+    return { machines: [gate], tls: { certFile, keyFile, trustedCaFile: ca.certFile } };
+  };
+  const voter = await start("a", await optionsOf("a"));
+  const node =
+    via === "voter" ? voter : await start("s", { ...(await optionsOf("s")), join: [voter.url], role: "standby" });
+  await addAdministrator(voter);
+  const clientWith = (token: string | undefined) => {
+    const client = connect({ endpoints: [node.url], tls: { ca: readFileSync(ca.certFile) }, token, discovery: false });
+    onTestFinished(() => client.close());
+    return client;
+  };
+  const userWith = async (right: "read" | "execute" | "write") => {
+    const user = `may-${right}`;
+    await voter.auth.change({ addUser: user });
+    await voter.auth.change({ addRole: user });
+    await voter.auth.change({ grant: { role: user, permission: { right, on: "machine/gate/a", prefix: true } } });
+    await voter.auth.change({ giveRole: { user, role: user } });
+    return clientWith((await voter.auth.change({ addToken: user })).token);
+  };
+  const [reader, caller, writer] = [await userWith("read"), await userWith("execute"), await userWith("write")];
+  await voter.auth.change({ enabled: true });
+  for (const id of ["a1", "a2", "hidden"]) await voter.machine(gate, id).execute("wake");
+  const [first = "", second = "", hidden = ""] = (await until(voter, 3)).map(({ failureId }) => failureId);
+
+  const anonymous = clientWith(undefined);
+  await vi.waitFor(() => expect(all(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }), patiently);
+  await expect(anonymous.failures.retry(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await expect(anonymous.failures.discard(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  expect(await all(reader)).toMatchObject([{ id: "a1" }, { id: "a2" }]);
+  const denied = { reason: "PERMISSION_DENIED" };
+  await expect(reader.failures.retry(first)).rejects.toMatchObject(denied);
+  await expect(caller.failures.retry(hidden)).rejects.toMatchObject(denied);
+  await expect(caller.failures.discard(second)).rejects.toMatchObject(denied);
+  await expect(writer.failures.discard(hidden)).rejects.toMatchObject(denied);
+
+  await caller.machine(gate, "a1").execute("open");
+  expect([await caller.failures.retry(first), await writer.failures.discard(second)]).toEqual([true, true]);
+  await vi.waitFor(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]), patiently);
+  expect(await all(voter)).toMatchObject([{ id: "hidden" }]);
 });
