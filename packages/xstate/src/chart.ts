@@ -34,7 +34,7 @@ export class Chart {
   readonly #prefix: string;
   readonly #parent: Chart | undefined;
 
-  /** Throws a TypeError if the definition starts an actor that is missing or cannot be made durable. */
+  /** `prefix` and `parent` are given for the machine of a child. */
   constructor(machine: AnyStateMachine, prefix = "", parent?: Chart) {
     this.machine = machine;
     this.nodes = [...nodesFrom(machine.root)];

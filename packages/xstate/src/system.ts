@@ -13,7 +13,7 @@ import {
 } from "./snapshots.ts";
 import { type DelayedEvent, type StoredTimers, Timers } from "./timers.ts";
 import { isUnsupported, unsupported } from "./unsupported.ts";
-import { type Reference, encode, revive } from "./values.ts";
+import { type Reference, copyOf, encode, revive } from "./values.ts";
 import type { ChosenAction, Work } from "./work.ts";
 
 /** The stored state of an instance, as far as the actor system reads it. */
@@ -243,7 +243,8 @@ export class System {
           const snapshot = logic.getInitialSnapshot(scope(given), input);
           // Recent versions of XState return the error instead of throwing it.
           if (snapshot.status === "error") this.#noteError(member, snapshot.error);
-          return snapshot;
+          // The context may be a constant of the definition. An event that mutates it must not affect other instances.
+          return convertValues({ ...snapshot }, copyOf);
         }),
       restoreSnapshot: (stored, given) =>
         this.#guarded(undefined, () => this.#restore(member, stored as unknown as StoredChild, given)),

@@ -17,9 +17,9 @@ export function isUnsupported(error: unknown): boolean {
   return raised.has(error as object);
 }
 
-/** Whether actor logic is a state machine. `instanceof` would fail for another copy of XState. */
-function isMachine(logic: AnyActorLogic): logic is AnyStateMachine {
-  return "root" in logic && "implementations" in logic;
+/** Whether a value is a state machine. `instanceof` would fail for another copy of XState. */
+export function isMachine(value: unknown): value is AnyStateMachine {
+  return typeof value === "object" && value !== null && "root" in value && "implementations" in value;
 }
 
 /** Classifies actor logic, or describes why it is not durable. XState does not label logic, so this probes it. */

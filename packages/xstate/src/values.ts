@@ -24,7 +24,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function encode(value: unknown, checkActor: (actor: Reference) => void): unknown {
   return replace(value, new Set(), (part) => {
     if (part instanceof Error) return encodeError(part);
-    if (!("sessionId" in part) || typeof part["send"] !== "function") return part;
+    if (!isReference(part)) return part;
     checkActor(part as unknown as Reference);
     return { [actorKey]: part["sessionId"], id: part["id"] };
   });
@@ -37,6 +37,15 @@ export function revive(value: unknown, findActor: (reference: Reference) => unkn
     const sessionId = part[actorKey];
     return typeof sessionId === "string" ? findActor({ sessionId, id: String(part["id"]) }) : part;
   });
+}
+
+/** Copies the arrays and plain objects in a value. Actor references and everything else stay the same objects. */
+export function copyOf(value: unknown): unknown {
+  return replace(value, new Set(), (part) => part, true);
+}
+
+function isReference(part: Fields): boolean {
+  return "sessionId" in part && typeof part["send"] === "function";
 }
 
 /** Keeps an error's name and message, and those of its own fields that are JSON and fit. */
@@ -64,20 +73,24 @@ export function reviveError(encoded: Fields): Error {
   return Object.defineProperties(error, Object.getOwnPropertyDescriptors(fields));
 }
 
-/** Replaces each object for which `convert` returns another. Only the containers on the way to it are copied. */
-function replace(value: unknown, outer: Set<unknown>, convert: (part: Fields) => unknown): unknown {
+/**
+ * Replaces each object for which `convert` returns another. Unless `copiesAll`, only the containers on the way to it are
+ * copied.
+ */
+function replace(value: unknown, outer: Set<unknown>, convert: (part: Fields) => unknown, copiesAll = false): unknown {
   if (typeof value !== "object" || value === null || outer.size > depthMax || outer.has(value)) return value;
   const converted = convert(value as Fields);
-  if (converted !== value) return converted;
+  if (converted !== value || isReference(value as Fields)) return converted;
   const isArray = Array.isArray(value);
   const prototype: unknown = Object.getPrototypeOf(value);
   if (!isArray && prototype !== null && Object.getPrototypeOf(prototype) !== null) return value;
   outer.add(value);
-  let copy: object | undefined;
+  const shallowCopy = (): object => (isArray ? [...value] : { ...value });
+  let copy = copiesAll ? shallowCopy() : undefined;
   for (const [key, field] of Object.entries(value)) {
-    const replaced = replace(field, outer, convert);
+    const replaced = replace(field, outer, convert, copiesAll);
     if (Object.is(replaced, field)) continue;
-    copy ??= isArray ? [...value] : { ...value };
+    copy ??= shallowCopy();
     Object.defineProperty(copy, key, { value: replaced });
   }
   outer.delete(value);

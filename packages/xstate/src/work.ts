@@ -37,19 +37,33 @@ export interface ChosenAction {
   readonly info: { readonly context: unknown; readonly event: AnyEventObject; readonly self: Reference };
 }
 
-/** Resolves the `effects` option of `fromXState`, once per effect type. Throws a TypeError for a misspelt option. */
+/** Resolves the `effects` option of `fromXState`, once per effect type. Throws a TypeError if it is invalid. */
 export function effectOptions(
   given: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined,
 ): Policy["optionsOf"] {
+  if (typeof given !== "function") {
+    const options = checked(given);
+    return () => options;
+  }
   const known = new Map<string, XStateEffectOptions>();
   return (type) => {
-    let options = known.get(type);
-    if (options !== undefined) return options;
-    options = (typeof given === "function" ? given(type) : given) ?? {};
-    checkOptions(options, ["timeoutMs", "retry", "retryErrors"], "the effects option of fromXState");
+    const options = known.get(type) ?? checked(given(type));
     known.set(type, options);
     return options;
   };
+}
+
+/** `timeoutMs` and `retry` are checked with each effect, as for any machine. */
+function checked(options: XStateEffectOptions = {}): XStateEffectOptions {
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    throw new TypeError(`effects must be an object or a function that returns one, got ${JSON.stringify(options)}`);
+  }
+  checkOptions(options, ["timeoutMs", "retry", "retryErrors"], "the effects option of fromXState");
+  const { retryErrors = false } = options;
+  if (typeof retryErrors !== "boolean") {
+    throw new TypeError(`effects.retryErrors must be a boolean, got ${JSON.stringify(retryErrors)}`);
+  }
+  return options;
 }
 
 /** Collects the side effects of one transition: effects for workers, and actions for the caller. */
@@ -71,8 +85,8 @@ export class Work {
         `the input of the promise actor ${JSON.stringify(id)} contains an actor reference, which a worker cannot use; return a result instead`,
       );
     });
-    const checked = input === undefined ? input : json(input, "input", `the promise actor ${JSON.stringify(id)}`);
-    this.#start(sessionId, { type, input: checked, onDone: "resolved", onError: "rejected" });
+    const copy = input === undefined ? input : json(input, "input", `the promise actor ${JSON.stringify(id)}`);
+    this.#start(sessionId, { type, input: copy, onDone: "resolved", onError: "rejected" });
   }
 
   cancelPromise({ sessionId }: Reference): void {

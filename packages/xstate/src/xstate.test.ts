@@ -161,3 +161,30 @@ it("rejects invalid options", () => {
     '"retryErrors"',
   );
 });
+
+it.each<[string, (shared: object) => [config: object, options: object]]>([
+  ["a constant context", (shared) => [{ context: shared }, {}]],
+  ["the input option", (shared) => [{ context: ({ input }: { input: object }) => input }, { input: shared }]],
+])("does not share %s between instances whose first event mutates it", (_, definitionOf) => {
+  const [config, options] = definitionOf({ cart: { items: [] } });
+  const add = assign(({ context, event }) => {
+    context["cart"].items.push(event["item"]);
+    return context;
+  });
+  const shop = fromXState(createMachine({ ...config, on: { ADD: { actions: add } } }), options);
+  const carts = ["tea", "jam"].map((item) => new Hosted(shop).run("send", { type: "ADD", item }).state.context.cart);
+  expect(carts).toEqual([{ items: ["tea"] }, { items: ["jam"] }]);
+});
+
+it.each([undefined, { id: "light" }, fromCallback(() => {}), machine])("rejects %# as the machine", (given) => {
+  expect(() => fromXState(given as never)).toThrow("machine must be the result of XState's createMachine");
+});
+
+it.each([
+  [{ retryErrors: "no" }, 'effects.retryErrors must be a boolean, got "no"'],
+  [() => 5_000, "effects must be an object or a function that returns one, got 5000"],
+  [[], "effects must be an object or a function that returns one, got []"],
+  [{ timeoutms: 1 }, 'did you mean "timeoutMs"?'],
+])("rejects the effects option %j", (effects, message) => {
+  expect(() => fromXState(light, { actions: "worker", effects: effects as never })).toThrow(message);
+});

@@ -17,7 +17,7 @@ import { Chart } from "./chart.ts";
 import { type EmitHandler, type SentEvent, errorOf, handlersOf } from "./handlers.ts";
 import { type StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
-import { isUnsupported } from "./unsupported.ts";
+import { isMachine, isUnsupported } from "./unsupported.ts";
 import { type Policy, type SentAction, Work, type XStateEffectOptions, effectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
@@ -101,6 +101,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   machine: Machine,
   options: FromXStateOptions<Machine> = {},
 ): FromXState<Machine> {
+  if (!isMachine(machine)) throw new TypeError("machine must be the result of XState's createMachine");
   checkOptions(options, optionNames, "the options of fromXState");
   const { name = machine.id, version, migrate, onEmit } = options;
   const chart = new Chart(machine);
@@ -143,9 +144,6 @@ function policyOf(chart: Chart, { actions, effects, onEmit }: FromXStateOptions<
   }
   if (onEmit !== undefined && typeof onEmit !== "function") {
     throw new TypeError(`onEmit must be a function, got ${typeof onEmit}`);
-  }
-  if (effects !== undefined && typeof effects !== "function" && (typeof effects !== "object" || effects === null)) {
-    throw new TypeError(`effects must be an object or a function, got ${JSON.stringify(effects)}`);
   }
   // Earlier releases rejected `invoke`, so no program that relies on returned actions gets the default "worker".
   const runsActions = actions === undefined ? chart.invokes : actions === "worker";
