@@ -36,12 +36,12 @@ export class ClientNetwork {
   readonly inProcess: InProcess;
   readonly #stream: Stream;
   readonly #latency: Latency;
-  readonly #serverAt: (url: string) => Server | undefined;
+  readonly #serverAt: (url: string, client: Owner) => Server | undefined;
 
   constructor(
     simulation: NetworkHost,
     latency: Latency,
-    serverAt: (url: string) => Server | undefined,
+    serverAt: (url: string, client: Owner) => Server | undefined,
     inProcess: InProcess = (_, task) => task(),
   ) {
     this.simulation = simulation;
@@ -69,9 +69,11 @@ export class ClientNetwork {
       connect: (url) => {
         const { promise: ready, resolve } = Promise.withResolvers<Connection | undefined>();
         let isCancelled = false;
-        const server = this.#serverAt(url);
+        const server = this.#serverAt(url, client);
         const finish = (): void => {
-          if (isCancelled || server?.process.alive !== true) return resolve(undefined);
+          // A partition may have begun during the handshake.
+          const isReachable = server?.process.alive === true && this.#serverAt(url, client) === server;
+          if (isCancelled || !isReachable) return resolve(undefined);
           resolve(new SimulatedConnection(this, client, server, onCall));
         };
         // A frozen node completes the handshake when it resumes, and a node that crashes meanwhile resets it.

@@ -20,8 +20,6 @@ export class ClientProcess extends Owner {
   readonly client: Client;
   /** The IDs of the leases that the client renews automatically. */
   readonly renewedLeases: ReadonlySet<string>;
-  /** Whether it can reach no node. */
-  isIsolated = false;
 
   constructor(name: string, { time, stream, urls, transportOf }: ClientHost) {
     super(name);

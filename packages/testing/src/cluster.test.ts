@@ -1,3 +1,4 @@
+import { setTimeout as realSleep } from "node:timers/promises";
 import { defineMachine } from "@quorate/machine";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
@@ -151,6 +152,13 @@ describe("faults", () => {
     }
   });
 
+  it("refuses a connection that was being established when its node was cut off", async () => {
+    const { client, partition } = await start({ nodes: 1 });
+    const reading = client.get("key");
+    partition("n1");
+    await expect(reading).rejects.toMatchObject({ outcome: "not-applied" });
+  });
+
   it("times out in virtual time without a quorum, and recovers when the partition heals", async () => {
     const { client, partition, heal } = await start();
     await client.put("key", "1");
@@ -169,6 +177,17 @@ it("runs transactions and lists", async () => {
   const keys: string[] = [];
   for await (const key of client.listKeys()) keys.push(key);
   expect(keys).toEqual(["sum"]);
+});
+
+it("waits for real I/O in the function of a transaction or an update", async () => {
+  const { client } = await start({ nodes: 1 });
+  await client.transaction(async (transaction) => {
+    await realSleep(100);
+    await transaction.get("key");
+    await realSleep(100);
+    void transaction.put("key", "1");
+  });
+  expect((await client.update<number>("key", (old = 0) => realSleep(100, old + 1))).value).toBe(2);
 });
 
 it("draws the random numbers of transitions from the seed", async () => {

@@ -1,8 +1,7 @@
 import type { Client, Worker } from "@quorate/client";
 import { type Duration, millisecondsOf } from "./duration.ts";
-import type { TestNode } from "./node.ts";
+import type { Target } from "./networks.ts";
 import { type ClusterOptions, check, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
-import type { WorkerProcess } from "./worker.ts";
 import { World } from "./world.ts";
 
 /** The options of {@link testCluster}. */
@@ -38,7 +37,7 @@ export interface TestCluster extends AsyncDisposable {
   crash(this: void, participant: Participant): void;
   /** Starts a node or a worker again, after killing it if it is running. */
   restart(this: void, participant: Participant): void;
-  /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. */
+  /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. A restart does not end a partition. */
   partition(this: void, ...participants: readonly Participant[]): void;
   /** Ends all partitions. */
   heal(this: void): void;
@@ -67,7 +66,7 @@ export async function startCluster(world: World): Promise<TestCluster> {
     throw error;
   });
   const nodes = world.nodes.map(({ name }) => name);
-  const find = (participant: Participant): TestNode | WorkerProcess => {
+  const find = (participant: Participant): Target => {
     world.checkOpen();
     const found =
       world.nodes.find(({ name }) => name === participant) ??
@@ -94,19 +93,16 @@ export async function startCluster(world: World): Promise<TestCluster> {
       throw new Error(`the cluster did not settle within ${limit} of virtual time: ${pending}`);
     },
     sleep: async (duration) => world.sleep(millisecondsOf("duration", duration), !world.driver.realIo.isInside),
-    crash: (participant) => world.crash(find(participant)),
+    crash: (participant) => void world.crash(find(participant)),
     restart(participant) {
-      const found = find(participant);
-      world.crash(found);
-      world.start(found);
+      const start = world.crash(find(participant));
+      start();
     },
     partition(...participants) {
       check(participants.length > 0, "partition needs at least one node or worker", participants);
       world.partition(participants.map(find));
     },
-    heal() {
-      for (const each of [...world.nodes, ...world.workers]) world.rejoin(each);
-    },
+    heal: () => world.heal(),
     close: () => world.close(),
     [Symbol.asyncDispose]: () => world.close(),
   };

@@ -88,10 +88,11 @@ export class FaultInjector {
   #disturb(kind: Fault, forMs: number): (() => void) | undefined {
     const world = this.#world;
     if (kind === "delay") {
-      const normal = { ...world.latency };
-      Object.assign(world.latency, { delayMs: this.#stream.pick([20, 100]), lateResponses: 0.1 });
-      this.#record(kind, `messages take up to ${world.latency.delayMs} ms for ${forMs} ms`);
-      return () => Object.assign(world.latency, normal);
+      const { latency } = world.networks;
+      const normal = { ...latency };
+      Object.assign(latency, { delayMs: this.#stream.pick([20, 100]), lateResponses: 0.1 });
+      this.#record(kind, `messages take up to ${latency.delayMs} ms for ${forMs} ms`);
+      return () => Object.assign(latency, normal);
     }
     if (kind === "lost-response") {
       if (!world.nodes.some((node) => world.isServingClient(node))) return undefined;
@@ -102,13 +103,11 @@ export class FaultInjector {
     const node = this.#pickNode();
     if (node === undefined) return undefined;
     if (kind === "partition") {
-      world.partition([node]);
       this.#record(kind, `${node.name} is cut off for ${forMs} ms`);
-      return () => world.rejoin(node);
+      return world.partition([node]);
     }
-    world.crash(node);
     this.#record(kind, `${node.name} crashes, and restarts after ${forMs} ms`);
-    return () => world.start(node);
+    return world.crash(node);
   }
 
   /** Spares the node that serves a call of the scenario, unless the scenario expects unknown outcomes. */
@@ -152,16 +151,15 @@ export class FaultInjector {
   #crash(worker: WorkerProcess, when: string): void {
     if (worker.process === undefined || worker.isRecovering || this.#isStopped) return;
     this.#record("worker-crash", `${worker.name} crashes ${when}`);
-    this.#world.crash(worker);
-    this.#recover(worker, this.#stream.between(1, outageMsMax), () => this.#world.start(worker));
+    const restart = this.#world.crash(worker);
+    this.#recover(worker, this.#stream.between(1, outageMsMax), restart);
   }
 
   #isolate(worker: WorkerProcess, when: string): void {
-    if (worker.process?.isIsolated !== false || this.#isStopped) return;
+    if (!worker.isConnected || this.#isStopped) return;
     const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, cutOffMsMax]));
     this.#record("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
-    this.#world.partition([worker]);
-    this.#recover(worker, forMs, () => this.#world.rejoin(worker));
+    this.#recover(worker, forMs, this.#world.partition([worker]));
   }
 
   #recover(worker: WorkerProcess, afterMs: number, recover: () => void): void {

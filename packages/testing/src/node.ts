@@ -54,7 +54,7 @@ export class TestNode {
   }
 
   /** Kills the process. Its timers never run, and nothing that it sends arrives. */
-  kill(): void {
+  crash(): void {
     if (this.#owner !== undefined) this.#owner.alive = false;
     this.#owner = undefined;
     this.running = undefined;

@@ -1,4 +1,5 @@
 import type { Client } from "@quorate/client";
+import type { RealIo } from "./real-io.ts";
 
 /**
  * Wraps a promise that the client returned. `isBounded` is false if only another participant can end the wait, so that
@@ -10,18 +11,39 @@ export type Observe = <Result>(call: Promise<Result>, isBounded: boolean) => Pro
 const subscriptions = new Set(["watch", "follow", "observe", "work"]);
 const unbounded = new Set(["lock", "campaign"]);
 
-/** Returns a client that passes each of its calls, and those of its handles and lists, through `observe`. */
-export function observedClient(client: Client, observe: Observe): Client {
-  function observed(value: unknown, name: string): unknown {
-    if (subscriptions.has(name) || typeof value !== "object" || value === null || Array.isArray(value)) return value;
-    if (value instanceof Promise) return observe(value, !unbounded.has(name));
-    return new Proxy(value, {
-      get(target, key) {
-        const member: unknown = Reflect.get(target, key);
-        if (typeof member !== "function") return observed(member, String(key));
-        return (...args: unknown[]) => observed(member.apply(target, args), String(key));
-      },
-    });
-  }
-  return observed(client, "client") as Client;
+/**
+ * Returns a client that passes each of its calls, and those of its handles and lists, through `observe`. Virtual time
+ * waits for real I/O in the function of a transaction or an update.
+ */
+export function observedClient(client: Client, observe: Observe, realIo: RealIo): Client {
+  // Returns the same promise, because the function of a transaction need not await or catch its operations.
+  const waitFor: Observe = (operation) => {
+    const endWait = realIo.beginWait();
+    operation.then(endWait, endWait);
+    return operation;
+  };
+  /** Anything but a function is left for the client to reject. */
+  const tracked = <Given, Result>(act: (given: Given) => Result, wrap: (given: Given) => unknown = (given) => given) =>
+    typeof act === "function" ? (given: Given) => realIo.track(() => act(wrap(given) as Given)) : act;
+  const tracking: Pick<Client, "transaction" | "update"> = {
+    transaction: (act, options) => {
+      const observedAct = tracked(act, (transaction) => observed(transaction, "transaction", waitFor));
+      return client.transaction(observedAct, options);
+    },
+    update: (key, act, options) => client.update(key, tracked(act), options),
+  };
+  return observed(Object.setPrototypeOf(tracking, client), "client", observe) as Client;
+}
+
+/** `name` is the property or method that produced the value. */
+function observed(value: unknown, name: string, observe: Observe): unknown {
+  if (subscriptions.has(name) || typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (value instanceof Promise) return observe(value, !unbounded.has(name));
+  return new Proxy(value, {
+    get(target, key) {
+      const member: unknown = Reflect.get(target, key);
+      if (typeof member !== "function") return observed(member, String(key), observe);
+      return (...args: unknown[]) => observed(member.apply(target, args), String(key), observe);
+    },
+  });
 }

@@ -6,7 +6,7 @@ const ioMsMax = 10_000;
 /** The same after only a deferred callback, which is the only trace of a write to a socket that is already open. */
 const callbackMsMax = 1_000;
 
-/** One run of a handler, scenario or invariant. */
+/** One run of a handler, scenario, invariant or transaction function. */
 interface Activity {
   readonly tracker: RealIo;
   /** The real time until which it may be waiting for real I/O. */
@@ -54,18 +54,18 @@ export class RealIo {
   }
 
   /** Runs user code, and observes it until it ends or the signal is aborted. */
-  async track<Result>(task: () => Result, signal: AbortSignal): Promise<Awaited<Result>> {
+  async track<Result>(task: () => Result, signal?: AbortSignal): Promise<Awaited<Result>> {
     const activity: Activity = { tracker: this, busyUntilMs: 0, waits: 0 };
     const end = (): void => {
-      signal.removeEventListener("abort", end);
+      signal?.removeEventListener("abort", end);
       if (!this.#activities.delete(activity)) return;
       if (--running === 0) hook.disable();
       this.#onChange();
     };
     this.#activities.add(activity);
     if (running++ === 0) hook.enable();
-    if (signal.aborted) end();
-    else signal.addEventListener("abort", end);
+    if (signal?.aborted === true) end();
+    else signal?.addEventListener("abort", end);
     try {
       return await current.run(activity, task);
     } finally {

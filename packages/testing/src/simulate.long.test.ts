@@ -41,3 +41,33 @@ it("lost responses fail a scenario unless its calls have idempotency keys", asyn
   const { faults } = await simulate({ ...options, scenario: scenarioWith(true) });
   expect(faults["lost-response"]).toBeGreaterThan(0);
 });
+
+it.each(["crash", "partition"] as const)(
+  "the end of an injected fault does not undo the scenario's %s",
+  async (fault) => {
+    await simulate({
+      machines: [job],
+      nodes: 1,
+      seeds: 30,
+      faults: ["node-crash", "partition"],
+      async scenario(cluster) {
+        cluster.client.work(job);
+        await cluster.client.machine(job, "a").execute("start");
+        await cluster.sleep(50);
+        cluster[fault]("n1");
+        await cluster.sleep("5s");
+        await expect(cluster.client.get("key")).rejects.toMatchObject({ outcome: "not-applied" });
+        cluster.heal();
+        cluster.restart("n1");
+      },
+      invariant() {},
+    });
+  },
+);
+
+it("reports the seed of a scenario that waits for a lock forever", async () => {
+  const scenario = async ({ client }: SimulatedCluster) => [await client.lock("a"), await client.lock("a")];
+  await expect(simulate({ machines: [], nodes: 1, scenario, invariant() {} })).rejects.toThrow(
+    /^seed 1 failed in the scenario: .*has waited for 1h of virtual time/,
+  );
+});

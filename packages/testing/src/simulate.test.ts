@@ -68,6 +68,24 @@ it("reports a scenario that throws, or that never ends", async () => {
   expect(message).toContain("seed 1 failed in the scenario: it did not finish");
 });
 
+it("does not restart a worker that the scenario crashes during an injected crash", async () => {
+  const { faults } = await simulate({
+    machines: [job],
+    nodes: 1,
+    seeds: 10,
+    faults: ["worker-crash"],
+    async scenario({ client, crash, sleep }) {
+      const worker = client.work(job);
+      await client.machine(job, "a").execute("start");
+      await sleep(500);
+      crash(worker);
+      await client.machine(job, "b").execute("start");
+    },
+    invariant: async ({ client }) => (await client.machine(job, "b").get()).state === "running",
+  });
+  expect(faults["worker-crash"]).toBeGreaterThan(0);
+});
+
 it("rejects invalid options", async () => {
   const invalid = (options: object, message: string) =>
     expect(simulate({ machines: [], scenario() {}, invariant() {}, ...options })).rejects.toThrow(message);

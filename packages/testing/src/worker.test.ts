@@ -1,14 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { setTimeout as realSleep } from "node:timers/promises";
+import type { Worker } from "@quorate/client";
 import type { AnyHandlers } from "@quorate/machine";
 import { expect, it, onTestFinished } from "vitest";
-import { testCluster } from "./index.ts";
+import { type TestCluster, testCluster } from "./index.ts";
 import { job } from "./job.test-support.ts";
 
 const logged: unknown[] = [];
 const log = { debug() {}, info() {}, warn() {}, error: (line: unknown) => void logged.push(line) };
 
-async function start(handlersOf: (cluster: Awaited<ReturnType<typeof testCluster>>) => AnyHandlers) {
+async function start(handlersOf: (cluster: TestCluster) => AnyHandlers) {
   const cluster = await testCluster({ machines: [job], log });
   onTestFinished(cluster.close);
   const worker = cluster.client.work(job, handlersOf(cluster));
@@ -135,3 +136,22 @@ it("a message loop does not stop the clock", async () => {
     /job\/. has an undelivered message "loop" for job\/./,
   );
 });
+
+it.each([
+  ["as soon as it starts", ({ partition }, worker) => partition(worker)],
+  ["before a restart", ({ partition, restart }, worker) => [partition(worker), restart(worker)]],
+  ["while it is down", ({ crash, partition, restart }, worker) => [crash(worker), partition(worker), restart(worker)]],
+] satisfies [string, (cluster: TestCluster, worker: Worker) => unknown][])(
+  "a worker that is cut off %s takes no effects until the partition heals",
+  async (_, cutOff) => {
+    await using cluster = await testCluster({ machines: [job], nodes: 1 });
+    const instance = cluster.client.machine(job, "a");
+    await instance.execute("start");
+    cutOff(cluster, cluster.client.work(job));
+    await cluster.advance("1m");
+    expect((await instance.get()).state).toBe("running");
+    cluster.heal();
+    await cluster.settle();
+    expect((await instance.get()).state).toMatch(/^done/);
+  },
+);

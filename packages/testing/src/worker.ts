@@ -16,6 +16,7 @@ export interface WorkerHost {
   readonly log: Logger;
   readonly realIo: RealIo;
   readonly spawn: (name: string) => ClientProcess;
+  readonly isCutOff: (worker: WorkerProcess) => boolean;
   readonly kill: (process: ClientProcess) => void;
   readonly drive: (closing: Promise<void>) => Promise<void>;
   readonly intercept: Intercept;
@@ -63,10 +64,15 @@ export class WorkerProcess {
     return this.#current?.process;
   }
 
+  /** Whether the worker is running and not cut off. */
+  get isConnected(): boolean {
+    return this.#current !== undefined && !this.#host.isCutOff(this);
+  }
+
   /** Whether this worker runs effects of this type, or will when it has recovered. */
   handles(machine: string, type: string): boolean {
     const own = this.#work.machine;
-    const isUp = this.process?.isIsolated === false || this.isRecovering;
+    const isUp = this.isConnected || this.isRecovering;
     return (
       isUp && !this.#isStopped && machine === (typeof own === "string" ? own : own.name) && this.#handlers.has(type)
     );

@@ -2,11 +2,12 @@ import type { Client } from "@quorate/client";
 import type { AnyHandlers, AnyMachine } from "@quorate/machine";
 import type { NodeId } from "@quorate/replica";
 import { type Logger, inlineMachines } from "@quorate/services";
-import { Network, type Stream, noFaults, streamOf } from "@quorate/simulator/services";
-import { ClientNetwork, type SimulatedConnection } from "./client-network.ts";
+import { type Stream, streamOf } from "@quorate/simulator/services";
+import type { SimulatedConnection } from "./client-network.ts";
 import { ClientProcess } from "./client-process.ts";
 import { Driver } from "./driver.ts";
 import { IdleTime } from "./idle-time.ts";
+import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { observedClient } from "./observed-client.ts";
 import { pendingWork } from "./pending-work.ts";
@@ -28,6 +29,8 @@ export interface WorldOptions {
 
 /** The cluster forms during this time before `startMs`. */
 const bootMs = 3_000;
+/** No time is skipped while a call waits, so a simulation with a deadlock would otherwise run almost forever. */
+const lockWaitMsMax = 3_600_000;
 
 /** The nodes, clients, workers and networks of one cluster, in virtual time. */
 export class World {
@@ -38,19 +41,17 @@ export class World {
   readonly workers: WorkerProcess[] = [];
   /** The test's client. */
   readonly client: Client;
-  readonly latency: { delayMs: number; lateResponses: number };
+  readonly networks: Networks;
   /** Called for each write, client call and worker start. */
   onActivity = (): void => {};
   intercept: Intercept = (_worker, _context, run) => run();
   /** The number of injected faults that have not ended. Their timers do not count skipped time. */
   faults = 0;
   readonly #options: WorldOptions;
-  readonly #peers: Network;
-  readonly #network: ClientNetwork;
   readonly #idle: IdleTime;
   readonly #main: ClientProcess;
-  /** The nodes that are cut off, each with an object that identifies its side of the partition. */
-  readonly #isolated = new Map<TestNode, object>();
+  /** How often each target has crashed. */
+  readonly #crashes = new Map<Target, number>();
   /** Rejects the pending sleeps. */
   readonly #sleepers = new Set<(error: Error) => void>();
   #calls = 0;
@@ -64,15 +65,11 @@ export class World {
     this.#options = options;
     this.time = time;
     this.stream = stream;
-    this.latency = { delayMs: latencyMs, lateResponses: 0 };
     this.driver = new Driver(time, { isDeterministic, onFailure, isNeeded: () => this.#isNeeded() });
-    this.#peers = peerNetwork(time, stream.fork("peers"), this.latency);
-    this.#network = new ClientNetwork({ time, stream }, this.latency, (url) => {
-      const node = this.nodes.find((each) => each.url === url);
-      return node === undefined || this.#isolated.has(node) ? undefined : node.running;
-    });
+    this.networks = new Networks(time, stream, latencyMs, () => this.nodes);
+    const { peers } = this.networks;
     const machines = inlineMachines(options.machines);
-    const host = { time, stream, peers: this.#peers, machines, log, onFailure, onWrite: () => this.#touch() };
+    const host = { time, stream, peers, machines, log, onFailure, onWrite: () => this.#touch() };
     this.nodes = Array.from({ length: options.nodes }, (_, index) => new TestNode(`n${index + 1}`, host));
     this.#idle = new IdleTime({
       time,
@@ -120,42 +117,33 @@ export class World {
     return await this.driver.drive(this.#finishWork(limitMs, includesRetries)).finally(endWait);
   }
 
-  crash(target: TestNode | WorkerProcess): void {
+  /** The returned function starts the target again, unless it has been crashed again since. */
+  crash(target: Target): () => void {
     this.#idle.touch();
-    if (target instanceof WorkerProcess) return target.crash();
-    target.kill();
-    this.#drop(({ server }) => !server.process.alive);
+    const count = (this.#crashes.get(target) ?? 0) + 1;
+    this.#crashes.set(target, count);
+    target.crash();
+    this.networks.drop(({ server }) => !server.process.alive);
+    return () => {
+      this.#idle.touch();
+      if (this.#crashes.get(target) === count) target.start();
+    };
   }
 
-  start(target: TestNode | WorkerProcess): void {
+  /** See {@link Networks.partition}. */
+  partition(targets: readonly Target[]): () => void {
     this.#idle.touch();
-    target.start();
+    const end = this.networks.partition(targets);
+    return () => {
+      this.#idle.touch();
+      end();
+    };
   }
 
-  /** Cuts the targets off from all other nodes, from the client and from the workers. */
-  partition(targets: readonly (TestNode | WorkerProcess)[]): void {
+  /** Ends all partitions. */
+  heal(): void {
     this.#idle.touch();
-    for (const target of targets) {
-      if (target instanceof WorkerProcess) {
-        if (target.process !== undefined) target.process.isIsolated = true;
-        this.#drop(({ client }) => client === target.process);
-        continue;
-      }
-      this.#isolated.set(target, targets);
-      this.#drop(({ server }) => server === target.running);
-    }
-    this.#cutPeers();
-  }
-
-  /** Ends the partition of one node or worker. */
-  rejoin(target: TestNode | WorkerProcess): void {
-    this.#idle.touch();
-    if (target instanceof WorkerProcess) {
-      if (target.process !== undefined) target.process.isIsolated = false;
-      return;
-    }
-    this.#isolated.delete(target);
-    this.#cutPeers();
+    this.networks.heal();
   }
 
   /** Whether every node is running, reachable and serving. */
@@ -169,7 +157,7 @@ export class World {
   }
 
   clientConnections(): readonly SimulatedConnection[] {
-    return [...this.#network.connections].filter(({ client }) => client === this.#main);
+    return this.networks.connections.filter(({ client }) => client === this.#main);
   }
 
   /** Throws if the cluster was closed or has failed. */
@@ -220,6 +208,7 @@ export class World {
           log: this.#options.log,
           realIo: this.driver.realIo,
           spawn: (name) => this.#spawn(name),
+          isCutOff: (each) => this.networks.isCutOff(each),
           kill: (process) => this.#kill(process),
           drive: (closing) => this.#observe(closing, true),
           intercept: (...args) => this.intercept(...args),
@@ -237,14 +226,19 @@ export class World {
       work: { value: work, configurable: true },
       close: { value: close, configurable: true },
     }) as Client;
-    return observedClient(extended, (call, isBounded) => this.#observe(call, isBounded));
+    return observedClient(extended, (call, isBounded) => this.#observe(call, isBounded), this.driver.realIo);
   }
 
   #observe<Result>(call: Promise<Result>, isBounded: boolean): Promise<Result> {
     const endWait = this.driver.realIo.beginWait();
     this.#calls++;
     this.#touch();
+    const onDeadlock = (): void =>
+      this.#fail(new Error("a call of lock or campaign has waited for 1h of virtual time"));
+    const hasLimit = !isBounded && this.#options.isDeterministic;
+    const cancelLimit = hasLimit ? this.time.after(lockWaitMsMax, onDeadlock) : undefined;
     return (isBounded ? this.driver.drive(call) : call).finally(() => {
+      cancelLimit?.();
       this.#calls--;
       endWait();
     });
@@ -261,39 +255,23 @@ export class World {
   }
 
   #isReachable(node: TestNode): boolean {
-    return !this.#isolated.has(node) && node.running?.services.health.isServing === true;
-  }
-
-  #cutPeers(): void {
-    this.#peers.heal();
-    for (const from of this.nodes) {
-      for (const to of this.nodes) {
-        if (this.#isolated.get(from) !== this.#isolated.get(to)) this.#peers.cut(from.url, to.url);
-      }
-    }
+    return !this.networks.isCutOff(node) && node.running?.services.health.isServing === true;
   }
 
   #isNeeded(): boolean {
-    return this.#calls + this.#sleepers.size > 0 || [...this.#network.connections].some(({ isBusy }) => isBusy);
+    return this.#calls + this.#sleepers.size > 0 || this.networks.connections.some(({ isBusy }) => isBusy);
   }
 
   #spawn(name: string): ClientProcess {
     const urls = this.stream.fork(`endpoints ${name}`).shuffled(this.nodes.map(({ url }) => url));
-    const transportOf = (process: ClientProcess) => {
-      const transport = this.#network.transportOf(process);
-      return { ...transport, connect: (url: string) => transport.connect(process.isIsolated ? "" : url) };
-    };
+    const transportOf = (process: ClientProcess) => this.networks.transportOf(process);
     return new ClientProcess(name, { time: this.time, stream: this.stream, urls, transportOf });
   }
 
   #kill(process: ClientProcess): void {
     process.alive = false;
     process.client.close();
-    this.#drop(({ client }) => client === process);
-  }
-
-  #drop(selects: (connection: SimulatedConnection) => boolean): void {
-    for (const connection of this.#network.connections) if (selects(connection)) connection.drop();
+    this.networks.drop(({ client }) => client === process);
   }
 
   #fail(cause: unknown): void {
@@ -306,23 +284,7 @@ export class World {
     this.#ended = error;
     for (const worker of this.workers) worker.crash();
     this.#kill(this.#main);
-    for (const node of this.nodes) node.kill();
+    for (const node of this.nodes) node.crash();
     for (const reject of this.#sleepers) reject(error);
   }
-}
-
-/** The network between the nodes. It loses frames only in a partition. */
-function peerNetwork(time: Timeline, stream: Stream, latency: { readonly delayMs: number }): Network {
-  const ignore = (): void => {};
-  return new Network({
-    time,
-    stream,
-    delayMs: 0,
-    faults: () => noFaults,
-    carry: ({ arrive, to }) => void time.after(stream.between(0, latency.delayMs), arrive, to.owner),
-    onArrival: () => true,
-    onFault: ignore,
-    onSent: ignore,
-    die: ignore,
-  });
 }

@@ -1,0 +1,96 @@
+import type { Transport } from "@quorate/client/local";
+import { Network, type Owner, type Stream, noFaults } from "@quorate/simulator/services";
+import { ClientNetwork, type SimulatedConnection } from "./client-network.ts";
+import type { TestNode } from "./node.ts";
+import type { Timeline } from "./timeline.ts";
+import type { WorkerProcess } from "./worker.ts";
+
+/** What can crash or be cut off. */
+export type Target = TestNode | WorkerProcess;
+
+/** The networks between the nodes and between clients and nodes, and their partitions. A partition outlasts a restart. */
+export class Networks {
+  /** Loses frames only in a partition. */
+  readonly peers: Network;
+  /** A fault may change it. */
+  readonly latency: { delayMs: number; lateResponses: number };
+  readonly #clients: ClientNetwork;
+  readonly #nodes: () => readonly TestNode[];
+  /** The targets that are cut off, each with an object that identifies its side of the partition. */
+  readonly #sides = new Map<Target, object>();
+
+  constructor(time: Timeline, stream: Stream, latencyMs: number, nodes: () => readonly TestNode[]) {
+    const ignore = (): void => {};
+    const peerStream = stream.fork("peers");
+    this.#nodes = nodes;
+    this.latency = { delayMs: latencyMs, lateResponses: 0 };
+    this.peers = new Network({
+      time,
+      stream: peerStream,
+      delayMs: 0,
+      faults: () => noFaults,
+      carry: ({ arrive, to }) => void time.after(peerStream.between(0, this.latency.delayMs), arrive, to.owner),
+      onArrival: () => true,
+      onFault: ignore,
+      onSent: ignore,
+      die: ignore,
+    });
+    this.#clients = new ClientNetwork({ time, stream }, this.latency, (url, client) => {
+      const node = nodes().find((each) => each.url === url);
+      return node === undefined || this.isCutOff(node) || this.#isCutOffWorker(client) ? undefined : node.running;
+    });
+  }
+
+  /** The open connections between clients and nodes. */
+  get connections(): readonly SimulatedConnection[] {
+    return [...this.#clients.connections];
+  }
+
+  transportOf(client: Owner): Transport {
+    return this.#clients.transportOf(client);
+  }
+
+  isCutOff(target: Target): boolean {
+    return this.#sides.has(target);
+  }
+
+  /**
+   * Cuts the targets off from all other nodes, from the client and from the workers. The returned function reconnects
+   * those that no later partition has cut off again.
+   */
+  partition(targets: readonly Target[]): () => void {
+    const side = {};
+    for (const target of targets) this.#sides.set(target, side);
+    const processes = this.#nodes().flatMap((node) => (this.isCutOff(node) ? [node.running] : []));
+    this.drop(({ client, server }) => processes.some((each) => each === server) || this.#isCutOffWorker(client));
+    this.#cutPeers();
+    return () => {
+      for (const target of targets) if (this.#sides.get(target) === side) this.#sides.delete(target);
+      this.#cutPeers();
+    };
+  }
+
+  /** Ends all partitions. */
+  heal(): void {
+    this.#sides.clear();
+    this.#cutPeers();
+  }
+
+  /** Breaks the selected connections, and loses their data in flight. */
+  drop(selects: (connection: SimulatedConnection) => boolean): void {
+    for (const connection of this.#clients.connections) if (selects(connection)) connection.drop();
+  }
+
+  #isCutOffWorker(client: Owner): boolean {
+    return [...this.#sides.keys()].some((target) => "handle" in target && target.process === client);
+  }
+
+  #cutPeers(): void {
+    this.peers.heal();
+    for (const from of this.#nodes()) {
+      for (const to of this.#nodes()) {
+        if (this.#sides.get(from) !== this.#sides.get(to)) this.peers.cut(from.url, to.url);
+      }
+    }
+  }
+}
