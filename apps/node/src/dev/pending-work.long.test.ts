@@ -18,8 +18,8 @@ const send = 'send: [{ machine: "b", id: "1", transition: "receive" }]';
 /** Work that waits for code is retried every 10 s without a reload. */
 const promptly = { timeout: 3_000 };
 
-/** Leaves a message of a/1 waiting for the machine b: its delivery fails, b is removed, and the failure is retried. */
-async function withWaitingMessage(work: string): Promise<readonly [Project, DevProcess]> {
+/** Leaves a failed message of a/1 for the machine b, and then removes b. A retry makes the message wait for b. */
+async function withFailedMessage(work: string): Promise<readonly [Project, DevProcess]> {
   const rejecting = machine("b", ["receive"]).replace(/receive: .*/, "receive: { apply: () => null.field } } });");
   const project = new Project({ "m.ts": file(machine("a", ["ring"], work), rejecting) });
   const dev = await project.dev("m.ts");
@@ -27,7 +27,6 @@ async function withWaitingMessage(work: string): Promise<readonly [Project, DevP
   await expect.poll(() => failuresOf(dev)).toHaveLength(1);
   project.write("m.ts", file(machine("a", ["ring"])));
   await dev.next("loaded a\n");
-  await retryFailures(dev);
   return [project, dev];
 }
 
@@ -36,10 +35,11 @@ async function retryFailures({ client }: DevProcess): Promise<void> {
 }
 
 describe("pending work under quorate dev", { timeout: 120_000 }, () => {
-  it("survives a reload, and a waiting message is delivered as soon as its receiver is loaded", async () => {
-    const [project, dev] = await withWaitingMessage(
+  it("survives a reload", async () => {
+    const [project, dev] = await withFailedMessage(
       `${send}, alarms: { later: { afterMs: 3_600_000, transition: "ring" } }, effects: { mail: { type: "email" } }`,
     );
+    await retryFailures(dev);
     const pending = await dev.rest("machines/a/1/pending");
     expect(pending).toMatchObject({
       alarms: [{ name: "later" }],
@@ -49,7 +49,19 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     project.write("m.ts", file(machine("a", ["ring", "other"])));
     await dev.next("loaded a\n");
     expect(await dev.rest("machines/a/1/pending")).toEqual(pending);
-    project.write("m.ts", file(machine("a", ["ring"]), machine("b", ["receive"])));
+  });
+
+  it("delivers a waiting message as soon as its receiver is loaded", async () => {
+    const [project, dev] = await withFailedMessage(send);
+    // The message starts to wait just before the load ends, so its next retry is 10 s away however slow the load is.
+    const gate = `import { existsSync } from "node:fs";
+      console.log("loading");
+      while (!existsSync(${JSON.stringify(project.path("gate"))})) await new Promise((done) => setTimeout(done, 20));`;
+    project.write("m.ts", file(machine("a", ["ring"]), machine("b", ["receive"]), gate));
+    await dev.next("loading");
+    await retryFailures(dev);
+    expect(await dev.rest("machines/a/1/pending")).toMatchObject({ messages: [{ machine: "b" }] });
+    project.write("gate", "");
     await dev.next("loaded a, b");
     await expect.poll(() => stateOf(dev, "b/1"), promptly).toEqual(["receive"]);
   });
@@ -106,7 +118,8 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
   });
 
   it("reports work whose transition was removed as a failure, which can be retried after another reload", async () => {
-    const [project, dev] = await withWaitingMessage(send);
+    const [project, dev] = await withFailedMessage(send);
+    await retryFailures(dev);
     project.write("m.ts", file(machine("a", []), machine("b", ["renamed"])));
     await dev.next("failed with UNKNOWN_TRANSITION");
     await expect.poll(() => failuresOf(dev)).toMatchObject([{ kind: "message", reason: "UNKNOWN_TRANSITION" }]);
