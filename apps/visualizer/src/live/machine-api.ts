@@ -45,6 +45,7 @@ export interface PendingWork {
     readonly attempts: number;
     /** When the effect becomes ready, or the deadline of its running attempt. */
     readonly atMs: number;
+    readonly queue: string | undefined;
     readonly error: string | undefined;
     readonly input: unknown;
   }[];
@@ -164,6 +165,7 @@ function pendingIn(fields: Fields): PendingWork {
       attempt: effect.number("attempt"),
       attempts: effect.number("attempts"),
       atMs: Date.parse(effect.text("at")),
+      queue: optionalText(effect, "queue"),
       error: optionalText(effect, "error"),
       input: effect.json("input"),
     })),

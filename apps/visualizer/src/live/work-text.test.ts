@@ -3,16 +3,32 @@ import { jsonText } from "./format.ts";
 import type { PendingWork } from "./machine-api.ts";
 import { workLines } from "./work-text.ts";
 
-const effect = { name: "mail", type: "email", isRunning: false, attempts: 5, error: undefined, input: undefined };
+const effect = {
+  name: "mail",
+  type: "email",
+  isRunning: false,
+  attempts: 5,
+  queue: undefined,
+  error: undefined,
+  input: undefined,
+};
 
 it.each<[Partial<PendingWork["effects"][number]>, string]>([
   [{ attempt: 0, atMs: 2_000 }, "attempt 1 of 5 is waiting for a worker"],
   [{ attempt: 1, atMs: 30_000, isRunning: true }, "running attempt 1 of 5, timeout in 30 s"],
   [{ attempt: 2, atMs: 3 * 3_600_000, error: "down" }, "attempt 3 of 5 starts in 3 h; last error: down"],
   [{ attempt: 2, atMs: -1 }, "attempt 3 of 5 is waiting for a worker"],
+  [{ attempt: 5, atMs: -1 }, "attempt 5 of 5 has ended"],
 ])("describes the effect %j as %j", (fields, status) => {
   const effects = [{ ...effect, attempt: 0, atMs: 0, ...fields }];
   expect(workLines({ alarms: [], messages: [], effects }, 0).effects).toEqual([{ call: "mail: email()", status }]);
+});
+
+it("does not say that an effect waits for a worker while it is behind another in its queue", () => {
+  const effects = ["a", "b", "a"].map((queue, index) => ({ ...effect, name: `e${index}`, queue, attempt: 0, atMs: 0 }));
+  const statuses = workLines({ alarms: [], messages: [], effects }, 0).effects.map(({ status }) => status);
+  const waiting = "attempt 1 of 5 is waiting for a worker";
+  expect(statuses).toEqual([waiting, waiting, "queued behind e0"]);
 });
 
 it("shows JSON on one line without changing its strings, and does not truncate inside a character", () => {

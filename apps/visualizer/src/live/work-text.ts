@@ -23,10 +23,14 @@ export function workLines(
       call: `${machine}/${id}: ${callText(transition, input)}`,
       status: `sent ${relativeTime(Math.min(0, sentAtMs - nowMs))}`,
     })),
-    effects: effects.map((effect) => ({
-      call: `${effect.name}: ${callText(effect.type, effect.input)}`,
-      status: `${effectStatus(effect, nowMs)}${effect.error === undefined ? "" : `; last error: ${effect.error}`}`,
-    })),
+    effects: effects.map((effect) => {
+      const first = effect.queue === undefined ? effect : effects.find(({ queue }) => queue === effect.queue);
+      const status = first === effect ? effectStatus(effect, nowMs) : `queued behind ${first?.name}`;
+      return {
+        call: `${effect.name}: ${callText(effect.type, effect.input)}`,
+        status: effect.error === undefined ? status : `${status}; last error: ${effect.error}`,
+      };
+    }),
   };
 }
 
@@ -39,6 +43,8 @@ export function failedCall({ name, to, type, transition, input }: WorkFailure): 
 
 function effectStatus({ isRunning, attempt, attempts, atMs }: PendingWork["effects"][number], nowMs: number): string {
   if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${relativeTime(atMs - nowMs)}`;
+  // Its outcome may have to wait, for example for space in the instance.
+  if (attempt >= attempts) return `attempt ${attempt} of ${attempts} has ended`;
   const next = `attempt ${attempt + 1} of ${attempts}`;
   return attempt > 0 && atMs > nowMs
     ? `${next} starts ${relativeTime(atMs - nowMs)}`
