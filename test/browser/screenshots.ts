@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
+import { reject } from "@quorate/machine";
 import { type Cluster, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { button, deliver, exchange, press, region } from "./support/acting.ts";
@@ -33,6 +34,7 @@ try {
     await site.close();
   }
   await shootLive();
+  await shootInstances();
 } finally {
   await browser.close();
 }
@@ -57,7 +59,8 @@ async function shoot(name: string, url: string, act: (page: Page) => Promise<voi
       await page.emulateMedia({ colorScheme: "light" });
     }
     await page.setViewportSize(phone);
-    await page.evaluate("scrollTo(0, 0)");
+    if (name === "instances") await scrollToInstances(page);
+    else await page.evaluate("scrollTo(0, 0)");
     if (tab !== undefined) await page.getByRole("tab", { name: tab, exact: true }).click();
     await save(page, `${name}-phone`);
   } finally {
@@ -144,6 +147,50 @@ async function live(page: Page, cluster: Cluster): Promise<void> {
   await region(page, "Members")
     .getByText(/stable: quorum is 3 of 5/)
     .waitFor();
+}
+
+async function shootInstances(): Promise<void> {
+  const shop = join(import.meta.dirname, "../../examples/shop/src/shop.ts");
+  const cluster = await startCluster({ names: ["n1"], flags: ["--machines", shop] });
+  try {
+    await shoot("instances", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => instances(page, cluster));
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** Shows an open order, a paid one whose mail has failed, and one that is sold out. */
+async function instances(page: Page, cluster: Cluster): Promise<void> {
+  const client = connect({ endpoints: cluster.endpoints("n1") });
+  const panel = region(page, "State machine instances");
+  try {
+    const handlers = {
+      charge: () => ({ chargeId: "ch-1" }),
+      email: () => reject("BOUNCED", {}, "the mailbox is full"),
+    };
+    client.work("order", handlers, { onError: () => {} });
+    await client.machine("article", "tea").execute("supply", { count: 5, priceCents: 450 });
+    await panel.getByRole("combobox", { name: "Machine" }).selectOption("order");
+    for (const id of ["1001", "1002", "1003"]) {
+      await client.machine("order", id).execute("place", { sku: "tea", count: 2, email: "buyer@example.com" });
+      const row = panel.getByRole("row").filter({ has: page.getByRole("button", { name: id }) });
+      await row.getByText(/"(open|sold-out)"/).waitFor();
+    }
+    await client.machine("order", "1001").execute("pay", { card: "4242" });
+    await page.getByText("the mailbox is full").waitFor();
+    await panel.getByText(/"paid"/).waitFor();
+  } finally {
+    client.close();
+  }
+  await panel.getByRole("button", { name: "1002" }).click();
+  await panel.getByRole("list", { name: "Alarms" }).waitFor();
+  await scrollToInstances(page);
+}
+
+async function scrollToInstances(page: Page): Promise<void> {
+  await region(page, "State machine instances").evaluate((panel) => panel.scrollIntoView({ block: "start" }));
+  // The page header would cover the panel's title.
+  await page.evaluate("scrollBy(0, -52)");
 }
 
 async function grow(cluster: Cluster): Promise<void> {
