@@ -384,7 +384,8 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
   const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
   const bounds = { payloadBytesMax, hasRoom, mayTag };
-  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds, clock };
+  const phaseMs = () => rounds.phaseMs;
+  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds, clock, phaseMs };
   const forwardReceiver = new ForwardReceiver({ ...receiving, decisionOn: (key) => transactions.decisionOn(key) });
   const pendingMax = limits.pendingOperationsMax;
   const transactions: Transactions = new Transactions({
@@ -399,7 +400,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     heldOf: (key) => host.heldOf(key),
     registerOf: (key) => host.registerOf(key),
     isMember: () => stageOf(host.state).kind === "member" && inForce.role === "voter",
-    phaseMs: () => rounds.phaseMs,
+    phaseMs,
     process: ballots.proposer,
     frameBytesMax: limits.frameBytesMax,
   });

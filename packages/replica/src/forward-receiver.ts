@@ -24,12 +24,19 @@ export interface ForwardReceiverOptions {
   readonly keyBytesMax: number;
   readonly bounds: Bounds;
   readonly clock: Clock;
+  /** The typical latency of a Paxos phase. */
+  readonly phaseMs: () => number;
   /** See `Transactions.decisionOn`. */
   readonly decisionOn: (key: string) => Promise<void> | undefined;
 }
 
-/** How long a batch waits for a transaction of this node. Its origin waits at least 30 ms for a silent owner. */
-const transactionWaitMs = 25;
+/**
+ * How long a batch waits for a transaction of this node, which takes about this many phases. Its origin waits at least
+ * 30 ms for a silent owner, and 120 ms for one that is running rounds.
+ */
+const transactionPhases = 8;
+const waitMsMin = 25;
+const waitMsMax = 80;
 
 /** Receives forwarded operations: accepts those that this node may and can apply, and declines the rest at once. */
 export class ForwardReceiver {
@@ -41,7 +48,7 @@ export class ForwardReceiver {
 
   /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
-    const { clock, decisionOn } = this.#options;
+    const { clock, phaseMs, decisionOn } = this.#options;
     const decision = decisionOn(body.key);
     // Reads never wait, because the reply barrier is one.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
@@ -56,7 +63,7 @@ export class ForwardReceiver {
       cancel();
       this.#admit(header, origin, body, reply);
     };
-    const cancel = clock.after(transactionWaitMs, admit);
+    const cancel = clock.after(Math.min(waitMsMax, Math.max(waitMsMin, transactionPhases * phaseMs())), admit);
     void decision.then(admit);
   }
 
