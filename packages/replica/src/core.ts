@@ -343,13 +343,14 @@ function createDriving(
 /** Builds both ends of the channel to the transaction coordinator. */
 function createRelay(
   { clock, onRelay }: ReplicaOptions,
-  { self, ballots, exchange, inForce, peers }: VotingParts,
+  { self, host, ballots, exchange, inForce, peers }: VotingParts,
   transactions: Transactions,
 ): Pick<DrivingParts, "relay" | "relayReceiver"> {
   const process = ballots.proposer;
   const isContended = (key: string, sinceMs: number) => transactions.isContended(key, sinceMs);
+  const promisedOf = (key: string) => host.promisedOf(key);
   return {
-    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended }),
+    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended, promisedOf }),
     relayReceiver: new RelayReceiver({ process, inForce, clock, handler: onRelay }),
   };
 }

@@ -246,7 +246,7 @@ function addNodeMetrics(
   );
   registry.total(
     "quorate_transactions_forwarded_total",
-    "Transactions and idempotent writes on contended keys that another node ran for this one",
+    "Transactions and idempotent writes that another node ran for this one",
     () => forwardedTransactions?.() ?? 0,
   );
 }

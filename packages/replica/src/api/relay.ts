@@ -10,6 +10,10 @@ export interface Relay {
    * single collision may be chance.
    */
   isContended(key: string, sinceMs: number): boolean;
+  /** Whether the local cache shows that another member holds the Paxos promise for a key's next round. */
+  isOwnedElsewhere(key: string): boolean;
+  /** Whether the round trip to a member is short, as within one region. */
+  isNear(store: StoreId): boolean;
   /** The current coordinator. Undefined if it is this node, or if the cluster's format level is below 4. */
   coordinator(): StoreId | undefined;
   /**

@@ -1,10 +1,11 @@
 import { levelOf, memberWith, votersOf } from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
+import type { Ballot, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { Relay } from "../api/relay.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
+import { isNear } from "./preference.ts";
 
 export interface RelaySenderOptions {
   readonly self: StoreId;
@@ -13,6 +14,8 @@ export interface RelaySenderOptions {
   readonly peers: Peers;
   readonly clock: Clock;
   readonly isContended: Relay["isContended"];
+  /** Returns the promise for a key's next round from the local cache. */
+  readonly promisedOf: (key: string) => Ballot | undefined;
 }
 
 interface Wait {
@@ -60,6 +63,17 @@ export class RelaySender implements Relay {
 
   isContended(key: string, sinceMs: number): boolean {
     return this.#options.isContended(key, sinceMs);
+  }
+
+  isOwnedElsewhere(key: string): boolean {
+    const { self, inForce, peers, promisedOf } = this.#options;
+    const promised = promisedOf(key);
+    if (promised === undefined || promised.epoch !== inForce.configuration?.epoch) return false;
+    return (peers.storeOf(promised.proposer) ?? self) !== self;
+  }
+
+  isNear(store: StoreId): boolean {
+    return isNear(this.#options.peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
   }
 
   coordinator(): StoreId | undefined {

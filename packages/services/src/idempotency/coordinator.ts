@@ -32,10 +32,11 @@ export async function coordinate(
   const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
   if (plan === undefined) return Uint8Array.of(relayStatus.declined);
   const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now());
+  const done = node.router.busyNodes.ran(origin, node.clock.now()) ? relayStatus.done : relayStatus.doneAlone;
   const result = await resultOf(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
   if (result.length > resultBytesMax) return Uint8Array.of(relayStatus.declined);
-  return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : relayStatus.done), result]);
+  return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : done), result]);
 }
 
 /** The encoded result, or the status that tells the sender to run the transaction itself. */

@@ -36,7 +36,7 @@ export interface RelayHeader {
 /** The first byte of a request. A change of the format needs another value. */
 const format = 1;
 
-/** The first byte of a response. The last two guarantee that the transaction had no effect, and never will. */
+/** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
 export const relayStatus = {
   /** A result follows. */
   done: 1,
@@ -46,7 +46,14 @@ export const relayStatus = {
   declined: 3,
   /** The sender must also choose another coordinator. */
   unavailable: 4,
+  /** A result follows, and no other node is busy, so relaying gains nothing. */
+  doneAlone: 5,
 } as const;
+
+/** Whether a result follows this status. */
+export function hasResult(status: number | undefined): boolean {
+  return status === relayStatus.done || status === relayStatus.doneShared || status === relayStatus.doneAlone;
+}
 
 /** Shared, because a writer allocates a large buffer. */
 const writer = new WireWriter();

@@ -95,6 +95,30 @@ describe("routing", () => {
     expect((await load(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
   });
 
+  /** Writes the next two of 400 keys, so that concurrent transactions never conflict. */
+  const spread = (node: RequestContext, count: number) =>
+    send(node, txnOf([0, 1].map((index) => ({ kind: "put", key: `k${(2 * count + index) % 400}`, value }))));
+
+  it("sends transactions that do not conflict to one node while several nodes are busy with the same keys", async () => {
+    const cluster = await routedCluster();
+    const { nodes, clock } = cluster;
+    await load(cluster, [...nodes, ...nodes], 400, spread);
+    const busy = await load(cluster, [...nodes, ...nodes], 200, spread);
+    expect(busy.relayed).toBeGreaterThan(busy.done / 3);
+    await clock.run(clock.sleep(2_000));
+    const slowly = (node: RequestContext, count: number) => spread(node, count).then(() => clock.sleep(100));
+    expect((await load(cluster, nodes, 2_000, slowly)).relayed).toBe(0);
+  });
+
+  it("stops relaying the transactions of the only busy node", async () => {
+    const cluster = await routedCluster();
+    const [, sender, other] = cluster.nodes;
+    await load(cluster, [other, other, other], 400, spread);
+    const alone = await load(cluster, [sender], 600, spread);
+    expect(alone.relayed).toBe(32);
+    expect(alone.done).toBeGreaterThan(100);
+  });
+
   it("relays idempotent writes to one key, and applies each key once", async () => {
     const cluster = await routedCluster();
     const write = (node: RequestContext, count: number) =>

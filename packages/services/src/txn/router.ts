@@ -5,7 +5,8 @@ import type { BaseContext } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
-import { type RelayHeader, decodeResult, encodeRequest, relayStatus } from "./relay-messages.ts";
+import { BusyNodes, OwnLoad } from "./load.ts";
+import { type RelayHeader, decodeResult, encodeRequest, hasResult, relayStatus } from "./relay-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
 
 type Answer = TxnAnswer<TxnStepAnswer>;
@@ -36,25 +37,40 @@ const windowMax = 128;
 const requestBytesMax = 64 * 1024;
 
 /**
- * Sends transactions on contended registers to one coordinator, where they commit in groups. If the coordinator does not
- * respond, this node finds out whether the transaction was applied, and otherwise runs it itself.
+ * Sends transactions to one coordinator, where they commit in groups, if their registers are contended or several nodes
+ * are busy. If the coordinator does not respond, this node finds out whether the transaction was applied, and otherwise
+ * runs it itself.
  */
 export class Router {
   /** Used while this node is the coordinator. */
   readonly users: RegisterUsers = new RegisterUsers();
+  /** Used while this node is the coordinator. */
+  readonly busyNodes: BusyNodes = new BusyNodes();
   /** The number of transactions whose result came from a coordinator. */
   forwarded = 0;
   readonly #hot = new HotRegisters();
+  readonly #load = new OwnLoad();
   /** One per coordinator, so that coordinators do not compete for a session. */
   readonly #sessions = new Map<StoreId, OpenSession>();
 
-  /** The member that should run a transaction on these registers; undefined for this node. */
-  coordinatorFor(node: BaseContext, registers: readonly string[]): StoreId | undefined {
+  /**
+   * The member that should run a transaction on these registers; undefined for this node. `takesLocks` is false if the
+   * transaction only reads, or is an ordinary change.
+   */
+  coordinatorFor(node: BaseContext, registers: readonly string[], takesLocks: boolean): StoreId | undefined {
     const { relay } = node.replica();
     const nowMs = node.clock.now();
     this.users.local(registers, nowMs);
-    const isHot = relay !== undefined && this.#hot.hasAny(registers, relay, nowMs);
-    return isHot ? relay.coordinator() : undefined;
+    if (relay === undefined) return undefined;
+    const isBusy = takesLocks && this.#load.started(nowMs);
+    const isHot = this.#hot.hasAny(registers, relay, nowMs);
+    if (!isBusy && !isHot) return undefined;
+    const coordinator = relay.coordinator();
+    if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
+    if (coordinator === undefined || isHot) return coordinator;
+    if (this.#load.isPaused(nowMs) || !relay.isNear(coordinator)) return undefined;
+    // Registers that only this node writes stay here, so that partitioned workloads use the CPUs of all nodes.
+    return registers.some((register) => relay.isOwnedElsewhere(register)) ? coordinator : undefined;
   }
 
   /** Whether this node has recently met transactions of other nodes on any of the registers. */
@@ -91,11 +107,14 @@ export class Router {
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
     if (status === relayStatus.unavailable) relay.avoid(coordinator);
+    // The coordinator would probably decline the next transactions too, for example because their results are large.
+    if (status === relayStatus.declined) this.#load.pause(node.clock.now());
     if (status === relayStatus.unavailable || status === relayStatus.declined) return undefined;
-    if (response === undefined || (status !== relayStatus.done && status !== relayStatus.doneShared)) {
+    if (response === undefined || !hasResult(status)) {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
     if (status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
+    this.#load.relayed(status === relayStatus.doneAlone, node.clock.now());
     this.forwarded++;
     return answerIn(response.subarray(1));
   }

@@ -33,7 +33,7 @@ export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: nu
   return await runPlan(node, await planOf(node, txn, deadline), undefined, deadline);
 }
 
-/** Runs a validated transaction, through a recorder if there is one. A contended one goes to the coordinator. */
+/** Runs a validated transaction, through a recorder if there is one. The router may send it to the coordinator. */
 export async function runPlan(
   node: TxnContext,
   plan: Plan,
@@ -45,9 +45,10 @@ export async function runPlan(
   const mayWrite = !isReadOnly(plan, recorder);
   // A write of one register is an ordinary change, which takes no locks. It is relayed only while it meets the locks of other
   // nodes, because it would otherwise bypass their reservations.
-  const isPlain =
-    mayWrite && recorder === undefined && registers.length < 2 && !node.router.meetsLocks(node, registers);
-  const coordinator = txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers);
+  const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
+  const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
+  const coordinator =
+    txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, takesLocks);
   // Attaching a key to a lease needs the caller's permissions, which do not travel.
   if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
     const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
