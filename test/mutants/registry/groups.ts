@@ -64,6 +64,22 @@ export const groups: readonly Mutant[] = [
     killer: simulated(400),
   },
   {
+    name: "secondary-lock-proposed-first",
+    rule: "R23",
+    breaks: "a secondary lock is proposed before a quorum has promised the ballot of the primary lock",
+    rewrites: [
+      { file: `${folder}attempt.ts`, from: "gate.guard(holdFor(this.#hold, false))", to: "holdFor(this.#hold, false)" },
+    ],
+    killer: scripted(tests, "while the primary key's prepare is lost"),
+  },
+  {
+    name: "retried-primary-lock-trusted",
+    rule: "R23",
+    breaks: "a transaction relies on its secondary locks although the first proposal of its primary lock failed",
+    rewrites: [{ file: `${folder}lock-gate.ts`, from: "this.#proposals === 1", to: "this.#proposals >= 1" }],
+    killer: scripted(tests, "while the primary key's accept is lost"),
+  },
+  {
     name: "group-admits-lower-key",
     rule: "R23, R25",
     breaks: "a group admits a key below the one that it has locked as its primary key",

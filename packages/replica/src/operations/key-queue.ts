@@ -5,7 +5,7 @@ import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
 import { OperationError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
-import type { Doubt, Intervention } from "./operation.ts";
+import type { Doubt, WaitingIntervention } from "./operation.ts";
 
 /** The codec with which an operation is forwarded to another node. */
 export interface Travel {
@@ -19,7 +19,9 @@ export interface Travel {
 export interface Operation {
   readonly kind: "read" | "change";
   readonly change: Change<unknown>;
-  readonly intervention: Intervention<unknown> | undefined;
+  readonly intervention: WaitingIntervention<unknown> | undefined;
+  /** Receives the tentative output each time an accept phase carries the operation. */
+  readonly onProposed: ((output: unknown) => void) | undefined;
   /** Undefined for an operation that cannot be forwarded. */
   readonly travel: Travel | undefined;
   readonly deadline: number;

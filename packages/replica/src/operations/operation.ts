@@ -30,6 +30,12 @@ export type Doubt =
 /** A transaction's operation on one register. Unlike a change, it can read and write locks and commit records (R23). */
 export type Intervention<Output> = (envelope: Envelope, position: Position) => Marking<Output> | Kept<Output>;
 
+/** An {@link Intervention} that can also delay its round. */
+export type WaitingIntervention<Output> = (
+  envelope: Envelope,
+  position: Position,
+) => Marking<Output> | Kept<Output> | Unready;
+
 /** The result of an {@link Intervention} that modifies the register. */
 export interface Marking<Output> {
   readonly kind: "mark";
@@ -62,7 +68,7 @@ export interface Pending {
   /** The change to apply. */
   readonly change: Change<unknown>;
   /** If present, runs instead of `change`. Used by transactions. */
-  readonly intervention?: Intervention<unknown> | undefined;
+  readonly intervention?: WaitingIntervention<unknown> | undefined;
   /** The earlier rounds that may have applied the operation. */
   readonly doubt: Doubt;
 }

@@ -238,8 +238,10 @@ export class KeyRounds {
     const { operations, own } = chain;
     for (let index = 0; index < operations.length; index++) {
       const [operation, step] = [operations[index], own.steps[index]];
+      if (operation === undefined || step?.kind !== "answer") continue;
       // From here on the round may apply the operation, so it stays in doubt even if the round fails (R16, R17).
-      if (operation !== undefined && step?.kind === "answer") operation.doubt = step.doubt;
+      operation.doubt = step.doubt;
+      operation.onProposed?.(step.answer.output);
     }
     // Send the results before the accepts, so that after a crash no store knows more than the origin.
     this.#tellAttempt(ballot, chain);

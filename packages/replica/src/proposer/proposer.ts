@@ -25,7 +25,7 @@ import {
 import { type KeyRoundsOptions, type Numbers, KeyRounds } from "./key-rounds.ts";
 import type { Clock, Observer, Random } from "../api/ports.ts";
 import type { PromiseCache } from "./promise-cache.ts";
-import type { HeldBy, Intervention } from "../operations/operation.ts";
+import type { HeldBy, WaitingIntervention } from "../operations/operation.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import { Settlement } from "./settlement.ts";
 
@@ -55,7 +55,8 @@ interface Submission {
   readonly deadline: number;
   readonly travel?: Travel | undefined;
   readonly isThorough?: boolean;
-  readonly intervention?: Intervention<unknown> | undefined;
+  readonly intervention?: WaitingIntervention<unknown> | undefined;
+  readonly onProposed?: Operation["onProposed"];
 }
 
 /** Operations to forward, and the node to forward them to. */
@@ -133,8 +134,14 @@ export class Proposer {
    * Applies a transaction's step to a register, at most once (R23). It bypasses the overload check, because other
    * operations wait for the transaction to end.
    */
-  intervene<Output>(key: string, intervention: Intervention<Output>, deadline: number): Promise<Applied<Output>> {
-    return this.#submit("change", key, keep, { deadline, intervention }) as Promise<Applied<Output>>;
+  intervene<Output>(
+    key: string,
+    intervention: WaitingIntervention<Output>,
+    deadline: number,
+    onProposed?: (output: Output) => void,
+  ): Promise<Applied<Output>> {
+    const submission = { deadline, intervention, onProposed: onProposed as Operation["onProposed"] };
+    return this.#submit("change", key, keep, submission) as Promise<Applied<Output>>;
   }
 
   /**
@@ -223,7 +230,7 @@ export class Proposer {
     kind: Operation["kind"],
     key: string,
     change: Change<Output>,
-    { deadline, travel, isThorough = false, intervention }: Submission,
+    { deadline, travel, isThorough = false, intervention, onProposed }: Submission,
   ): Promise<Applied<Output | HeldBy>> {
     if (this.#stopped) return Promise.reject(new OperationError("NOT_READY", "not-applied", "this node has stopped"));
     return new Promise<Applied<unknown>>((resolve, reject) => {
@@ -234,6 +241,7 @@ export class Proposer {
         kind,
         change,
         intervention,
+        onProposed,
         travel,
         deadline,
         startedAt,

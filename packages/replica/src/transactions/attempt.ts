@@ -3,6 +3,7 @@ import type { Clock, Failpoint } from "../api/ports.ts";
 import type { Finish, Hold, Write } from "../content/marks.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type Holding, type Locked, decide, end, finish, holdFor } from "./interventions.ts";
+import { LockGate } from "./lock-gate.ts";
 import { type OnKey, type Settler, effortMs } from "./settler.ts";
 import type { Turns } from "./turns.ts";
 
@@ -10,12 +11,17 @@ export interface AttemptOptions {
   readonly proposer: Pick<Proposer, "intervene">;
   readonly settler: Pick<Settler, "finishAll">;
   readonly turns: Turns;
+  readonly phaseMs: () => number;
   readonly clock: Clock;
   readonly failpoint: Failpoint;
 }
 
 /** The time allowed for resolving the outcome of a commit that timed out. */
 export const doubtMs = 1_000;
+
+/** How long a secondary lock waits for the prepare phase of the primary key. */
+const gatePhases = 4;
+const gateMsMin = 25;
 
 /**
  * The register operations of one group (R23): locks its keys, the primary first; commits with one write to the primary;
@@ -42,15 +48,24 @@ export class Attempt {
    * that block the key; to avoid deadlock, the attempt must then hold no higher key.
    */
   async lock(key: string, mayWait: boolean, deadline: number): Promise<void> {
-    try {
-      const holding = await (mayWait ? this.#waitFor(key, deadline) : this.#ask(key, deadline));
-      if (holding.kind !== "held") return;
-      this.locked.set(key, holding);
-      this.#options.turns.locked(key);
-    } catch (error) {
-      // Whether or not the lock was taken, the commit will not use it.
-      this.failed.set(key, unchanged(error));
-    }
+    await this.#record(key, mayWait ? this.#waitFor(key, deadline) : this.#ask(key, deadline));
+  }
+
+  /**
+   * Asks for the locks of the primary key and of `others` in one round trip, without waiting for other transactions.
+   * Resolves with whether the locks can be used.
+   */
+  async lockTogether(others: readonly string[], deadline: number): Promise<boolean> {
+    const { proposer, clock, phaseMs } = this.#options;
+    const { home } = this.#hold;
+    const gate = new LockGate(clock, Math.max(gateMsMin, gatePhases * phaseMs()));
+    const primary = proposer.intervene(home, holdFor(this.#hold, true), deadline, gate.proposed).then(outputOf);
+    const secondary = gate.guard(holdFor(this.#hold, false));
+    await Promise.all([
+      this.#record(home, primary).then(gate.close),
+      ...others.map((key) => this.#record(key, proposer.intervene(key, secondary, deadline).then(outputOf))),
+    ]);
+    return gate.isValid && this.locked.has(home);
   }
 
   /**
@@ -95,6 +110,18 @@ export class Attempt {
     const { transaction, home } = this.#hold;
     const { output: fate } = await proposer.intervene(home, end(transaction), clock.now() + effortMs);
     if (fate.kind !== "decided") await this.#release();
+  }
+
+  async #record(key: string, asking: Promise<Holding | undefined>): Promise<void> {
+    try {
+      const holding = await asking;
+      if (holding?.kind !== "held") return;
+      this.locked.set(key, holding);
+      this.#options.turns.locked(key);
+    } catch (error) {
+      // Whether or not the lock was taken, the commit will not use it.
+      this.failed.set(key, unchanged(error));
+    }
   }
 
   #others(keys: ReadonlyMap<string, unknown>): readonly string[] {
@@ -142,6 +169,10 @@ export class Attempt {
     if (fate === undefined || fate.output.kind === "over") throw unanswered;
     return fate.output.kind === "decided";
   }
+}
+
+function outputOf<Output>({ output }: { readonly output: Output }): Output {
+  return output;
 }
 
 export function isUnknown(error: unknown): boolean {

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import type { Message } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../content/text.ts";
@@ -228,19 +229,68 @@ describe("a group", () => {
   });
 
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
-    const { n3, hooks, append } = await start();
+    const { cluster, n1, n3, hooks, append } = await start();
     const records: string[][] = [];
+    let attempts = 0;
+    let late: Promise<unknown> | undefined;
     hooks.at = async (name) => {
+      // The put aborts the first attempt. The second locks its keys in order, and admits members after its primary lock.
+      if (name === "txn-home-held" && ++attempts === 1) await cluster.put(n1, "c", "w");
+      else if (name === "txn-home-held") late ??= append("ac", "2");
       if (name !== "txn-decided") return;
       const { registers } = await n3.replica.inspect({ prefix: "", after: undefined, entriesMax: 10 });
       records.push(...registers.flatMap(({ key, note }) => (note === undefined ? [] : [[key, ...note.keys]])));
     };
-    await Promise.all([append("bc", "1"), append("ac", "2")]);
+    await append("bc", "1");
+    await late;
     expect(records).toEqual([
       ["b", "c"],
       ["a", "c"],
     ]);
   });
+
+  it("locks all its keys in one round trip", async () => {
+    const { cluster, n1, n3, hooks, append } = await start();
+    for (const key of "abc") await cluster.put(n1, key, "0");
+    const sent: string[][] = [];
+    cluster.network.filter(({ messages }, from, to) => {
+      const phases = messages.flatMap(({ body }) => ("key" in body ? [`${body.kind} ${body.key}`] : []));
+      if (from === n3.address && to === n1.address && phases.length > 0) sent.push(phases);
+      return "deliver";
+    });
+    hooks.at = async (name) => {
+      if (name === "txn-held") cluster.network.filter(undefined);
+    };
+    await append("abc", "1");
+    expect(sent).toEqual([
+      ["prepare a", "prepare b", "prepare c"],
+      ["accept a", "accept b", "accept c"],
+    ]);
+  });
+
+  it.each(["prepare", "accept"])(
+    "does not rely on a secondary lock while the primary key's %s is lost",
+    async (phase) => {
+      const { cluster, n1, n3, append, texts } = await start();
+      await cluster.put(phase === "prepare" ? n1 : n3, "a", "0");
+      await cluster.put(n3, "b", "0");
+      // Only the requests about the primary key are lost, including the coordinator's chance to vote on them.
+      cluster.network.filter(({ messages }, from, to) => {
+        const kept = messages.filter(
+          ({ body }) => !("key" in body && body.key === "a" && [from, to].includes(n3.address)),
+        );
+        (messages as Message[]).splice(0, messages.length, ...kept);
+        return "deliver";
+      });
+      const appended = append("ab", "1");
+      await cluster.pause(10);
+      // If this put meets a lock, it finds the primary key unlocked, and removes the lock.
+      await cluster.put(n1, "b", "w");
+      cluster.network.filter(undefined);
+      expect(await appended).toEqual(["0", "w"]);
+      expect(await texts("ab")).toEqual(["01", "w1"]);
+    },
+  );
 
   it("below format level 4 has one writer, and stores the commit record that release 0.2.0 reads", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });

@@ -76,9 +76,12 @@ export class Group implements ReadableGroup {
     return this.#attempt?.locked.get(key);
   }
 
-  /** Runs the group to its end. Never rejects. */
-  async run(): Promise<void> {
-    const cleanUp = await this.#commit().catch((error: unknown) => {
+  /**
+   * Runs the group to its end. Never rejects. `isArrival` is true if its first member has just arrived, so that others
+   * may follow in the same tick.
+   */
+  async run(isArrival: boolean): Promise<void> {
+    const cleanUp = await this.#commit(isArrival).catch((error: unknown) => {
       // A transaction that wrote nothing has no effect even if the group has committed.
       for (const member of this.#members) member.reject(member.stage === "committing" ? error : unchanged(error));
       // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
@@ -91,8 +94,12 @@ export class Group implements ReadableGroup {
   }
 
   /** Ends or requeues every member, and returns the cleanup that remains. */
-  async #commit(): Promise<() => Promise<void>> {
-    const { turns } = this.#options;
+  async #commit(isArrival: boolean): Promise<() => Promise<void>> {
+    const { turns, clock } = this.#options;
+    if (isArrival) {
+      await new Promise<void>((resolve) => clock.defer(resolve));
+      this.#gather();
+    }
     // Transactions that arrive during the wait may bring a lower key, which needs its own turn.
     for (let awaited: string | undefined; awaited !== this.#home; this.#gather()) {
       awaited = this.#home;
@@ -131,15 +138,8 @@ export class Group implements ReadableGroup {
 
   /** Locks the keys, and keeps only the members whose keys are all locked. */
   async #lock(attempt: Attempt): Promise<void> {
-    const home = this.#home;
-    await attempt.lock(home, true, this.#deadline());
-    if (attempt.locked.has(home)) {
-      await this.#reach("txn-home-held");
-      this.#gather(({ keys }) => compareKeys(keys[0], home) >= 0);
-      this.isOpen = false;
-      if (this.#members.some((member) => !member.isDone())) await this.#lockOthers(attempt);
-    }
-    const isLocked = ({ keys }: Member) => keys.every((key) => attempt.locked.has(key));
+    const isValid = await (this.#expectsConflict() ? this.#lockInOrder(attempt) : this.#lockTogether(attempt));
+    const isLocked = ({ keys }: Member) => isValid && keys.every((key) => attempt.locked.has(key));
     for (const member of this.#members) {
       const failed = member.keys.find((key) => attempt.failed.has(key));
       if (failed !== undefined) member.reject(attempt.failed.get(failed));
@@ -149,6 +149,33 @@ export class Group implements ReadableGroup {
     if (this.#members.length === 0) return;
     await this.#reach("txn-held");
     this.#gather(isLocked);
+  }
+
+  /** Whether the group will probably have to wait for a lock, which it may do only in key order. */
+  #expectsConflict(): boolean {
+    if (this.#members.some(({ refusals, aborts }) => refusals > 0 || aborts > 0)) return true;
+    return [...this.#keys].some((key) => this.#options.turns.blockerOf(key, key === this.#home) !== undefined);
+  }
+
+  /** Locks all keys in one round trip. Resolves with whether the locks can be used. */
+  async #lockTogether(attempt: Attempt): Promise<boolean> {
+    this.isOpen = false;
+    const others = [...this.#keys].filter((key) => key !== this.#home);
+    if (!(await attempt.lockTogether(others, this.#deadline()))) return false;
+    await this.#reach("txn-home-held");
+    return true;
+  }
+
+  /** Waits for the lock of the primary key, and then locks the others. Resolves with whether the locks can be used. */
+  async #lockInOrder(attempt: Attempt): Promise<boolean> {
+    const home = this.#home;
+    await attempt.lock(home, true, this.#deadline());
+    if (!attempt.locked.has(home)) return false;
+    await this.#reach("txn-home-held");
+    this.#gather(({ keys }) => compareKeys(keys[0], home) >= 0);
+    this.isOpen = false;
+    if (this.#members.some((member) => !member.isDone())) await this.#lockOthers(attempt);
+    return true;
   }
 
   /** Locks the secondary keys in parallel, except that it waits for a contended key before it locks any higher one. */

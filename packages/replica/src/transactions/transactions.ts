@@ -189,11 +189,11 @@ export class Transactions {
     if (member.deadline <= this.#options.clock.now()) return member.reject(this.#lateness(member));
     member.stage = "queued";
     this.#queue.add(member);
-    this.#start([member.keys[0]]);
+    this.#start([member.keys[0]], true);
   }
 
   /** Starts a group for each transaction that is first in line for one of these keys and can run. */
-  #start(keys: Iterable<string>): void {
+  #start(keys: Iterable<string>, isArrival = false): void {
     if (this.#isStopped) return;
     const { inForce, process } = this.#options;
     for (const key of keys) {
@@ -203,7 +203,7 @@ export class Transactions {
       const id = `${process}.${++this.#groups}`;
       const group = new Group(this.#groupOptions, first, id, mayChain);
       this.#groupsById.set(id, group);
-      void group.run().then(() => this.#groupsById.delete(id));
+      void group.run(isArrival).then(() => this.#groupsById.delete(id));
     }
   }
 

@@ -1,0 +1,64 @@
+import type { Clock } from "../api/ports.ts";
+import { Unready } from "../api/unready.ts";
+import type { Intervention, WaitingIntervention } from "../operations/operation.ts";
+import type { Holding } from "./interventions.ts";
+
+/**
+ * Lets a transaction lock its secondary keys in the same round trip as its primary key (R23).
+ *
+ * An operation that meets a secondary lock and finds the primary key unlocked removes that lock. So the secondary locks
+ * are proposed only after the primary lock, and count only if that first proposal is chosen: a quorum had promised its
+ * ballot before any secondary lock existed, so every later round on the primary key either sees it or defeats it.
+ */
+export class LockGate {
+  readonly #clock: Clock;
+  readonly #waitMs: number;
+  #state: "pending" | "open" | "closed" = "pending";
+  #proposals = 0;
+  #unready: Unready | undefined;
+  #wake: (() => void) | undefined;
+
+  /** A secondary lock blocks the other operations on its key while it waits, so the gate closes after `waitMs`. */
+  constructor(clock: Clock, waitMs: number) {
+    this.#clock = clock;
+    this.#waitMs = waitMs;
+  }
+
+  /** Whether the primary lock, once it is chosen, protects the secondary locks. */
+  get isValid(): boolean {
+    return this.#proposals === 1;
+  }
+
+  /** Called for each accept phase that carries the request for the primary lock. */
+  readonly proposed = (holding: Holding): void => {
+    this.#proposals++;
+    this.#leavePending(holding.kind === "held" ? "open" : "closed");
+  };
+
+  /** Drops the requests for secondary locks, unless the gate is open already. */
+  readonly close = (): void => this.#leavePending("closed");
+
+  /** Delays the request for a secondary lock until the gate opens. Its output is undefined if it was dropped. */
+  guard(lock: Intervention<Holding>): WaitingIntervention<Holding | undefined> {
+    return (envelope, position) => {
+      if (this.#state === "pending") return (this.#unready ??= this.#wait());
+      return this.#state === "open" ? lock(envelope, position) : { kind: "keep", output: undefined };
+    };
+  }
+
+  #wait(): Unready {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#clock.after(this.#waitMs, this.close);
+    this.#wake = () => {
+      cancel();
+      resolve();
+    };
+    return new Unready(promise);
+  }
+
+  #leavePending(state: "open" | "closed"): void {
+    if (this.#state !== "pending") return;
+    this.#state = state;
+    this.#wake?.();
+  }
+}
