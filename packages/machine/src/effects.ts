@@ -147,17 +147,28 @@ function startedEffect(effect: unknown, where: string, machine: Named): StartedE
     throw new TypeError(`${where} must be an object or null, got ${shown(effect)}`);
   }
   checkExactFields(effect, effectFields, where);
-  const { type, input, onDone, onError, timeoutMs = 30_000, retry = {}, queue, meta } = effect;
+  const { type, input, onDone, onError, queue, meta } = effect;
   return {
     type: checkName(`${where}.type`, type),
     ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
     ...(onDone === undefined ? {} : { onDone: checkTransitionName(`${where}.onDone`, onDone, machine) }),
     ...(onError === undefined ? {} : { onError: checkTransitionName(`${where}.onError`, onError, machine) }),
-    timeoutMs: duration(`${where}.timeoutMs`, timeoutMs, 1),
-    ...retryPolicy(retry, `${where}.retry`),
+    ...checkEffectTiming(effect, where),
     ...(queue === undefined ? {} : { queue: label(`${where}.queue`, queue) }),
     ...(meta === undefined ? {} : { meta: jsonText(meta, `${where}.meta`) }),
   };
+}
+
+/**
+ * Validates the `timeoutMs` and `retry` of an effect, and returns them with their defaults. Throws a TypeError if they
+ * are invalid. `where` names the object in messages.
+ */
+export function checkEffectTiming(
+  effect: { readonly timeoutMs?: unknown; readonly retry?: unknown },
+  where: string,
+): Pick<StartedEffect, "timeoutMs" | "attempts" | "delayMs" | "maxDelayMs"> {
+  const { timeoutMs = 30_000, retry = {} } = effect;
+  return { timeoutMs: duration(`${where}.timeoutMs`, timeoutMs, 1), ...retryPolicy(retry, `${where}.retry`) };
 }
 
 function retryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {

@@ -2,7 +2,7 @@ export { inexactNumber } from "./exact-number.ts";
 export type { Alarm, AlarmChanges, Alarms, SetAlarm } from "./alarms.ts";
 export type { FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";
 export type { Change, Current, Decision } from "./change.ts";
-export { effectError } from "./effects.ts";
+export { checkEffectTiming, effectError } from "./effects.ts";
 export type { Effect, EffectChanges, EffectError, EffectRetry, Effects, StartedEffect } from "./effects.ts";
 export type { AnyHandlers, EffectContext, EffectHandler } from "./handlers.ts";
 export type { EffectHandlers } from "./inferred-handlers.ts";

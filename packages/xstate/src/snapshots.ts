@@ -1,7 +1,8 @@
-import type { AnyActorRef, AnyMachineSnapshot } from "xstate";
+import type { AnyActorRef, AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from "xstate";
 import type { Chart, Source } from "./chart.ts";
 import type { StoredTimers, Timers } from "./timers.ts";
 import { unsupported } from "./unsupported.ts";
+import { copyOf } from "./values.ts";
 
 /** An actor of an instance, during one transition. */
 export interface Member {
@@ -46,6 +47,21 @@ export function isRunning({ actor, phase, parent }: Member): boolean {
 /** Whether a snapshot has no state besides its error, like that of a machine that failed to start in XState 5.19. */
 export function isBareError(snapshot: { readonly status: string }): boolean {
   return snapshot.status === "error" && !("value" in snapshot);
+}
+
+/**
+ * Returns an actor's first snapshot. Its input and initial context may be constants that all instances share, so the
+ * entry actions get copies.
+ */
+export function initialSnapshot(source: Source, scope: AnyActorScope, input: unknown): AnyMachineSnapshot {
+  if (source.kind !== "machine") return source.logic.getInitialSnapshot(scope, copyOf(input));
+  const { machine } = source.chart;
+  const given: unknown = machine.config.context;
+  const context = typeof given === "function" ? (args: object) => copyOf(given(args)) : copyOf(given);
+  const derived: unknown = Object.create(machine, { config: { value: { ...machine.config, context } } });
+  // The machine's own method is bound to it, and would read the original context.
+  const prototype = Object.getPrototypeOf(machine) as AnyStateMachine;
+  return prototype.getInitialSnapshot.call(derived, scope, copyOf(input));
 }
 
 /** Applies `convert` to the fields of a snapshot that hold the user's values. */

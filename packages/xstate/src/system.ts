@@ -6,6 +6,7 @@ import {
   type Persisted,
   type StoredChild,
   convertValues,
+  initialSnapshot,
   isBareError,
   isRunning,
   persist,
@@ -240,10 +241,10 @@ export class System {
       getPersistedSnapshot: (snapshot, options) => logic.getPersistedSnapshot(snapshot, options),
       getInitialSnapshot: (given, input) =>
         this.#guarded(member, () => {
-          const snapshot = logic.getInitialSnapshot(scope(given), input);
+          const snapshot = initialSnapshot(member.source, scope(given), input);
           // Recent versions of XState return the error instead of throwing it.
           if (snapshot.status === "error") this.#noteError(member, snapshot.error);
-          // The context may be a constant of the definition. An event that mutates it must not affect other instances.
+          // An entry action or a reducer may have stored a constant of the definition, which an event could mutate.
           return convertValues({ ...snapshot }, copyOf);
         }),
       restoreSnapshot: (stored, given) =>

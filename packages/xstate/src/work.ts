@@ -1,4 +1,11 @@
-import { type Effect, type EffectRetry, type Json, checkOptions, encodeJson } from "@quorate/machine";
+import {
+  type Effect,
+  type EffectRetry,
+  type Json,
+  checkEffectTiming,
+  checkOptions,
+  encodeJson,
+} from "@quorate/machine";
 import { type AnyEventObject, isMachineSnapshot } from "xstate";
 import type { Chart } from "./chart.ts";
 import { checkReturnable, unsupported } from "./unsupported.ts";
@@ -53,12 +60,12 @@ export function effectOptions(
   };
 }
 
-/** `timeoutMs` and `retry` are checked with each effect, as for any machine. */
 function checked(options: XStateEffectOptions = {}): XStateEffectOptions {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`effects must be an object or a function that returns one, got ${JSON.stringify(options)}`);
   }
   checkOptions(options, ["timeoutMs", "retry", "retryErrors"], "the effects option of fromXState");
+  checkEffectTiming(options, "effects");
   const { retryErrors = false } = options;
   if (typeof retryErrors !== "boolean") {
     throw new TypeError(`effects.retryErrors must be a boolean, got ${JSON.stringify(retryErrors)}`);

@@ -162,10 +162,35 @@ it("rejects invalid options", () => {
   );
 });
 
-it.each<[string, (shared: object) => [config: object, options: object]]>([
+const sharedContexts: [string, (shared: object) => [config: object, options: object]][] = [
   ["a constant context", (shared) => [{ context: shared }, {}]],
+  ["a constant that the context function returns", (shared) => [{ context: () => shared }, {}]],
   ["the input option", (shared) => [{ context: ({ input }: { input: object }) => input }, { input: shared }]],
-])("does not share %s between instances whose first event mutates it", (_, definitionOf) => {
+];
+
+const addGift = assign(({ context }) => {
+  context["cart"].items.push("gift");
+  return context;
+});
+
+it.each(sharedContexts)("does not share %s between instances whose entry action mutates it", (_, definitionOf) => {
+  const shared = { cart: { items: [] } };
+  const [config, options] = definitionOf(shared);
+  const shop = fromXState(createMachine({ ...config, entry: addGift }), options);
+  const carts = [1, 2].map(() => new Hosted(shop).run("start").state.context.cart);
+  expect(carts).toEqual([{ items: ["gift"] }, { items: ["gift"] }]);
+  expect(shared.cart.items).toEqual([]);
+});
+
+it("does not share the constant context of a child whose entry action mutates it", () => {
+  const child = createMachine({ context: { cart: { items: [] } }, entry: addGift });
+  const shop = fromXState(createMachine({ invoke: { id: "child", src: child } }));
+  expect(new Hosted(shop).run("start").state).toMatchObject({
+    children: { child: { snapshot: { context: { cart: { items: ["gift"] } } } } },
+  });
+});
+
+it.each(sharedContexts)("does not share %s between instances whose first event mutates it", (_, definitionOf) => {
   const [config, options] = definitionOf({ cart: { items: [] } });
   const add = assign(({ context, event }) => {
     context["cart"].items.push(event["item"]);
@@ -185,6 +210,10 @@ it.each([
   [() => 5_000, "effects must be an object or a function that returns one, got 5000"],
   [[], "effects must be an object or a function that returns one, got []"],
   [{ timeoutms: 1 }, 'did you mean "timeoutMs"?'],
+  [{ timeoutMs: 0 }, "effects.timeoutMs must be between 1 and 86400000 (24h), got 0"],
+  [() => ({ timeoutMs: "5s" }), 'effects.timeoutMs must be between 1 and 86400000 (24h), got "5s"'],
+  [{ retry: 3 }, "effects.retry must be an object { attempts, delayMs, maxDelayMs }, got 3"],
+  [{ retry: { attempts: 0 } }, "effects.retry.attempts must be an integer between 1 and 1000000, got 0"],
 ])("rejects the effects option %j", (effects, message) => {
   expect(() => fromXState(light, { actions: "worker", effects: effects as never })).toThrow(message);
 });
