@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { explore } from "./explore.ts";
 import { transactionScopes } from "./scopes/transactions.ts";
-import { transactionSystem } from "./transactions.ts";
+import { type TransactionState, transactionSystem } from "./transactions.ts";
 
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 
@@ -15,6 +15,16 @@ describe("transactions (R23)", () => {
   it("over two keys each come to their fixpoint", () => {
     const system = transactionSystem({ transactions: { "1": "ab", "2": "bc" }, writes: [["b", "w"]] });
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
+  });
+
+  it("may send all lock requests together if a lookup preempts the pending primary lock", () => {
+    const scope = { transactions: { "1": "ab", "2": "ab" }, writes: [], isHomeFirst: false, isLookupPreempting: true };
+    const system = transactionSystem(scope);
+    expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
+    // The model would also be safe if no transaction could commit.
+    const invariant = ({ coordinators }: TransactionState) =>
+      coordinators.every(({ told }) => told === "applied") ? "both committed" : undefined;
+    expect(explore({ ...system, invariant }, bounds).violation?.reason).toBe("both committed");
   });
 
   it("lose half of what was decided where the home is not held first", () => {

@@ -14,6 +14,8 @@ interface Register {
 interface Sent {
   readonly kind: "hold" | "decide" | "finish" | "drop";
   readonly key: string;
+  /** Whether a lookup has preempted this lock request. A retry may still apply it, but the coordinator then aborts. */
+  readonly isPreempted?: true;
 }
 
 /** A transaction and its coordinator, which may die at any time. */
@@ -48,9 +50,15 @@ export interface TransactionScope {
   /** Non-transactional writes: a key and the letter to append to it. */
   readonly writes: readonly (readonly [key: string, letter: string])[];
   /**
-   * Whether the primary key is locked before the other keys (R23). If false, all are locked at once, which is unsafe.
+   * Whether the primary key is locked before the other keys (R23). If false, all lock requests are sent together, which
+   * is safe only with `isLookupPreempting`.
    */
   readonly isHomeFirst?: boolean;
+  /**
+   * Whether looking up a transaction's outcome preempts its pending lock on the primary key, as a Paxos round with a
+   * higher ballot does (R23).
+   */
+  readonly isLookupPreempting?: boolean;
 }
 
 /**
@@ -132,7 +140,7 @@ class Moves {
       case "hold": {
         const hold: Hold = { transaction: name, home, attempt: 0 };
         const { register, output } = applied(this.#at(key), holdFor(hold, key === home));
-        const isHeld = output.kind === "held";
+        const isHeld = output.kind === "held" && sent.isPreempted !== true;
         const text = isHeld && output.current !== undefined ? textOf(output.current.payload) : "";
         const after = isHeld
           ? { ...before, seen: { ...seen, [key]: text } }
@@ -179,8 +187,18 @@ class Moves {
       const met = `somebody meets the hold of ${hold.transaction} on ${key}, and its home says ${fate.kind}`;
       const found = fate.kind === "decided" ? fate.note.rest.find((one) => one.key === key) : undefined;
       const next = key === hold.home ? undefined : { key, transaction: hold.transaction, finish: found };
-      this.#to(met, { register: [hold.home, register], settler: next });
+      this.#to(met, { register: [hold.home, register], settler: next, coordinator: this.#preempted(hold) });
     }
+  }
+
+  /** Returns the coordinator of a lock after a lookup on its primary key, or undefined if it is unaffected. */
+  #preempted({ transaction, home }: Hold): Coordinator | undefined {
+    const coordinator = this.#state.coordinators.find(({ name }) => name === transaction);
+    if (this.#scope.isLookupPreempting !== true || coordinator?.isAlive !== true) return undefined;
+    const sent = coordinator.sent.map(
+      (each): Sent => (each.kind === "hold" && each.key === home ? { ...each, isPreempted: true } : each),
+    );
+    return { ...coordinator, sent };
   }
 
   /** Applies a non-transactional write, which takes effect immediately if the key is not locked. */
@@ -209,7 +227,7 @@ class Moves {
     label: string,
     change: {
       readonly register?: readonly [key: string, register: Register];
-      readonly coordinator?: Coordinator;
+      readonly coordinator?: Coordinator | undefined;
       readonly settler?: Settler | undefined;
       readonly written?: readonly string[];
     },

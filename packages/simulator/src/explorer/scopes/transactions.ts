@@ -24,4 +24,13 @@ export const transactionScopes: readonly (TransactionScope & {
       ["c", "w"],
     ],
   },
+  {
+    name: "S9 locks together",
+    about: "two transactions that each send all lock requests together, and a concurrent write to a shared key",
+    statesMax: 1_000_000,
+    transactions: { "1": "abc", "2": "bc" },
+    writes: [["b", "w"]],
+    isHomeFirst: false,
+    isLookupPreempting: true,
+  },
 ];
