@@ -34,7 +34,10 @@ export type Intervention<Output> = (envelope: Envelope, position: Position) => M
 export type WaitingIntervention<Output> = (
   envelope: Envelope,
   position: Position,
-) => Marking<Output> | Kept<Output> | Unready;
+) => Marking<Output> | Kept<Output> | TransactionUnready;
+
+/** The placeholder of a {@link WaitingIntervention}. Its wait is reported as a transaction's, not as machine code. */
+export class TransactionUnready extends Unready {}
 
 /** The result of an {@link Intervention} that modifies the register. */
 export interface Marking<Output> {

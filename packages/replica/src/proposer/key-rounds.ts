@@ -19,6 +19,7 @@ import {
   withdraw,
   withdrawAll,
 } from "../operations/key-queue.ts";
+import { TransactionUnready } from "../operations/operation.ts";
 import type { Electorate, InTime } from "../rounds/phase.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
@@ -169,8 +170,9 @@ export class KeyRounds {
    * Waits until a change is ready, and resolves with true if that took less than `heldUpMs`. After that time, any
    * waiting forwarded batches are declined, which ends the wait.
    */
-  #madeReady(queue: KeyQueue, { ready }: Unready): Promise<boolean> {
+  #madeReady(queue: KeyQueue, unready: Unready): Promise<boolean> {
     const { clock, settlement, delays } = this.#options;
+    const step = unready instanceof TransactionUnready ? "transaction" : "machine";
     const startedAt = clock.now();
     // Not `queue.isHeldUp`: another wait for the same change may have reset that by then.
     let isLate = false;
@@ -183,10 +185,10 @@ export class KeyRounds {
         resolve(false);
       });
       // Defer, so that a change that keeps resolving `ready` without being ready cannot block the event loop.
-      void ready.then(() =>
+      void unready.ready.then(() =>
         clock.defer(() => {
           cancel();
-          tellStep(delays, { key: queue.key, step: "machine", tookMs: clock.now() - startedAt });
+          tellStep(delays, { key: queue.key, step, tookMs: clock.now() - startedAt });
           queue.isHeldUp = false;
           resolve(!isLate);
         }),

@@ -24,8 +24,8 @@ const gatePhases = 4;
 const gateMsMin = 25;
 
 /**
- * The register operations of one group (R23): locks its keys, the primary first; commits with one write to the primary;
- * then updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
+ * The register operations of one group (R23): locks its keys, commits with one write to the primary key, and then
+ * updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
  * confused with the remains of an earlier one.
  */
 export class Attempt {

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import type { SlowStep } from "../api/delays.ts";
 import type { Message } from "../api/frame.ts";
-import type { Failpoint } from "../api/ports.ts";
+import type { Failpoint, Transport } from "../api/ports.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
@@ -43,6 +44,8 @@ function appending(letter: string): (contents: Contents) => Resolution<string[]>
 }
 
 const reading = (contents: Contents): Resolution<Contents> => ({ writes: new Map(), output: contents });
+/** Background repair would copy a lock that only the coordinator's store has accepted. */
+const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || kind === "fetch";
 const never = (): Promise<never> => new Promise(() => {});
 const failure = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
@@ -277,7 +280,7 @@ describe("a group", () => {
       // Only the requests about the primary key are lost, including the coordinator's chance to vote on them.
       cluster.network.filter(({ messages }, from, to) => {
         const kept = messages.filter(
-          ({ body }) => !("key" in body && body.key === "a" && [from, to].includes(n3.address)),
+          ({ body }) => !isRepair(body) && !("key" in body && body.key === "a" && [from, to].includes(n3.address)),
         );
         (messages as Message[]).splice(0, messages.length, ...kept);
         return "deliver";
@@ -291,6 +294,48 @@ describe("a group", () => {
       expect(await texts("ab")).toEqual(["01", "w1"]);
     },
   );
+
+  it("does not rely on a secondary lock after a lookup has found the primary key absent", async () => {
+    let isDelayed = (_message: Message, _to: string) => false;
+    const delayed: (() => void)[] = [];
+    const transport = (plain: Transport): Transport => ({
+      connect: (to) => ({
+        send: (frame) => {
+          const send = (messages: Message[]) => plain.connect(to).send({ ...frame, messages });
+          const late = frame.messages.filter((message) => isDelayed(message, to));
+          if (late.length > 0) delayed.push(() => send(late));
+          send(frame.messages.filter((message) => !late.includes(message)));
+        },
+      }),
+      listen: (receive) => plain.listen(receive),
+      close: () => plain.close(),
+    });
+    const { cluster, n1, n3, append, texts } = await start({ transport });
+    await cluster.put(n3, "b", "0");
+    // The lookup misses the coordinator's store and skips its accept phase, so only its promises can reject the lock.
+    isDelayed = ({ body }, to) =>
+      isRepair(body) || ("key" in body && body.key === "a" && (body.kind === "accept" || to === n3.address));
+    const appended = append("ab", "1");
+    await cluster.pause(10);
+    await cluster.put(n1, "b", "w");
+    isDelayed = () => false;
+    for (const send of delayed) send();
+    expect(await appended).toEqual(["", "w"]);
+    expect(await texts("ab")).toEqual(["1", "w1"]);
+  });
+
+  it("reports the wait for the primary key's prepare phase as a transaction step", async () => {
+    const steps: SlowStep[] = [];
+    const delays = { operationMs: 1, onOperation: () => {}, stepMs: 10, onStep: steps.push.bind(steps) };
+    const { cluster, n3, append } = await start({ delays });
+    await cluster.put(n3, "b", "0");
+    cluster.network.filter(() => "drop");
+    const appended = append("ab", "1");
+    await cluster.until("the secondary lock has stopped waiting", () => steps.some(({ key }) => key === "b"));
+    cluster.network.filter(undefined);
+    await appended;
+    expect(steps.find(({ key }) => key === "b")?.step).toBe("transaction");
+  });
 
   it("below format level 4 has one writer, and stores the commit record that release 0.2.0 reads", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });

@@ -1,6 +1,5 @@
 import type { Clock } from "../api/ports.ts";
-import { Unready } from "../api/unready.ts";
-import type { Intervention, WaitingIntervention } from "../operations/operation.ts";
+import { type Intervention, TransactionUnready, type WaitingIntervention } from "../operations/operation.ts";
 import type { Holding } from "./interventions.ts";
 
 /**
@@ -15,7 +14,7 @@ export class LockGate {
   readonly #waitMs: number;
   #state: "pending" | "open" | "closed" = "pending";
   #proposals = 0;
-  #unready: Unready | undefined;
+  #unready: TransactionUnready | undefined;
   #wake: (() => void) | undefined;
 
   /** A secondary lock blocks the other operations on its key while it waits, so the gate closes after `waitMs`. */
@@ -46,14 +45,14 @@ export class LockGate {
     };
   }
 
-  #wait(): Unready {
+  #wait(): TransactionUnready {
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = this.#clock.after(this.#waitMs, this.close);
     this.#wake = () => {
       cancel();
       resolve();
     };
-    return new Unready(promise);
+    return new TransactionUnready(promise);
   }
 
   #leavePending(state: "open" | "closed"): void {

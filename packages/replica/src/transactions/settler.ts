@@ -161,6 +161,7 @@ export class Settler {
   async #end(key: string, { transaction, home }: Hold): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + effortMs;
+    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight (R23).
     const { output: fate } = await proposer.intervene(home, end(transaction), deadline);
     if (key === home) return;
     const finished = fate.kind === "decided" ? fate.note.rest.find((one) => one.key === key) : undefined;
