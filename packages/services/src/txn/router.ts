@@ -5,6 +5,7 @@ import type { BaseContext } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
+import { RelayLatency } from "./latency.ts";
 import { BusyNodes, OwnLoad } from "./load.ts";
 import { type RelayHeader, decodeResult, encodeRequest, hasResult, relayStatus } from "./relay-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
@@ -36,6 +37,9 @@ const windowMax = 128;
 /** A larger transaction runs locally, so that it does not delay the other messages to the coordinator. */
 const requestBytesMax = 64 * 1024;
 
+/** An uncontended transaction with less time runs locally, because it could not outlast a failure of the coordinator. */
+const takeoverMs = 500;
+
 /**
  * Sends transactions to one coordinator, where they commit in groups, if their registers are contended or several nodes
  * are busy. If the coordinator does not respond, this node finds out whether the transaction was applied, and otherwise
@@ -46,6 +50,7 @@ export class Router {
   readonly users: RegisterUsers = new RegisterUsers();
   /** Used while this node is the coordinator. */
   readonly busyNodes: BusyNodes = new BusyNodes();
+  readonly latency: RelayLatency = new RelayLatency();
   /** The number of transactions whose result came from a coordinator. */
   forwarded = 0;
   readonly #hot = new HotRegisters();
@@ -54,21 +59,27 @@ export class Router {
   readonly #sessions = new Map<StoreId, OpenSession>();
 
   /**
-   * The member that should run a transaction on these registers; undefined for this node. `takesLocks` is false if the
-   * transaction only reads, or is an ordinary change.
+   * The member that should run a transaction on these registers; undefined for this node. `gainsFromGroup` tells
+   * whether the transaction is worth relaying even if it does not conflict.
    */
-  coordinatorFor(node: BaseContext, registers: readonly string[], takesLocks: boolean): StoreId | undefined {
+  coordinatorFor(
+    node: BaseContext,
+    registers: readonly string[],
+    gainsFromGroup: boolean,
+    deadline: number,
+  ): StoreId | undefined {
     const { relay } = node.replica();
     const nowMs = node.clock.now();
     this.users.local(registers, nowMs);
     if (relay === undefined) return undefined;
-    const isBusy = takesLocks && this.#load.started(nowMs);
+    const isBusy = gainsFromGroup && this.#load.started(nowMs);
     const isHot = this.#hot.hasAny(registers, relay, nowMs);
     if (!isBusy && !isHot) return undefined;
     const coordinator = relay.coordinator();
     if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
     if (coordinator === undefined || isHot) return coordinator;
-    if (this.#load.isPaused(nowMs) || !relay.isNear(coordinator)) return undefined;
+    if (this.#load.isPaused(nowMs) || this.latency.isSlow(nowMs)) return undefined;
+    if (deadline - nowMs < takeoverMs || !relay.isNear(coordinator)) return undefined;
     // Registers that only this node writes stay here, so that partitioned workloads use the CPUs of all nodes.
     return registers.some((register) => relay.isOwnedElsewhere(register)) ? coordinator : undefined;
   }
@@ -86,11 +97,13 @@ export class Router {
     const { register, pending, opened } = session;
     const number = session.next++;
     pending.add(number);
+    const startedAtMs = node.clock.now();
     try {
       if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorum))) return undefined;
       return await this.#ask(node, coordinator, relayed, { register, number, floor: floorOf(session) }, deadline);
     } finally {
       pending.delete(number);
+      this.latency.relayed(startedAtMs, node.clock.now());
     }
   }
 
@@ -104,6 +117,8 @@ export class Router {
     const relay = node.replica().relay as Relay;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
+    // Without a conflict, shared registers must not become hot, or they would be relayed even to a slow coordinator.
+    const isHot = this.#hot.hasAny(registers, relay, node.clock.now());
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
     if (status === relayStatus.unavailable) relay.avoid(coordinator);
@@ -113,7 +128,7 @@ export class Router {
     if (response === undefined || !hasResult(status)) {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
-    if (status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
+    if (isHot && status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
     this.#load.relayed(status === relayStatus.doneAlone, node.clock.now());
     this.forwarded++;
     return answerIn(response.subarray(1));

@@ -47,15 +47,20 @@ export async function runPlan(
   // nodes, because it would otherwise bypass their reservations.
   const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
   const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
+  // A group evaluates its members one by one, so the code of a machine would delay unrelated transactions.
+  const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
   const coordinator =
-    txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, takesLocks);
+    txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
   // Attaching a key to a lease needs the caller's permissions, which do not travel.
   if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
     const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
     const answer = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
     if (answer !== undefined) return answer;
   }
-  return await runLocally(node, plan, recorder, deadline);
+  const startedAtMs = node.clock.now();
+  const answer = await runLocally(node, plan, recorder, deadline);
+  if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
+  return answer;
 }
 
 /** Runs a validated transaction on this node, after the older retries that it would invalidate. */
@@ -87,9 +92,13 @@ function isReadOnly(plan: Plan, recorder: Recorder | undefined): boolean {
   return plan.txn?.preview === true || !operationsOf(plan).some(({ mayChange }) => mayChange);
 }
 
+function namesMachine(step: TxnStep | undefined): step is Extract<TxnStep, { readonly machine: string }> {
+  return step !== undefined && "machine" in step;
+}
+
 /** The machines whose code a transaction runs. */
 function machinesOf({ machines }: TxnContext, { success, failure }: Txn<TxnStep>): RelayHeader["machines"] {
-  const names = [...success, ...failure].flatMap((step) => (step && "machine" in step ? [step.machine] : []));
+  const names = [...success, ...failure].filter(namesMachine).map(({ machine }) => machine);
   return [...new Set(names)].map((name) => [name, machines.get(name)?.fingerprint ?? ""]);
 }
 

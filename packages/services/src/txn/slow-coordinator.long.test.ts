@@ -1,0 +1,102 @@
+import { defineMachine } from "@quorate/machine";
+import type { TxnStep } from "@quorate/protos/codecs";
+import { describe, expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { type RoutedCluster, routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { runTxn } from "../writes/write.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: { add: { apply: (count: number) => ({ state: count + 1, output: count }) } },
+});
+
+const value = Buffer.from("v");
+const storeOf = (node: RequestContext) => node.replica().status().store;
+
+/** A cluster whose second node relays transactions that do not conflict, because the third is busy with the same keys. */
+async function busyCluster() {
+  const cluster = await routedCluster({ machines: [counter] });
+  const { clock } = cluster;
+  const [, sender, other] = cluster.nodes;
+  let started = 0;
+
+  /** Runs one caller on each of the two nodes, and returns the mean latency. */
+  async function load(forMs: number, timeoutMs = 5_000, more: (count: number) => TxnStep[] = () => []) {
+    const untilMs = clock.now() + forMs;
+    const latencies: number[] = [];
+    const work = async (node: RequestContext): Promise<void> => {
+      while (clock.now() < untilMs) {
+        const [count, startedAtMs] = [started++ % 11, clock.now()];
+        const puts = ["a", "b"].map((key): TxnStep => ({ kind: "put", key: key + count, value }));
+        const txn = {
+          kind: "txn",
+          compare: [],
+          success: [...puts, ...more(count)],
+          failure: [],
+          preview: false,
+        } as const;
+        await runTxn(node, { txn }, startedAtMs + timeoutMs);
+        latencies.push(clock.now() - startedAtMs);
+        await clock.sleep(20);
+      }
+    };
+    await clock.run(Promise.all([sender, other].map(work)));
+    return latencies.reduce((sum, ms) => sum + ms) / latencies.length;
+  }
+
+  await load(1_200);
+  expect(sender.router.forwarded).toBeGreaterThan(0);
+  return { cluster, sender, load };
+}
+
+/** Each returns a function that ends the fault. */
+const faults: Record<string, (cluster: RoutedCluster) => () => void> = {
+  "receives its messages late": (cluster) => {
+    const slow = storeOf(cluster.nodes[0]);
+    cluster.route = (frame, deliver) => (frame.to === slow ? void cluster.clock.after(10, deliver) : deliver());
+    return () => (cluster.route = (_, deliver) => deliver());
+  },
+  "responds to probes but runs no transactions": ({ nodes }) => {
+    const stuck = vi.spyOn(nodes[0].replica(), "transact").mockReturnValue(new Promise(() => {}));
+    return () => stuck.mockRestore();
+  },
+};
+
+describe("transactions that do not conflict", () => {
+  it.each(Object.entries(faults))("avoid a coordinator that %s, until it recovers", async (_, begin) => {
+    const { cluster, sender, load } = await busyCluster();
+    const end = begin(cluster);
+    await load(2_000);
+    expect(await load(400)).toBeLessThan(6);
+    end();
+    await cluster.clock.run(cluster.clock.sleep(30_000));
+    const before = sender.router.forwarded;
+    await load(1_200);
+    expect(sender.router.forwarded).toBeGreaterThan(before);
+  });
+
+  it("keep going to a healthy coordinator", async () => {
+    const { sender, load } = await busyCluster();
+    await load(1_200);
+    const before = sender.router.forwarded;
+    await load(300);
+    expect(sender.router.forwarded).toBeGreaterThan(before);
+  });
+
+  it("meet a short deadline when the coordinator dies", async () => {
+    const { cluster, load } = await busyCluster();
+    const dead = storeOf(cluster.nodes[0]);
+    cluster.route = (frame, deliver) => void (frame.to === dead || frame.from.store === dead || deliver());
+    expect(await load(200, 15)).toBeLessThan(6);
+  });
+
+  it("stay local if they run a transition, whose code could delay the others in a group", async () => {
+    const { sender, load } = await busyCluster();
+    const before = sender.router.forwarded;
+    await load(500, 5_000, (id) => [
+      { kind: "execute", machine: "counter", id: `${id}`, transition: "add", inputJson: "" },
+    ]);
+    expect(sender.router.forwarded).toBe(before);
+  });
+});
