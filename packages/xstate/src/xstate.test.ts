@@ -1,6 +1,6 @@
 import { type AnyTransition, type InputOf, checkTransition, runTransition } from "@quorate/machine";
 import { describe, expect, expectTypeOf, it } from "vitest";
-import { assign, createMachine, fromCallback, setup } from "xstate";
+import { type MachineContext, assign, createMachine, fromCallback, setup } from "xstate";
 import { Hosted } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
@@ -183,7 +183,7 @@ it.each(sharedContexts)("does not share %s between instances whose entry action 
 });
 
 it("does not share the constant context of a child whose entry action mutates it", () => {
-  const child = createMachine({ context: { cart: { items: [] } }, entry: addGift });
+  const child = createMachine({ context: { cart: { items: [] } } as MachineContext, entry: addGift });
   const shop = fromXState(createMachine({ invoke: { id: "child", src: child } }));
   expect(new Hosted(shop).run("start").state).toMatchObject({
     children: { child: { snapshot: { context: { cart: { items: ["gift"] } } } } },
