@@ -183,7 +183,8 @@ it.each(sharedContexts)("does not share %s between instances whose entry action 
 });
 
 it("does not share the constant context of a child whose entry action mutates it", () => {
-  const child = createMachine({ context: { cart: { items: [] } } as MachineContext, entry: addGift });
+  const context: MachineContext = { cart: { items: [] } };
+  const child = createMachine({ context, entry: addGift });
   const shop = fromXState(createMachine({ invoke: { id: "child", src: child } }));
   expect(new Hosted(shop).run("start").state).toMatchObject({
     children: { child: { snapshot: { context: { cart: { items: ["gift"] } } } } },
