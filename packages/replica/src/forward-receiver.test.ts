@@ -1,4 +1,4 @@
-import { type Ballot, compareBallots } from "@quorate/synod";
+import { type Ballot, compareBallots, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ForwardReply } from "./api/frame.ts";
 import type { Transform } from "./api/transaction.ts";
@@ -220,8 +220,14 @@ describe("Forwarding: operations on a key that a transaction of this node is usi
   async function lock(transform: Transform<undefined>): Promise<void> {
     await own();
     node.replica.transact(["k", "l"], transform, node.clock.now() + 10_000).catch(() => undefined);
-    node.say(await acceptFor(), accepted());
-    await node.promise();
+    // The lock on "k" and the prepare for "l" are sent together.
+    for (const sent of await node.take("accept", "prepare")) {
+      const isPrepare = sent.question.body.kind === "prepare";
+      node.say(
+        sent,
+        isPrepare ? { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } : accepted(),
+      );
+    }
     node.say(await acceptFor(), accepted());
     await node.clock.settle();
   }
