@@ -36,6 +36,12 @@ export async function pendingWork(
   return undefined;
 }
 
+/** Whether a node is in the middle of a transaction, whose writes to the locked keys are not in the stores yet. */
+export function isCommitting({ running }: TestNode): boolean {
+  const { held = 0, pendingOperations = 0 } = running?.services.replica().status() ?? {};
+  return held > 0 && pendingOperations > 0;
+}
+
 /** Resolves with undefined if the read fails. It needs its own timer, because the node may crash meanwhile. */
 function readTag(time: Timeline, { replica, clock }: Services, register: string): Promise<Tag | undefined> {
   return new Promise((resolve) => {

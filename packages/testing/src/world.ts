@@ -10,7 +10,7 @@ import { IdleTime } from "./idle-time.ts";
 import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { observedClient } from "./observed-client.ts";
-import { pendingWork } from "./pending-work.ts";
+import { isCommitting, pendingWork } from "./pending-work.ts";
 import { Timeline } from "./timeline.ts";
 import { type Intercept, type Work, WorkerProcess } from "./worker.ts";
 
@@ -188,7 +188,8 @@ export class World {
           !this.driver.realIo.isPending && workers.some(({ running }) => [...running.values()].includes(id)),
       });
       // Work that moved from one instance to another during the check may have been missed.
-      if (pending === undefined && this.#idle.quietMs >= quietMs + time.elapsedMs - checkedAtMs) return undefined;
+      const isQuiet = this.#idle.quietMs >= quietMs + time.elapsedMs - checkedAtMs && !this.nodes.some(isCommitting);
+      if (pending === undefined && isQuiet) return undefined;
       last = pending ?? last;
       const waitedMs = time.elapsedMs - beganAtMs;
       if (waitedMs >= limitMs + (pending === undefined ? quietMs + 1 : 0)) return last;
