@@ -47,6 +47,11 @@ const checkMs = 20;
 export class RelaySender implements Relay {
   readonly #options: RelaySenderOptions;
   readonly #waiting = new Set<Wait>();
+  /**
+   * The coordinators that were silent when a request timed out, and since when. They are still probed, or requests with
+   * short timeouts would never detect a failure.
+   */
+  readonly #silentSinceMs = new Map<StoreId, number>();
   readonly #avoidedUntilMs = new Map<StoreId, number>();
   #lastSequence = 0;
   #cancelCheck: (() => void) | undefined;
@@ -159,7 +164,7 @@ export class RelaySender implements Relay {
   }
 
   #checkLater(): void {
-    if (this.#cancelCheck !== undefined || this.#waiting.size === 0) return;
+    if (this.#cancelCheck !== undefined || this.#waiting.size + this.#silentSinceMs.size === 0) return;
     const { clock } = this.#options;
     const dueMs = clock.now() + checkMs;
     this.#cancelCheck = clock.after(checkMs, () => {
@@ -173,14 +178,26 @@ export class RelaySender implements Relay {
   #expire(nowMs: number): void {
     const { peers, exchange, inForce } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
+    const classify = (store: StoreId, sinceMs: number): void => {
+      if (nowMs - sinceMs >= silentMs + 4 * (peers.distanceOf(store) ?? 0)) silent.add(store);
+      else if (nowMs - sinceMs >= checkMs) quiet.add(store);
+    };
+    for (const [store, sinceMs] of this.#silentSinceMs) {
+      if ((peers.heardAtMs(store) ?? sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
+      else classify(store, sinceMs);
+    }
     // The oldest request comes first, so a silent coordinator loses all its requests at once.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
       const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
-      if (nowMs - silentSinceMs >= silentMs + 4 * (peers.distanceOf(store) ?? 0)) silent.add(store);
-      else if (nowMs - silentSinceMs >= checkMs) quiet.add(store);
-      if (silent.has(store) || nowMs >= untilMs) end(undefined);
+      classify(store, silentSinceMs);
+      if (!silent.has(store) && nowMs < untilMs) continue;
+      if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
+      end(undefined);
     }
-    for (const store of silent) peers.gone(store, exchange.lastAttempt);
+    for (const store of silent) {
+      this.#silentSinceMs.delete(store);
+      peers.gone(store, exchange.lastAttempt);
+    }
     // A healthy coordinator sends nothing while a request waits there, so ask it for a sign of life.
     for (const store of quiet) {
       const member = inForce.configuration && memberWith(inForce.configuration, store);
