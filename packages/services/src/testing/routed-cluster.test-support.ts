@@ -55,8 +55,6 @@ export interface RoutedCluster {
   readonly nodes: readonly [RequestContext, RequestContext, RequestContext];
   /** Decides the fate of each frame. `deliver` may be called any number of times, at any time. */
   route: (frame: Frame, deliver: () => void) => void;
-  /** The duration of each disk write, by node name. Default: 0. */
-  readonly syncMs: Map<string, number>;
 }
 
 const latencyMs = 0.5;
@@ -72,7 +70,6 @@ export async function routedCluster({
   const clock = new VirtualClock();
   const network = createMemoryNetwork({ clock });
   const routing: Pick<RoutedCluster, "route"> = { route: (_, deliver) => deliver() };
-  const syncMs = new Map<string, number>();
   const target = [1, 2, 3].map((number) => ({ node: `n${number}` as NodeId, address: `memory://n${number}` }));
   const opening = target.map(async ({ node, address }) => {
     const random = streamOf(1).fork(node);
@@ -83,12 +80,6 @@ export async function routedCluster({
       log,
       machines: travellingMachines(machines),
     });
-    const store = createMemoryStore(createMemoryDisk());
-    const write = store.write.bind(store);
-    store.write = (batch) => {
-      const ms = syncMs.get(node);
-      return ms === undefined ? write(batch) : clock.sleep(ms).then(() => write(batch));
-    };
     const replica = await openReplica({
       ...services.replicaOptions,
       ...(firstLevel !== undefined && { firstLevel }),
@@ -96,7 +87,7 @@ export async function routedCluster({
       address,
       clock,
       random,
-      store,
+      store: createMemoryStore(createMemoryDisk()),
       transport: intercepted(network.transport(address), (frame, deliver) => {
         clock.after(latencyMs, () => routing.route(frame, deliver));
       }),
@@ -117,7 +108,7 @@ export async function routedCluster({
   );
   await clock.run(clock.sleep(1_500));
   const sorted = nodes.toSorted((a, b) => (a.replica().status().store < b.replica().status().store ? -1 : 1));
-  return Object.assign(routing, { clock, syncMs, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });
+  return Object.assign(routing, { clock, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });
 }
 
 function intercepted(transport: Transport, route: RoutedCluster["route"]): Transport {
