@@ -8,7 +8,10 @@ const [first, count] = [21_000, 11_000];
 const isBound = (socket: EventEmitter): Promise<boolean> =>
   once(socket, "listening").then(
     () => true,
-    () => false,
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === "EADDRINUSE") return false;
+      throw error;
+    },
   );
 
 /** A free loopback port that neither the system nor another test takes while its node is down. */
