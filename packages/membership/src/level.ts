@@ -2,7 +2,7 @@
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
  * a way that an older release would reject or misread. Release 0.1.0 writes level 1.
  */
-export const newestLevel = 4;
+export const newestLevel = 5;
 
 /**
  * The first format level at which consecutive epochs may have the same members. Release 0.1.0 rejects such an epoch.
