@@ -4,11 +4,14 @@ import { archive } from "./archive.ts";
 import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
 import { busyReads } from "./busy-reads.ts";
+import { chosenValues } from "./chosen-values.ts";
+import { clientFaults } from "./client-faults.ts";
 import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
+import { deployments } from "./deployments.ts";
 import { durability } from "./durability.ts";
 import { effects } from "./effects.ts";
 import { failover } from "./failover.ts";
@@ -19,6 +22,7 @@ import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
 import { lifecycle } from "./lifecycle.ts";
+import { limits } from "./limits.ts";
 import { listing } from "./listing.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
@@ -26,6 +30,7 @@ import { machines } from "./machines.ts";
 import { messages } from "./messages.ts";
 import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
+import { recovery } from "./recovery.ts";
 import { relay } from "./relay.ts";
 import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
@@ -80,6 +85,11 @@ export const mutants: readonly Mutant[] = [
   ...tls,
   ...roleServices,
   ...clients,
+  ...chosenValues,
+  ...deployments,
+  ...limits,
+  ...recovery,
+  ...clientFaults,
 ];
 
 /** The mutant of that name. Throws on a name that is not in the registry. */
