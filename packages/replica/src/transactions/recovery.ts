@@ -4,7 +4,7 @@ import type { Marks } from "../content/marks.ts";
 import { type Settler, marksIn } from "./settler.ts";
 
 export interface TransactionRecoveryOptions {
-  readonly settler: Pick<Settler, "end" | "finishAll">;
+  readonly settler: Pick<Settler, "end" | "complete">;
   /** Returns a key's register from the local store. */
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Whether the local store is a member. A removed store keeps its stale locks forever. */
@@ -104,7 +104,7 @@ export class TransactionRecovery {
     if (marks === undefined) return void this.#marked.delete(key);
     // Check again later, whatever the result of this attempt.
     this.#wait(key, firstIn(marks));
-    if (marks.note !== undefined) await settler.finishAll(key, marks.note);
+    if (marks.note !== undefined) await settler.complete(key, marks.note);
     else if (marks.hold !== undefined) await settler.end(key, marks.hold);
   }
 }

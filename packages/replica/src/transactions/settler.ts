@@ -101,7 +101,7 @@ export class Settler {
     const isFree = (marks: Marks | undefined) => marks?.note?.transaction !== note.transaction;
     const timeoutMs = this.#timeoutFor({ attempt: 0 });
     const wait = { metAtMs: this.#metAt(note.transaction), timeoutMs, deadline };
-    await this.#freed(home, isFree, wait, () => this.finishAll(home, note));
+    await this.#freed(home, isFree, wait, () => this.complete(home, note));
   }
 
   async #freed(key: string, isFree: Waiting["isFree"], wait: LockWait, end: () => Promise<void>): Promise<void> {
@@ -131,8 +131,19 @@ export class Settler {
   }
 
   /**
-   * Completes a committed transaction: updates the secondary keys, then removes the commit record. `onUnlocked` is
-   * called as soon as the removal is queued, so that a lock that it requests on the primary key shares that round.
+   * Resolves the transaction of a commit record that was found in the local store. Only a minority may have accepted
+   * that record, so a round on the primary key decides whether the transaction has committed (R23).
+   */
+  async complete(home: string, note: Note): Promise<void> {
+    const { proposer, clock } = this.#options;
+    const { output: status } = await proposer.intervene(home, end(note.transaction), clock.now() + effortMs);
+    if (status.kind === "decided") await this.finishAll(home, status.note);
+  }
+
+  /**
+   * Updates the secondary keys of a committed transaction, then removes its commit record, which must be known to be
+   * chosen. `onUnlocked` is called as soon as the removal is queued, so that a lock that it requests on the primary key
+   * shares that round.
    */
   async finishAll(
     home: string,
