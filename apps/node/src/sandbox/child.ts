@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { extname } from "node:path";
@@ -48,6 +49,7 @@ let begun = 0;
 let isAfterStray = false;
 
 guard();
+const lifeline = startLifeline();
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void load(request);
   waiting = waiting.length === 0 ? [...request.jobs] : [...waiting, ...request.jobs];
@@ -56,6 +58,8 @@ process.on("message", (request: Request) => {
 
 async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
   try {
+    // Even the top level of a machine file can loop forever.
+    await lifeline;
     const read = new ModuleRecord(sources, (path) => answer({ kind: "dependency", path, stamp: stampOf(path) }));
     machines = await loadMachines(files, timeoutMs, read);
     answer({ kind: "loaded", machines: [...machines.values()].map(factsOf), sources: read.snapshot() }, () => {
@@ -179,7 +183,20 @@ function guard(): void {
   } catch {
     // Only Linux has this file.
   }
-  new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), { workerData: progress }).unref();
+}
+
+/** Resolves when the lifeline thread is running. This process does not outlive that thread. */
+async function startLifeline(): Promise<void> {
+  try {
+    const worker = new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), {
+      workerData: progress,
+    });
+    await once(worker, "message");
+    worker.on("exit", () => process.kill(process.pid, "SIGKILL")).unref();
+  } catch (error) {
+    // The node kills a process that reports a failed load.
+    throw new Error(`cannot start the thread that supervises machine code: ${String(error)}`, { cause: error });
+  }
 }
 
 function onlyWhileLoading(name: "setTimeout" | "setInterval" | "setImmediate"): unknown {

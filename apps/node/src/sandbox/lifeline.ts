@@ -1,12 +1,14 @@
 import { Socket } from "node:net";
-import { workerData } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
 
 // A worker thread that kills this process when the node dies, which closes the pipe; machine code in an endless loop
 // would otherwise outlive the node. The node sends "?" to ask which job is running, and "!" to ask where a load is stuck.
 const progress = workerData as Int32Array;
 const pipe = new Socket({ fd: 4 });
 pipe.on("error", () => undefined);
-pipe.on("close", () => process.kill(process.pid, "SIGKILL"));
+pipe.on("close", kill);
+// If this thread fails, the main thread may be too busy to notice.
+process.on("exit", kill);
 pipe.on("data", (question: Buffer) => {
   if (!question.includes("!")) return void pipe.write(`${Atomics.load(progress, 0)}\n`);
   // Node.js can be built without the inspector. The node then stops waiting for the answer.
@@ -14,3 +16,8 @@ pipe.on("data", (question: Buffer) => {
     .then(({ locateMainThread }) => locateMainThread((place = "") => pipe.write(`${place}\n`)))
     .catch(() => undefined);
 });
+parentPort?.postMessage("running");
+
+function kill(): void {
+  process.kill(process.pid, "SIGKILL");
+}

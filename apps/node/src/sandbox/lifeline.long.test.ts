@@ -1,0 +1,43 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pino } from "pino";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { MachineProcess } from "./machine-process.ts";
+import { noModules } from "./module-record.ts";
+
+/** Starts a machine process whose lifeline thread first runs `inThread`. Its machine file creates `marker`, then runs `code`. */
+function start(inThread: (marker: string) => string, code = ""): { process: MachineProcess; marker: string } {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-lifeline-"));
+  const [preload, file, marker] = [join(folder, "preload.cjs"), join(folder, "machine.mjs"), join(folder, "loaded")];
+  writeFileSync(preload, `if (!require("node:worker_threads").isMainThread) { ${inThread(JSON.stringify(marker))} }`);
+  writeFileSync(file, `import fs from "node:fs"; fs.writeFileSync(${JSON.stringify(marker)}, ""); ${code}`);
+  vi.stubEnv("NODE_OPTIONS", `--require=${preload}`);
+  const process = new MachineProcess({
+    files: [file],
+    timeoutMs: 30_000,
+    sources: noModules,
+    log: pino({ level: "silent" }),
+  });
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    process.end();
+    rmSync(folder, { recursive: true });
+  });
+  return { process, marker };
+}
+
+it("runs no machine code if the lifeline thread cannot start", async () => {
+  const { process, marker } = start(() => 'throw new Error("no thread");');
+  await expect(process.loaded).rejects.toThrow(
+    "cannot start the thread that supervises machine code: Error: no thread",
+  );
+  expect(existsSync(marker)).toBe(false);
+});
+
+it("exits if the lifeline thread fails while machine code is in an endless loop", async () => {
+  const failOnceLoaded = (marker: string) =>
+    `setInterval(() => { if (require("node:fs").existsSync(${marker})) throw new Error("thread failed"); }, 10);`;
+  const { process } = start(failOnceLoaded, "for (;;);");
+  await expect(process.loaded).rejects.toThrow("the machine process exited unexpectedly");
+});
