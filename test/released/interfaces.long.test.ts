@@ -54,6 +54,10 @@ const grown: Readonly<Record<string, Grown>> = {
     ],
     "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
+  "0.3.0": {
+    "@quorate/membership": ["newestLevel"],
+    "@quorate/replica": ["newestLevel"],
+  },
 };
 
 const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;

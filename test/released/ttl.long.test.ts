@@ -16,7 +16,7 @@ async function cli(script: string, ...args: readonly string[]): Promise<string> 
   return output;
 }
 
-it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects a backup of format level 4", async () => {
+it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects a backup of the upgraded cluster", async () => {
   const project = await createProject("0.2.0");
   onTestFinished(() => rmSync(project, { recursive: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -40,12 +40,12 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
       await cluster.node(name).stop();
       await cluster.start(name, ["--listen-url", grpcUrl]);
     }
-    const [before, after] = [join(project, "level-3.backup"), join(project, "level-4.backup")];
+    const [before, after] = [join(project, "level-3.backup"), join(project, "level-5.backup")];
     await cli(quorateScript(), "backup", "save", before, ...endpoints());
     await client.upgrade();
-    await eventually("level 4 on every member", 30_000, async () => {
+    await eventually("level 5 on every member", 30_000, async () => {
       const levels = await Promise.all(cluster.endpoints().map(async (url) => (await client.status(url)).level));
-      return levels.every((level) => level === 4) || undefined;
+      return levels.every((level) => level === 5) || undefined;
     });
 
     await cli(script, "put", "new", "v", "--ttl", "10m", ...endpoints());
@@ -60,12 +60,12 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     const explained = await cli(script, "explain", "new", ...endpoints());
     expect(explained).toContain("it has a time to live of its own");
 
-    // Release 0.2.0 would restore the keys of level 4 without their TTLs, so it must reject that backup.
+    // Release 0.2.0 would restore the new keys without their TTLs, so it must reject that backup.
     await cli(quorateScript(), "backup", "save", after, ...endpoints());
     await cli(script, "backup", "inspect", before);
     for (const file of [before, after]) await cli(quorateScript(), "backup", "inspect", file);
     const restoring = cluster.spawn("restored", ["--form", "--restore", after], { script });
     expect((await restoring.exited).code).not.toBe(0);
-    expect(restoring.logs().join("\n")).toContain("the backup has format 2");
+    expect(restoring.logs().join("\n")).toContain("the backup has format 3");
   });
 });

@@ -10,7 +10,11 @@ import { createProject, releases } from "./support/release.ts";
 const names = ["n1", "n2", "n3"];
 
 /** The levels that n1 (old release), n2 and n3 (today's) report before the upgrade. Release 0.1.0 reports none. */
-const levelsBefore: Readonly<Record<string, readonly number[]>> = { "0.1.0": [0, 1, 1], "0.2.0": [3, 3, 3] };
+const levelsBefore: Readonly<Record<string, readonly number[]>> = {
+  "0.1.0": [0, 1, 1],
+  "0.2.0": [3, 3, 3],
+  "0.3.0": [4, 4, 4],
+};
 
 describe.each(releases)("a cluster of release %s that today's release was rolled in to", (release) => {
   let project = "";
@@ -32,9 +36,9 @@ describe.each(releases)("a cluster of release %s that today's release was rolled
       expect(await levelsOf(client, cluster)).toEqual(levelsBefore[release]);
 
       await rollIn(cluster, ["n1"], undefined);
-      expect(await upgrade(cluster)).toContain("now uses format level 4");
-      expect(await upgrade(cluster)).toContain("already uses the latest format level, 4");
-      expect(await levelsOf(client, cluster)).toEqual([4, 4, 4]);
+      expect(await upgrade(cluster)).toContain("now uses format level 5");
+      expect(await upgrade(cluster)).toContain("already uses the latest format level, 5");
+      expect(await levelsOf(client, cluster)).toEqual([5, 5, 5]);
       expect((await client.get("k"))?.version).toBe(1);
 
       const [today, old] = [

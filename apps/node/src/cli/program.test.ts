@@ -97,7 +97,7 @@ describe("version", () => {
   it.each(["version", "--version"])("is printed by `%s` without asking any node", async (word) => {
     const { code, stdout, connected } = await quorate([word]);
     expect([code, connected]).toEqual([0, []]);
-    expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+\n$/);
+    expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+(-dev)?\n$/);
   });
 
   it("is an object where JSON was asked for", async () => {

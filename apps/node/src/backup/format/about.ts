@@ -1,14 +1,16 @@
 import * as v from "valibot";
 
 /** The newest format of backups, which this release reads along with every earlier one. */
-export const newestFormat = 2;
+export const newestFormat = 3;
 
 /**
- * The format of a backup of a cluster at this format level. Format 2 has the same layout as format 1. It exists so that
- * release 0.2.0 rejects the registers of level 4, whose TTLs and locks it would misread.
+ * The format of a backup of a cluster at this format level. All formats have the same layout. They exist so that an older
+ * release rejects registers that it would misread: 0.2.0 the TTLs and locks of level 4, and 0.3.0 the pending work of
+ * level 5.
  */
 export function formatFor(level: number): number {
-  return level >= 4 ? 2 : 1;
+  if (level >= 5) return 3;
+  return level === 4 ? 2 : 1;
 }
 
 /** The start of every backup, which identifies the file type. */

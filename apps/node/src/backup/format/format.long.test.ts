@@ -103,7 +103,7 @@ describe("a backup", () => {
   it("is refused with something behind it, of a newer format, or if it is something else", async () => {
     const file = await written();
     expect(await reasonOf(read(Buffer.concat([file, file])))).toBe("DAMAGED");
-    const newer = Buffer.concat([Buffer.from("quorate backup 3\n"), file.subarray(17)]);
+    const newer = Buffer.concat([Buffer.from("quorate backup 4\n"), file.subarray(17)]);
     expect(await reasonOf(read(newer))).toBe("NEWER_FORMAT");
     expect(await reasonOf(read(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });
