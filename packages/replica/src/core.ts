@@ -258,7 +258,7 @@ function createExchange(
   const from = { node, store: self, process: ballots.proposer };
   const complete = (header: FrameHeader): Omit<Frame, "messages"> => {
     const seen = header.to === "" ? [] : host.seenOf(header.to);
-    const told = { ...header, from, durable: host.durable, seen };
+    const told = { ...header, from, durable: host.durableFor(header.to), seen };
     const leaving = isLeaving() ? { ...told, isLeaving: true as const } : told;
     const full = host.isFull ? { ...leaving, isFull: true as const } : leaving;
     const { wallMs, agreedMs } = walls.toTell(header.to);

@@ -50,6 +50,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
     onFatal(new LostDataError(detail));
     return;
   }
+  if (frame.to === self) host.checkedBy(frame.from.store);
   parts.peers.heard(frame.from.store, frame.from.process, parts.clock.now(), link.protocol);
   exchange.heard(frame.from.store, link);
   inForce.hears(frame);

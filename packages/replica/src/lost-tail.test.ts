@@ -126,9 +126,8 @@ describe("R19: the record of the openings", () => {
 
   it("is durable before anything is told, and removed once all other members were heard", async () => {
     await reopened();
-    const [toB] = await node.take("read");
+    await node.take("read");
     expect(metas()).toMatchObject([["opening", expect.any(Uint8Array)]]);
-    expect(toB?.frame.durable).toBe(node.replica.status().durableSequence);
     await reopened();
     await allHeard();
     await written(2);

@@ -1,4 +1,4 @@
-import type { Configuration, Copies, Link } from "@quorate/membership";
+import { type Configuration, type Copies, type Link, memberWith } from "@quorate/membership";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
 import { adopt, note, reserve } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
@@ -87,6 +87,10 @@ export class AcceptorHost {
   readonly #seen: SeenBatches;
   readonly #cuts: KeptCuts;
   #durable: number;
+  /** Whether this process has been allowed to vote in any configuration. */
+  #hasVoted = false;
+  /** The members whose sightings of this store have been compared with its disk (R19). */
+  readonly #checkedBy = new Set<StoreId>();
   #registers: number;
 
   constructor(options: AcceptorHostOptions) {
@@ -108,7 +112,12 @@ export class AcceptorHost {
     const epoch = () => adoptedIn(this.#state)?.epoch ?? 0;
     const onFailure = (error: unknown) => this.#fail(error);
     this.#cuts = new KeptCuts({ ...options, isFull: () => this.isFull, epoch, onFailure });
-    this.#fence = new Fence(() => this.#state, options.mayVote, options.role);
+    const mayVote = (configuration: Configuration): boolean => {
+      const isAllowed = options.mayVote(configuration);
+      this.#hasVoted ||= isAllowed;
+      return isAllowed;
+    };
+    this.#fence = new Fence(() => this.#state, mayVote, options.role);
   }
 
   /** The state after all steps so far. Parts that are not durable yet have not been sent to anyone. */
@@ -119,6 +128,19 @@ export class AcceptorHost {
   /** The number of the last durable batch (R19). */
   get durable(): number {
     return this.#durable;
+  }
+
+  /**
+   * The batch number to report to a peer: 0 until this process votes and that peer's sightings have been checked (R19).
+   * A process on an old copy of the disk thus leaves no sighting that the intact disk would appear to have lost.
+   */
+  durableFor(peer: StoreId | ""): number {
+    return this.#hasVoted && this.#checkedBy.has(peer as StoreId) ? this.#durable : 0;
+  }
+
+  /** Records that a peer's frame showed no lost batch of this store. */
+  checkedBy(peer: StoreId): void {
+    this.#checkedBy.add(peer);
   }
 
   /** Whether disk space is so low that the store rejects new data. */
@@ -391,6 +413,9 @@ export class AcceptorHost {
     this.#state = state;
     if (link === undefined) return answer;
     this.#seen.keepMembers(link.configuration);
+    for (const peer of this.#checkedBy) {
+      if (memberWith(link.configuration, peer) === undefined) this.#checkedBy.delete(peer);
+    }
     // Notify only once the adoption is durable.
     transaction.whenDurable(() => {
       this.#cuts.keep(state.identity.store, link.configuration, this.#keys);

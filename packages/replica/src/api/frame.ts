@@ -27,7 +27,7 @@ export interface Frame {
   readonly epoch: number;
   /** The id of the configuration of `epoch`, or an empty string if the sender has none. */
   readonly configuration: string;
-  /** The sequence number of the sender's last durable batch (R19). */
+  /** The sequence number of the sender's last durable batch, or 0 if a restarted sender does not report it yet (R19). */
   readonly durable: number;
   /**
    * The durable batches that the sender has seen the destination store report. A store that restarted with fewer has
