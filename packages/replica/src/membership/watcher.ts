@@ -56,11 +56,15 @@ export class Watcher {
    */
   async look(): Promise<boolean> {
     const { inForce, register } = this.#options;
-    const epoch = inForce.configuration?.epoch ?? 0;
     const result = await register.look();
+    if (result.kind !== "chosen") return false;
+    const { configuration } = inForce;
+    // This node may have entered a joint phase while the read was queued. Only a coordinator ends that phase, because a
+    // majority of the new members must store the commit before any store adopts it (R10).
+    if (configuration?.kind === "joint") return true;
     // Do not leave a joint configuration pending if its coordinator failed before announcing it.
-    if (result.kind === "chosen" && result.link.configuration.epoch > epoch) await inForce.adopt([result.link]);
-    return result.kind === "chosen";
+    if (result.link.configuration.epoch > (configuration?.epoch ?? 0)) await inForce.adopt([result.link]);
+    return true;
   }
 
   stop(): void {
