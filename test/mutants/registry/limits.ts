@@ -1,4 +1,56 @@
-import type { Mutant } from "../mutant.ts";
+import { type Mutant, scripted } from "../mutant.ts";
+
+const transactions = "packages/replica/src/transactions";
+const leases = "packages/services/src/leases";
+const endingTest = `${leases}/ending.test.ts`;
 
 /** Operations at the stated limits. */
-export const limits: readonly Mutant[] = [];
+export const limits: readonly Mutant[] = [
+  {
+    name: "keys-count-as-values",
+    rule: "R24",
+    breaks: "the keys of a transaction count against the value limit, so a lease with many long keys never ends",
+    rewrites: [
+      {
+        file: `${transactions}/resolution.ts`,
+        from: "recordBytes > recordBytesMax",
+        to: "3 * recordBytes > bounds.payloadBytesMax",
+      },
+    ],
+    killer: scripted(`${transactions}/resolution.test.ts`, "counts keys and tags by their bytes in UTF-8"),
+  },
+  {
+    name: "large-transaction-unstamped",
+    rule: "R32",
+    breaks: "a watch shows a transaction with many long keys one key at a time",
+    rewrites: [
+      {
+        file: `${transactions}/group.ts`,
+        from: "this.#isChaining = isChaining;",
+        to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
+      },
+    ],
+    killer: scripted(endingTest, "loses 600 keys"),
+  },
+  {
+    name: "ending-lease-renewed",
+    rule: "R24",
+    breaks: "a lease is renewed after some of its keys have been deleted",
+    rewrites: [{ file: `${leases}/lease.ts`, from: "if (isEnding(current, lease) || (", to: "if ((" }],
+    killer: scripted(endingTest, "keeps its lock until its last key is gone"),
+  },
+  {
+    name: "lease-ends-before-its-keys",
+    rule: "R24",
+    breaks: "a lease with large values frees its locks with its first transaction",
+    rewrites: [{ file: `${leases}/ending.ts`, from: "if (left.length === 0) {", to: "if (left.length >= 0) {" }],
+    killer: scripted(endingTest, "is revoked while the disks are full"),
+  },
+  {
+    name: "ending-ignores-renewal",
+    rule: "R24",
+    breaks: "a lease that has begun to end frees its locks although an older node acknowledged a renewal",
+    rewrites: [{ file: `${leases}/content.ts`, from: "endingAt === current.version", to: "endingAt !== undefined" }],
+    killer: scripted(endingTest, "lives on if a node of release 0.3.0"),
+  },
+];

@@ -14,16 +14,15 @@ export interface Resolution<Output> {
    * The caller then gets the latest values, on which a retry can succeed.
    */
   readonly prefersLatest?: boolean | undefined;
-  /**
-   * Applies the size limit of a value to each payload, as for a change, rather than to all payloads and tags together.
-   * The writes must still fit into a peer message.
-   */
+  /** Has no effect: the size limit of a value always applies to each payload, and the writes must fit into a peer message. */
   readonly mayExceedValueLimit?: boolean | undefined;
   /**
-   * With `mayExceedValueLimit`, the size limit for the value of the primary (lowest) key, in place of the configured one.
-   * The other writes may use the rest of a peer message, so no operation may ever write a larger value to that key.
+   * The size limit for the value of the primary (lowest) key, in place of the configured one. The other writes may use the
+   * rest of a peer message, so no operation may ever write a larger value to that key.
    */
   readonly primaryBytesMax?: number | undefined;
+  /** Declares that the writes remove more data than they add. Like deletes, they are then accepted while the disks are full. */
+  readonly freesSpace?: boolean | undefined;
   /** The value returned to the caller. */
   readonly output: Output;
 }

@@ -51,13 +51,13 @@ export class Draft {
     return write && { payload: write.payload, tag: write.tag, assigned: { ...write.position, version: write.version } };
   }
 
-  /** Returns the size that the writes would have in a commit record after `apply`. */
+  /** Returns the size that the values and tags would have in a commit record after `apply`. */
   bytesWith({ writes, tags }: Resolution<unknown>): number {
     let bytes = this.#bytes;
     for (const [key, payload] of writes) {
       const replaced = this.#writes.get(key);
-      bytes += writeBytesOf(key, payload, payload && tags?.get(key));
-      if (replaced !== undefined) bytes -= writeBytesOf(key, replaced.payload, replaced.tag);
+      bytes += writeBytesOf(payload, tags?.get(key));
+      if (replaced !== undefined) bytes -= writeBytesOf(replaced.payload, replaced.tag);
     }
     return bytes;
   }

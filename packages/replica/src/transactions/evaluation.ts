@@ -15,6 +15,8 @@ export interface EvaluationOptions extends ResolutionBounds {
 export interface Evaluating {
   readonly members: readonly Member[];
   readonly locked: ReadonlyMap<string, Locked>;
+  /** An upper bound on the size of the locked keys in the commit record. */
+  readonly keysBytes: number;
   /** Whether a transaction may follow one that writes. */
   readonly isChaining: boolean;
   /** Whether transactions outside the group wait for its keys. */
@@ -109,10 +111,10 @@ export class Evaluation {
     const verdict = this.#checked(member, unchecked);
     const isWriting = verdict.kind === "resolved" && verdict.resolution.writes.size > 0;
     if (isWriting) {
-      // The first writer has passed a size check, but some checks assume that its lowest key is the group's primary key.
-      const assumesPrimary = member.keys.length === 1 || verdict.resolution.primaryBytesMax !== undefined;
-      const mustFit = draft.isChanged || (assumesPrimary && this.#group.locked.size > member.keys.length);
-      if (mustFit && draft.bytesWith(verdict.resolution) > writesBytesMax(this.#options)) return false;
+      // The transaction has passed the size check for a commit record that has only its own keys and writes.
+      const { locked, keysBytes } = this.#group;
+      const isShared = draft.isChanged || locked.size > member.keys.length;
+      if (isShared && draft.bytesWith(verdict.resolution) > writesBytesMax(this.#options, keysBytes)) return false;
       draft.apply(verdict.resolution);
     }
     const after = member.keys.map((key) => {

@@ -216,15 +216,39 @@ describe("a group", () => {
   it("commits a value of the maximum size to one busy key in a group of its own", async () => {
     const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
     const largest = () => ({ writes: new Map([["b", encodeText("x".repeat(1_000))]]), output: undefined });
-    await Promise.all([transact(["a", "b"], reading), transact(["b"], largest)]);
+    await Promise.all([transact(["a", "b"], appending(".")), transact(["b"], largest)]);
     expect((await texts("b"))[0]).toHaveLength(1_000);
     expect(commits()).toBe(2);
+  });
+
+  it("counts the keys of a transaction that only reads against the writes of the next", async () => {
+    const limits = { payloadBytesMax: 100_000, frameBytesMax: 500_000 };
+    const { transact, texts, commits } = await start({ limits });
+    const keys = ["a", "b", ...Array.from({ length: 100 }, (_, index) => `k${index}`.padEnd(1_000, "."))];
+    const large = () => ({ writes: new Map([["b", encodeText("x".repeat(100_000))]]), output: undefined });
+    await Promise.all([transact(keys, reading), transact(["a", "b"], large)]);
+    expect([(await texts("b"))[0]?.length, commits()]).toEqual([100_000, 2]);
+  });
+
+  it("gets a longer lock timeout if it has many keys, so that a reader does not abort it", async () => {
+    const { cluster, n1, hooks, transact, commits } = await start();
+    const keys = Array.from({ length: 256 }, (_, index) => `k${index}`);
+    let attempts = 0;
+    let read: Promise<unknown> | undefined;
+    hooks.at = async (name) => {
+      if (name !== "txn-held") return;
+      attempts++;
+      read = cluster.get(n1, "k1");
+      await cluster.pause(500);
+    };
+    await transact(keys, appending("."));
+    expect([attempts, commits(), await read]).toEqual([1, 1, "."]);
   });
 
   it("commits a transaction that sets the limit of its primary key in a group of its own", async () => {
     const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
     const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
-    const large = () => ({ writes, mayExceedValueLimit: true, primaryBytesMax: 5_000, output: undefined });
+    const large = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
     await Promise.all([transact(["a", "b"], reading), transact(["b", "c"], large)]);
     expect((await texts("b"))[0]).toHaveLength(5_000);
     expect(commits()).toBe(2);

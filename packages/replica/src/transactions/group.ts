@@ -4,8 +4,10 @@ import { Attempt, type AttemptOptions, isUnknown, unchanged } from "./attempt.ts
 import type { Draft } from "./draft.ts";
 import { type Evaluated, Evaluation, type EvaluationOptions } from "./evaluation.ts";
 import type { Found, ReadableGroup } from "./lock-free-reader.ts";
+import type { Locked } from "./interventions.ts";
 import type { Member } from "./member.ts";
 import type { TransactionQueue } from "./queue.ts";
+import { entryBytes } from "./resolution.ts";
 import type { OnKey, TransactionFailpoint } from "./settler.ts";
 
 export interface GroupOptions extends AttemptOptions, EvaluationOptions {
@@ -21,12 +23,12 @@ export interface GroupOptions extends AttemptOptions, EvaluationOptions {
 /** The maximum number of transactions in a group. */
 export const membersMax = 256;
 
-/**
- * The maximum size of a group's keys in a commit record, counting `keyBytes` for each key's framing, revision and
- * version. It fits into the margin that `checked` leaves in a frame. A transaction that exceeds it runs alone.
- */
+/** A group admits no further keys once its keys take this much of a commit record. */
 const keysBytesMax = 64 * 1024;
-const keyBytes = 64;
+
+/** The number of keys, and the size of their values, that a group can lock and commit within the shortest lock timeout. */
+const promptKeys = 32;
+const promptBytes = 512 * 1024;
 
 /** After this many refusals, a transaction locks its keys one at a time and waits for each, which ensures progress. */
 const refusalsMax = 2;
@@ -43,8 +45,8 @@ export class Group implements ReadableGroup {
   readonly #options: GroupOptions;
   readonly #keys = new Set<string>();
   /**
-   * Whether the commit record stores revisions and versions, which lets transactions build on each other's writes.
-   * Otherwise the group ends with its first writer.
+   * Whether the commit record stores revisions and versions, which lets transactions build on each other's writes, and
+   * watches deliver them together (R32). Otherwise the group ends with its first writer.
    */
   readonly #isChaining: boolean;
   readonly #transaction: string;
@@ -58,10 +60,10 @@ export class Group implements ReadableGroup {
   #isReleased = false;
 
   /** Forms a group from a ready transaction and those that conflict with it. */
-  constructor(options: GroupOptions, first: Member, transaction: string, mayChain: boolean) {
+  constructor(options: GroupOptions, first: Member, transaction: string, isChaining: boolean) {
     this.#options = options;
     this.#transaction = transaction;
-    this.#isChaining = mayChain && this.#bytesOf(first) <= keysBytesMax;
+    this.#isChaining = isChaining;
     this.#home = first.keys[0];
     options.queue.assign(first, this);
     this.#add(first);
@@ -107,7 +109,7 @@ export class Group implements ReadableGroup {
       if (turn === undefined) break;
       await turn;
     }
-    const aborts = Math.max(...this.#members.map((member) => member.aborts));
+    const aborts = Math.max(...this.#members.map((each) => Math.max(each.aborts, doublingsFor(each.keys))));
     const attempt = new Attempt(this.#options, { transaction: this.#transaction, home: this.#home, attempt: aborts });
     this.#attempt = attempt;
     const abandon = () => attempt.abandon();
@@ -122,7 +124,9 @@ export class Group implements ReadableGroup {
     const writeOf = (key: string) => (this.#isChaining ? draft.writeOf(key) : unassigned(draft.writeOf(key)));
     this.isCommitSent = true;
     if (!(await attempt.decide(writeOf, this.#deadline(), onKey))) {
-      for (const member of this.#members) member.aborts++;
+      for (const member of this.#members) {
+        member.aborts = Math.max(member.aborts + 1, doublingsFor(member.keys, attempt.locked));
+      }
       this.#keep(() => false);
       return abandon;
     }
@@ -203,7 +207,13 @@ export class Group implements ReadableGroup {
     const { queue, clock, expire } = this.#options;
     const isAwaited = () => queue.isAwaited(this.#keys);
     while (this.#members.length > 0) {
-      const group = { members: this.#members, locked, isChaining: this.#isChaining, isAwaited };
+      const group = {
+        members: this.#members,
+        locked,
+        keysBytes: this.#keysBytes,
+        isChaining: this.#isChaining,
+        isAwaited,
+      };
       const evaluation = new Evaluation(this.#options, group);
       await evaluation.run();
       const { results } = evaluation;
@@ -247,7 +257,7 @@ export class Group implements ReadableGroup {
 
   /** The size of the keys that a transaction would add to the group. */
   #bytesOf({ keys }: Member): number {
-    return keys.reduce((sum, key) => sum + (this.#keys.has(key) ? 0 : keyBytes + 3 * key.length), 0);
+    return keys.reduce((sum, key) => sum + (this.#keys.has(key) ? 0 : entryBytes + 3 * key.length), 0);
   }
 
   /** Returns the members that do not satisfy `stays` to the queue. */
@@ -271,6 +281,15 @@ export class Group implements ReadableGroup {
   #reach(name: TransactionFailpoint): Promise<void> {
     return this.#options.failpoint(name);
   }
+}
+
+/**
+ * How often a transaction's lock timeout must double to suit its size. Reaching that through aborts alone could take
+ * longer than its deadline, so that one reader of its keys would prevent it from ever committing.
+ */
+function doublingsFor(keys: readonly string[], locked?: ReadonlyMap<string, Locked>): number {
+  const bytes = locked && keys.reduce((sum, key) => sum + (locked.get(key)?.current?.payload.length ?? 0), 0);
+  return Math.ceil(Math.log2(Math.max(1, keys.length / promptKeys, (bytes ?? 0) / promptBytes)));
 }
 
 /** Returns a result to its caller. `isKnown` tells whether the evaluation's revisions are the stored ones. */

@@ -7,21 +7,21 @@ const frameBytesMax = 4 * mebibyte;
 const payloadBytesMax = 2 * mebibyte;
 
 describe("what a transaction writes", () => {
-  it("counts a tag by its bytes in UTF-8", () => {
+  it("counts keys and tags by their bytes in UTF-8", () => {
     const bounds = { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true };
-    const check = (tag: string) => () => {
-      const resolution = { writes: new Map([["k", new Uint8Array(40)]]), tags: new Map([["k", tag]]), output: 0 };
-      checked(resolution, ["k"], { bounds, frameBytesMax });
+    const check = (key: string, tag: string) => () => {
+      const resolution = { writes: new Map([[key, new Uint8Array(100)]]), tags: new Map([[key, tag]]), output: 0 };
+      checked(resolution, ["a", key], { bounds, frameBytesMax: 256 * 1024 + 324 });
     };
-    expect(check("a".repeat(60))).not.toThrow();
-    expect(check("€".repeat(21))).toThrow("got 103");
+    expect(check("k".repeat(30), "t".repeat(30))).not.toThrow();
+    expect(check("k", "€".repeat(20))).toThrow("at most 224 bytes, got 225");
+    expect(check("€".repeat(20), "t")).toThrow("at most 224 bytes, got 225");
   });
 
   it.each([
-    ["of few keys", 2, false],
-    ["beside many long keys that it only reads", 380, false],
-    ["if it is exempt from the value limit", 2, true],
-  ])("fits into a frame with the longest value, %s", (_, count, mayExceedValueLimit) => {
+    ["of few keys", 2],
+    ["beside many long keys that it deletes", 1_000],
+  ])("fits into a frame with the longest value, %s", (_, count) => {
     const keys = Array.from({ length: count }, (_, index) => `${index} ${"k".repeat(1_020)}`);
     const written = keys.at(-1) as string;
     const sizes = Array.from({ length: 16 }, (_, index) => (index * mebibyte) / 8);
@@ -29,17 +29,17 @@ describe("what a transaction writes", () => {
       const writes = new Map([[written, new Uint8Array(size)]]);
       const bounds = { payloadBytesMax, hasRoom: () => true, mayTag: () => true };
       try {
-        return (
-          checked({ writes, mayExceedValueLimit, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes
-        );
+        return checked({ writes, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes;
       } catch {
         return false;
       }
     });
     expect(allowed.length).toBeGreaterThan(2);
+    const most = Number.MAX_SAFE_INTEGER;
+    const assigned = { ballot: { epoch: most, counter: most, proposer: "p" as never }, index: most, version: most };
     const rest = keys.slice(1).map((key) => ({
       key,
-      write: key === written ? { payload: new Uint8Array(allowed.at(-1) ?? 0) } : undefined,
+      write: { payload: key === written ? new Uint8Array(allowed.at(-1) ?? 0) : undefined, assigned },
     }));
     const marks = { hold: undefined, note: { transaction: "t", rest } };
     const home = encodeEnvelope({

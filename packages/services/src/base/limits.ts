@@ -5,3 +5,6 @@ export const ttlMsMin = 1_000;
 
 /** The longest TTL of a lease or key, in milliseconds. */
 export const ttlMsMax: number = 24 * 60 * 60 * 1_000;
+
+/** The size that leases, locks, users and other internal registers may reach, however low the value limit is. */
+export const internalBytesMax: number = 1024 * 1024;

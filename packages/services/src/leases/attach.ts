@@ -4,13 +4,18 @@ import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
-import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
+import { type Lease, amended, encoded, isEnding, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { checkCountdownLimit } from "./countdown-limit.ts";
+import { batchOf } from "./ending.ts";
 import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
 import { type LeaseContext, checkAttach } from "./permissions.ts";
+import { registerBytesMax } from "./register-limit.ts";
 
 /** The maximum number of keys of one lease, because all of them are deleted in one transaction. */
 const registersMax = 1_000;
+
+/** The part of a lease's register that is left for the fields that later writes add. */
+const spareBytes = 128;
 
 /** When a key expires: together with a lease, or after its own TTL. */
 export type Expiry = { readonly lease: string } | { readonly ttlMs: number };
@@ -65,7 +70,7 @@ export function leaseFor(key: string, expiry: Expiry): LeaseTarget {
 /** Collects the changes that the puts of one transaction make to their leases. */
 export class LeaseChanges {
   readonly #contents: Contents;
-  readonly #changed = new Map<string, { readonly lease: Lease; readonly amends?: Current }>();
+  readonly #changed = new Map<string, { readonly lease: Lease; readonly bytes?: number; readonly amends?: Current }>();
 
   /** `contents` must include the register of every lease that a key is attached to. */
   constructor(contents: Contents) {
@@ -77,7 +82,9 @@ export class LeaseChanges {
     if (ttlMs !== undefined) return void this.#changed.set(id, { lease: { ttlMs, registers: [register] } });
     const current = this.#contents.get(leasePrefix + id);
     if (current === undefined) return noSuchLease(id);
-    const before = this.#changed.get(id)?.lease ?? leaseIn(current);
+    const changed = this.#changed.get(id);
+    const before = changed?.lease ?? leaseIn(current);
+    if (isEnding(current, before)) return noSuchLease(id);
     try {
       checkAttach(node, "put", id, before, register);
     } catch (error) {
@@ -85,8 +92,10 @@ export class LeaseChanges {
       throw error;
     }
     const lease = withRegister(before, register);
-    if (lease.registers.length > registersMax) return "full";
-    if (lease !== before) this.#changed.set(id, { lease, amends: current });
+    if (lease === before) return undefined;
+    const bytes = (changed?.bytes ?? current.payload.length) + listedBytes(register);
+    if (!fits(node, lease.registers.length, bytes)) return "full";
+    this.#changed.set(id, { lease, bytes, amends: current });
     return undefined;
   }
 
@@ -98,28 +107,50 @@ export class LeaseChanges {
   }
 }
 
-export function leaseFull(id: string): ServiceError {
-  const detail = `lease ${id} can have at most ${registersMax} keys; use another lease`;
+/** The size of a key in the JSON of its lease. */
+function listedBytes(register: string): number {
+  return Buffer.byteLength(JSON.stringify(register)) + 1;
+}
+
+function fits(node: LeaseContext, keys: number, bytes: number): boolean {
+  const needed = bytes + spareBytes;
+  return keys <= registersMax && (needed <= node.valueBytesMax || needed <= registerBytesMax(node));
+}
+
+export function leaseFull(node: LeaseContext, id: string): ServiceError {
+  const limits = `${registersMax} keys, whose names total ${registerBytesMax(node)} bytes as JSON`;
+  const detail = `lease ${id} can have at most ${limits}; use another lease`;
   return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
 }
 
-/** If a lease has no room for `wanted` more keys, drops those that were deleted or overwritten since they were attached. */
-export async function pruneLease(node: LeaseContext, id: string, wanted: number, deadline: number): Promise<void> {
+/** If a lease has no room for the `wanted` keys, drops those that were deleted or overwritten since they were attached. */
+export async function pruneLease(
+  node: LeaseContext,
+  id: string,
+  wanted: readonly string[],
+  deadline: number,
+): Promise<void> {
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
+  const wantedBytes = wanted.reduce((sum, each) => sum + listedBytes(each), 0);
+  const hasRoom = (payload: Uint8Array): boolean =>
+    fits(node, leaseIn({ payload }).registers.length + wanted.length, payload.length + wantedBytes);
+  if (hasRoom(current.payload)) return;
   const { registers } = leaseIn(current);
-  if (registers.length + wanted <= registersMax) return;
-  const isOthers = (key: Current | undefined): boolean => key?.tag !== id;
   const attached = new Set(await attachedAmong(node, id, registers, deadline));
-  const others = registers.filter((each) => !attached.has(each));
-  if (others.length === 0) return;
-  const prune = (contents: Contents): Resolution<undefined> => {
-    const lease = contents.get(register);
-    if (lease === undefined) return { writes: new Map(), output: undefined };
-    const gone = new Set(others.filter((each) => isOthers(contents.get(each))));
-    const left = leaseIn(lease).registers.filter((each) => !gone.has(each));
-    return { writes: new Map([[register, amended(lease, { ...leaseIn(lease), registers: left })]]), output: undefined };
+  /** Outputs whether no further keys need to be dropped. */
+  const prune = (contents: Contents): Resolution<boolean> => {
+    const stored = contents.get(register);
+    if (stored === undefined || isEnding(stored)) return { writes: new Map(), output: true };
+    const lease = leaseIn(stored);
+    const left = lease.registers.filter((each) => !contents.has(each) || contents.get(each)?.tag === id);
+    const payload = amended(stored, { ...lease, registers: left });
+    return { writes: new Map([[register, payload]]), output: hasRoom(payload) };
   };
-  await node.replica().transact([register, ...others], prune, deadline);
+  for (let others = registers.filter((each) => !attached.has(each)); others.length > 0; ) {
+    const batch = await batchOf(node, others, () => deadline);
+    if (await node.replica().transact([register, ...batch.registers], prune, deadline)) return;
+    others = others.slice(batch.registers.length);
+  }
 }

@@ -12,11 +12,11 @@ export async function deleteExpired(
   register: string,
   renewal: string,
 ): Promise<Current | undefined> {
-  const deadline = node.clock.now() + node.requestTimeoutMs;
   if (register.startsWith(leasePrefix)) {
-    const ended = await endLease(node, register, renewal, deadline);
+    const ended = await endLease(node, register, renewal);
     return ended.kind === "renewed" ? ended.current : undefined;
   }
+  const deadline = node.clock.now() + node.requestTimeoutMs;
   const change: Change<Current | undefined> = (current) =>
     current?.revision === renewal ? { kind: "delete", output: undefined } : { kind: "keep", output: current };
   return (await node.replica().change(register, change, deadline)).output;

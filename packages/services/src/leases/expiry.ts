@@ -1,7 +1,7 @@
 import type { Clock, Current } from "@quorate/replica";
 import { ttlIn } from "../kv/ttl.ts";
 import { LeaseAges, type Seen } from "./ages.ts";
-import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { isEnding, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -101,6 +101,9 @@ export class LeaseExpiry {
   }
 }
 
+/** A lease that has begun to end is taken over after this long without progress. */
+const resumeMs = 5_000;
+
 type Countdown = Pick<Seen, "renewal" | "ttlMs">;
 
 /** Undefined if the register does not expire by itself. */
@@ -108,7 +111,8 @@ function countdownOf(register: string, current: Current | undefined): Countdown 
   if (current === undefined) return undefined;
   if (register.startsWith(leasePrefix)) {
     const lease = leaseIn(current);
-    return { renewal: renewalOf(current, lease), ttlMs: lease.ttlMs };
+    const ttlMs = isEnding(current, lease) ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
+    return { renewal: renewalOf(current, lease), ttlMs };
   }
   const ttlMs = ttlIn(current.tag);
   return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs };

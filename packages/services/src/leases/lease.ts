@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { levelOf, roleIn, votersOf } from "@quorate/membership";
-import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
+import { keyAfter, withPrefix } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
-import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { type Lease, encoded, isEnding, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
+import { type Ending, endIf, readsMax } from "./ending.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
@@ -42,14 +43,17 @@ export async function grantLease(
   const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
   const register = registerOfLease(granted);
   if (!node.leaseExpiry.tracks(register)) checkLeaseLimit(node);
-  const { output } = await node.replica().change<Lease>(
+  const { output } = await node.replica().change<Lease | undefined>(
     register,
     (current) => {
-      if (current !== undefined) return { kind: "keep", output: leaseIn(current) };
+      if (current !== undefined) return { kind: "keep", output: isEnding(current) ? undefined : leaseIn(current) };
       return { kind: "write", payload: encoded(lease), output: lease };
     },
     deadline,
   );
+  if (output === undefined) {
+    throw new ServiceError("OVERLOADED", `the keys of the previous lease ${granted} are being deleted; retry later`);
+  }
   checkOwner(node, "lease grant", granted, output);
   return { id: granted, ttlMs: output.ttlMs };
 }
@@ -68,9 +72,10 @@ export async function renewLease(node: LeaseContext, id: string, deadline: numbe
     registerOfLease(id),
     (current) => {
       if (current === undefined) return { kind: "keep", output: undefined };
-      const { grant, ttlMs } = leaseIn(current);
-      if (same !== undefined && same.grant !== grant) return { kind: "keep", output: undefined };
-      return { kind: "write", payload: current.payload, output: ttlMs };
+      const lease = leaseIn(current);
+      if (isEnding(current, lease) || (same !== undefined && same.grant !== lease.grant))
+        return { kind: "keep", output: undefined };
+      return { kind: "write", payload: current.payload, output: lease.ttlMs };
     },
     deadline,
   );
@@ -102,9 +107,6 @@ async function checkKeys(
   allow(node, call, { kind: "each", wanted });
 }
 
-/** Values may be large, so only this many keys are read at a time. */
-const readsMax = 64;
-
 /** The registers that were neither deleted nor overwritten since they were written with the lease. */
 export async function attachedAmong(
   node: LeaseContext,
@@ -135,49 +137,14 @@ export async function revokeLease(node: LeaseContext, id: string, deadline: numb
   }
 }
 
-type Ending =
-  | { readonly kind: "ended" }
-  | { readonly kind: "gone" }
-  /** The lease has changed and no longer meets the condition. */
-  | { readonly kind: "renewed"; readonly current: Current };
-
-type Ended = Ending | { readonly kind: "more"; readonly registers: readonly string[] };
-
-/** Atomically deletes an expired lease and its keys, unless it was renewed after `renewal`; see {@link renewalOf}. */
+/** Deletes an expired lease and its keys, unless it was renewed after `renewal`; see {@link renewalOf}. */
 export function endLease(
   node: LeaseContext,
   register: string,
   renewal: string | undefined,
-  deadline: number,
+  deadline?: number,
 ): Promise<Ending> {
   return endIf(node, register, (current) => renewalOf(current) === renewal, deadline);
-}
-
-type Condition = (current: Current) => boolean;
-
-async function endIf(node: LeaseContext, register: string, holds: Condition, deadline: number): Promise<Ending> {
-  for (let known: readonly string[] = []; ; ) {
-    const end = (contents: Contents): Resolution<Ended> => ending(register, holds, contents);
-    const ended: Ended = await node.replica().transact([register, ...known], end, deadline);
-    if (ended.kind !== "more") return ended;
-    known = ended.registers;
-  }
-}
-
-function ending(register: string, holds: Condition, contents: Contents): Resolution<Ended> {
-  const nothing = new Map<string, Uint8Array | undefined>();
-  const current = contents.get(register);
-  if (current === undefined) return { writes: nothing, output: { kind: "gone" } };
-  if (!holds(current)) return { writes: nothing, output: { kind: "renewed", current } };
-  const { registers, successor } = leaseIn(current);
-  if (registers.some((each) => !contents.has(each))) return { writes: nothing, output: { kind: "more", registers } };
-  const writes = new Map<string, Uint8Array | undefined>([[register, successor && encoded(successor)]]);
-  const id = register.slice(leasePrefix.length);
-  for (const each of registers) {
-    // A key that was overwritten without the lease no longer belongs to it.
-    if (contents.get(each)?.tag === id) writes.set(each, undefined);
-  }
-  return { writes, output: { kind: "ended" } };
 }
 
 /** The current status of a lease. */
@@ -190,7 +157,7 @@ export interface LeaseShown {
 export async function showLease(node: LeaseContext, id: string, deadline: number): Promise<LeaseShown> {
   const register = registerOfLease(id);
   const current = await node.replica().read(register, deadline);
-  if (current === undefined) throw noSuchLease(id);
+  if (current === undefined || isEnding(current)) throw noSuchLease(id);
   const { ttlMs, registers } = leaseIn(current);
   const readable = registers.filter((each) => node.caller.rights?.allows("read", each));
   const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);

@@ -115,9 +115,12 @@ describe("a long wait queue", () => {
   });
 
   it("accepts no more entries than fit back into its register", async () => {
-    const { fill, page, join } = await setUp(8_000);
+    const { replica, fill, page, join } = await setUp(8_000);
     await fill(100);
     await page();
+    // From level 5, a value limit below 1 MiB does not apply to locks.
+    await join("last");
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 4 };
     await expect(join("new")).rejects.toMatchObject({ reason: "OVERLOADED" });
   });
 

@@ -2,13 +2,14 @@ import { keyPermission } from "../auth/required-permissions.ts";
 import { allow } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Lease, type Lock, amended, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
+import { type Lease, type Lock, amended, isEnding, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
 import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, step, stepDeadline } from "./lock-register.ts";
 import type { Wait } from "./lock-waiters.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "./permissions.ts";
 import { aheadOf, fencesOf, lengthOf } from "./queue-pages.ts";
 import { type Party, type Standing, waitersMax } from "./queue.ts";
+import { registerBytesMax } from "./register-limit.ts";
 
 const nameBytesMax = 512;
 const valueBytesMax = 4_096;
@@ -144,7 +145,7 @@ async function recordSpan(node: LeaseContext, id: string, name: string): Promise
     (current) => {
       const lease = current && leaseIn(current);
       const span = lease && spanToRecord(node, lease, name);
-      if (current === undefined || lease === undefined || span === undefined)
+      if (current === undefined || lease === undefined || span === undefined || isEnding(current, lease))
         return { kind: "keep", output: undefined };
       const payload = amended(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
       return { kind: "write", payload, output: undefined };
@@ -157,7 +158,7 @@ async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Pro
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
   // The rest of the register's capacity is left for the page index and for claims on existing entries.
-  const bytesMax = Math.floor(0.95 * node.valueBytesMax);
+  const bytesMax = Math.floor(0.95 * registerBytesMax(node));
   const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
   let standing = await enterQueue(node, register, entry);
   if (standing === undefined && (await removeSomeExpired(node, register)))

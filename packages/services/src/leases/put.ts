@@ -1,4 +1,4 @@
-import type { Contents, Replica, Resolution } from "@quorate/replica";
+import { type Contents, OperationError, type Replica, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { type Condition, type Written, checkedValue, conditionFailed, nameOfKey, registerOfKey } from "../kv/kv.ts";
 import { type Expiry, LeaseChanges, type LeaseTarget, leaseFor, leaseFull, pruneLease } from "./attach.ts";
@@ -73,7 +73,7 @@ async function enqueue(node: LeaseContext, lease: LeaseTarget, put: PendingPut):
   const queue = [put];
   queues.set(lease.id, queue);
   while (queue.length > 0) {
-    const [batch, nowMs] = [takeBatch(queue), node.clock.now()];
+    const [batch, nowMs] = [takeBatch(queue, replica), node.clock.now()];
     for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloaded(lease));
     const puts = batch.filter(({ deadline }) => deadline > nowMs);
     if (puts.length > 0) await writeBatch(node, lease, puts);
@@ -86,11 +86,12 @@ function overloaded({ id }: LeaseTarget): ServiceError {
 }
 
 /** A batch has at most one put of each key, which preserves their order. */
-function takeBatch(queue: PendingPut[]): readonly PendingPut[] {
+function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[] {
   const keys = new Set<string>();
   let bytes = 0;
   const end = queue.findIndex(({ register, value }, index) => {
-    bytes += value.length;
+    // The transaction also rewrites the value that the key has now, when it locks the key.
+    bytes += Math.max(value.length, replica.sizeAtHand?.(register) ?? 0);
     if (keys.has(register) || index === batchMax || (index > 0 && bytes > batchBytesMax)) return true;
     keys.add(register);
     return false;
@@ -104,9 +105,16 @@ async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly
   try {
     unsettled = await writeWhatFits(node, lease, puts);
     if (unsettled.length === 0) return;
-    await pruneLease(node, lease.id, unsettled.length, deadlineOf(unsettled));
-    for (const { reject } of await writeWhatFits(node, lease, unsettled)) reject(leaseFull(lease.id));
+    const wanted = unsettled.map(({ register }) => register);
+    await pruneLease(node, lease.id, wanted, deadlineOf(unsettled));
+    for (const { reject } of await writeWhatFits(node, lease, unsettled)) reject(leaseFull(node, lease.id));
   } catch (error) {
+    if (unsettled.length > 1 && error instanceof OperationError && error.reason === "VALUE_TOO_LARGE") {
+      // The batch does not fit into a commit record beside a long list of keys, but each of its puts does.
+      const half = unsettled.length >> 1;
+      for (const part of [unsettled.slice(0, half), unsettled.slice(half)]) await writeBatch(node, lease, part);
+      return;
+    }
     // A put that was written may still be waiting for its revision, and must not be told `not-applied`.
     for (const { reject } of unsettled) reject(error);
   }

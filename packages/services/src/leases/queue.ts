@@ -30,7 +30,7 @@ export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
   readonly creation: string;
   /** The token floor, as read after the lock with this {@link Lock.creation} id was created. */
   readonly floor?: { readonly creation: string; readonly least: number } | undefined;
-  /** The size limit of a queue that has pages. Any number of them must fit back into the register. */
+  /** The size limit of the queue. Any number of its pages must fit back into the register. */
   readonly bytesMax: number;
   /** The id with which the request can withdraw. */
   readonly request: string;
@@ -159,7 +159,7 @@ function appended(lock: Lock, { lease, by, value, grant, request, floor, bytesMa
   const ahead = lengthOf(lock);
   const fence = Math.max(lock.fence, floor?.least ?? 0) + 1;
   const places = [...lock.places, { lease, by, fence, value, grant, requests: [request] }];
-  const bytes = lock.pages?.reduce((sum, page) => sum + page.bytes, bytesOf(places)) ?? 0;
+  const bytes = (lock.pages ?? []).reduce((sum, page) => sum + page.bytes, bytesOf(places));
   if (ahead > waitersMax || bytes > bytesMax) return refused;
   return { lock: { ...lock, fence, places, creation: undefined }, standing: { fence, ahead }, hadPlace: false };
 }

@@ -78,7 +78,7 @@ describe("R33: a receiver blocks only its own messages", () => {
 
   it("and a pair that is too large for one peer message becomes a failure", async () => {
     const actors = await Actors.start(["a"], () => ({ valueBytesMax: 2 * 1024 ** 2 }));
-    await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(1_000_000) })));
+    await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(1_900_000) })));
     await actors.run("s", { send: ["large", "small"].map((id) => [id, { note: "1" }]) });
     await actors.drained("a");
     expect(await actors.notes("small")).toEqual(["1"]);

@@ -101,8 +101,19 @@ export function registersOf({ compare, success, failure }: Plan): readonly strin
 
 /** Makes room in each shared lease for the keys that these operations attach to it. */
 async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
-  const ids = operations.flatMap(({ lease }) => (lease === undefined || lease.ttlMs !== undefined ? [] : [lease.id]));
-  await Promise.all([...Map.groupBy(ids, (id) => id)].map(([id, puts]) => pruneLease(node, id, puts.length, deadline)));
+  const puts = operations.flatMap(({ lease, register }) =>
+    lease === undefined || lease.ttlMs !== undefined ? [] : [{ id: lease.id, register }],
+  );
+  await Promise.all(
+    [...Map.groupBy(puts, ({ id }) => id)].map(([id, ofLease]) =>
+      pruneLease(
+        node,
+        id,
+        ofLease.map(({ register }) => register),
+        deadline,
+      ),
+    ),
+  );
 }
 
 function comparisonOf(node: TxnContext, comparison: TxnComparison): Comparison {
@@ -232,7 +243,7 @@ function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry 
     make: (current, leases) => {
       const refusal = lease && leases.attach(node, lease, register);
       if (lease !== undefined && refusal !== undefined)
-        return () => (refusal === "full" ? leaseFull(lease.id) : refusal);
+        return () => (refusal === "full" ? leaseFull(node, lease.id) : refusal);
       const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
       return { answer, write: { payload, tag } };
     },

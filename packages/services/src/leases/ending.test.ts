@@ -1,0 +1,136 @@
+import { withPrefix } from "@quorate/replica";
+import { describe, expect, it } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { VirtualCluster, type VirtualClusterOptions } from "../testing/virtual-cluster.test-support.ts";
+import { encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
+import { endLease, grantLease, renewLease, revokeLease, showLease } from "./lease.ts";
+import { acquireLock, holderOf } from "./lock.ts";
+import { putWithLease } from "./put.ts";
+
+const mebibyte = 1024 * 1024;
+const register = `${leasePrefix}l`;
+const soon = (node: RequestContext): number => node.clock.now() + 5_000;
+
+interface Shape {
+  readonly keys: number;
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+}
+
+/** One node with the lease `l`, which has keys of this shape and the lock `job`. */
+async function start({ keys, keyBytes, valueBytes }: Shape, options?: VirtualClusterOptions) {
+  const cluster = await VirtualCluster.of(["n1"], options);
+  const node = cluster.node("n1");
+  const put = (key: string, value = new Uint8Array(valueBytes)) =>
+    putWithLease(node, { key, value, expiry: { lease: "l" } }, soon(node));
+  await grantLease(node, { id: "l", ttlMs: 8_000 }, soon(node));
+  await Promise.all(Array.from({ length: keys }, (_, index) => put(`${index}/`.padEnd(keyBytes, "k"))));
+  await acquireLock(node, { name: "job", lease: "l", by: "", value: "" }, node.clock.now());
+  const query = { ...withPrefix("kv/"), entriesMax: 1, bytesMax: mebibyte, keysOnly: true };
+  const hasKeys = async () => (await node.replica().list(query, soon(node))).entries.length > 0;
+  const isLocked = async () => (await holderOf(node, { name: "job", otherThan: undefined }, 0)).fence > 0;
+  return { cluster, node, put, hasKeys, isLocked };
+}
+
+/** Collects the sizes of the groups in which a watch reports deletions. */
+async function deletionGroups(node: RequestContext): Promise<number[]> {
+  const watch = node.replica().watch({ ...withPrefix("kv/"), keysOnly: true });
+  while ((await watch.next())?.at(-1)?.kind !== "synced");
+  const groups: number[] = [];
+  const read = async (): Promise<void> => {
+    let size = 0;
+    for (let events = await watch.next(); events !== undefined; events = await watch.next()) {
+      for (const { more } of events.filter((event) => event.kind === "delete")) {
+        if (more === undefined) groups.push(size + 1);
+        size = more === undefined ? 0 : size + 1;
+      }
+    }
+  };
+  read().catch(() => undefined);
+  return groups;
+}
+
+describe("a lease at its limits (R24)", () => {
+  it.each([
+    { how: "revoked", level: 5, limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
+    { how: "left to expire", level: 4, limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
+  ])(
+    "loses $keys keys of $keyBytes bytes in one transaction when it is $how at level $level",
+    async ({ how, level, limit, ...shape }) => {
+      const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
+      const { cluster, node, hasKeys, isLocked } = await start(shape, options);
+      const groups = await deletionGroups(node);
+      if (how === "revoked") expect(await revokeLease(node, "l", soon(node))).toBe(true);
+      else await cluster.sleep(7_000);
+      await cluster.until(async () => !(await isLocked()));
+      expect(await hasKeys()).toBe(false);
+      await cluster.until(() => groups.length > 0);
+      expect(groups).toEqual([shape.keys]);
+    },
+  );
+
+  it("grows only as far as a member of level 4 can renew it, and then drops its deleted keys", async () => {
+    const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
+    const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);
+    const fourth = "3/".padEnd(1_024, "k");
+    await expect(put(fourth)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", metadata: { field: "lease" } });
+    await node.replica().change("kv/0/".padEnd(1_027, "k"), () => ({ kind: "delete", output: 0 }), soon(node));
+    expect(await put(fourth)).toMatchObject({ created: true });
+  });
+
+  it("splits a batch of puts that does not fit into a commit record beside its keys", async () => {
+    const options = { optionsOf: () => ({ valueBytesMax: 2 * mebibyte }) };
+    const { node, put } = await start({ keys: 0, keyBytes: 0, valueBytes: 100_000 }, options);
+    const registers = Array.from({ length: 980 }, (_, index) => `kv/old${index}`.padEnd(1_027, "k"));
+    const payload = encoded({ ttlMs: 8_000, registers });
+    await node.replica().change(register, () => ({ kind: "write", payload, output: 0 }), soon(node));
+    const written = await Promise.all(Array.from({ length: 11 }, (_, index) => put(`new${index}`)));
+    expect(written.filter(({ created }) => created)).toHaveLength(11);
+  });
+});
+
+describe("a lease with more than 16 MiB of values (R24)", () => {
+  /** Starts a revocation, which fails after it has deleted the first keys. */
+  async function interrupted() {
+    const started = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
+    const { node } = started;
+    const replica = node.replica();
+    const transact = replica.transact.bind(replica);
+    let calls = 0;
+    replica.transact = (keys, transform, deadline) => transact(keys, transform, ++calls === 3 ? 0 : deadline);
+    await expect(revokeLease(node, "l", soon(node))).rejects.toMatchObject({ outcome: "unknown" });
+    replica.transact = transact;
+    return started;
+  }
+
+  it("keeps its lock until its last key is gone, and accepts no renewal meanwhile", async () => {
+    const { cluster, node, put, hasKeys, isLocked } = await interrupted();
+    expect([await hasKeys(), await isLocked()]).toEqual([true, true]);
+    const ended = { reason: "LEASE_NOT_FOUND" };
+    await expect(renewLease(node, "l", soon(node))).rejects.toMatchObject(ended);
+    await expect(put("late")).rejects.toMatchObject(ended);
+    await expect(showLease(node, "l", soon(node))).rejects.toMatchObject(ended);
+    const granting = grantLease(node, { id: "l", ttlMs: 8_000 }, soon(node));
+    await expect(granting).rejects.toMatchObject({ reason: "OVERLOADED" });
+    // The cluster completes the revocation before the TTL is over.
+    const startedAt = cluster.now();
+    expect((await cluster.until(async () => !(await hasKeys()))) - startedAt).toBeLessThan(7_000);
+    expect(await isLocked()).toBe(false);
+  });
+
+  it("is revoked while the disks are full", async () => {
+    const { cluster, node, hasKeys } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
+    cluster.host("n1").room = "low";
+    expect([await revokeLease(node, "l", soon(node)), await hasKeys()]).toEqual([true, false]);
+  });
+
+  it("lives on if a node of release 0.3.0 acknowledges a renewal between two transactions", async () => {
+    const { node, isLocked } = await interrupted();
+    const marked = await node.replica().read(register, soon(node));
+    if (marked === undefined) throw new Error("the lease is gone");
+    expect([isEnding(marked), leaseIn(marked).registers.length]).toEqual([true, 2]);
+    await node.replica().change(register, () => ({ kind: "write", payload: marked.payload, output: 0 }), soon(node));
+    expect(await endLease(node, register, marked.revision)).toMatchObject({ kind: "renewed" });
+    expect(await isLocked()).toBe(true);
+  });
+});

@@ -1,0 +1,106 @@
+import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
+import { ServiceError } from "../base/error.ts";
+import { type Lease, encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
+import type { LeaseContext } from "./permissions.ts";
+
+// Deletes a lease together with its keys (R24).
+
+/**
+ * The size of the values that one transaction deletes. Locking a key sends its value to every voter and keeps it in memory,
+ * so a lease with more ends in several transactions.
+ */
+const stepBytesMax = 16 * 1024 * 1024;
+
+/** The highest value limit that any node may have had. */
+const valueBytesMax = 2 * 1024 * 1024;
+
+/** Values may be large, so only this many keys are read at a time. */
+export const readsMax = 64;
+
+/** The result of an attempt to end a lease. */
+export type Ending =
+  | { readonly kind: "ended" }
+  | { readonly kind: "gone" }
+  /** The lease has changed and no longer meets the condition. */
+  | { readonly kind: "renewed"; readonly current: Current };
+
+type Step = Ending | { readonly kind: "more"; readonly lease: Lease };
+
+type Condition = (current: Current) => boolean;
+
+/** The keys of one transaction. With `isPartial`, the lease has others that do not fit. */
+interface Batch {
+  readonly registers: readonly string[];
+  readonly isPartial: boolean;
+}
+
+/** Ends a lease if it meets the condition, or has begun to end. Without a deadline, each step gets the request timeout. */
+export async function endIf(
+  node: LeaseContext,
+  register: string,
+  holds: Condition,
+  deadline: number | undefined,
+): Promise<Ending> {
+  const stepDeadline = (): number => deadline ?? node.clock.now() + node.requestTimeoutMs;
+  /** The lease of which this call has deleted some keys. Another node may finish it, and its id may be granted again. */
+  let begun: Lease | undefined;
+  const isSame = (current: Current): boolean => begun === undefined || leaseIn(current).grant === begun.grant;
+  const isDue: Condition = (current) => isSame(current) && holds(current);
+  try {
+    for (let batch: Batch = { registers: [], isPartial: false }; ; ) {
+      const { registers, isPartial } = batch;
+      const end = (contents: Contents): Resolution<Step> => stepOf(register, isDue, isPartial, contents);
+      const step: Step = await node.replica().transact([register, ...registers], end, stepDeadline());
+      if (step.kind !== "more") {
+        return begun === undefined || (step.kind === "renewed" && isSame(step.current)) ? step : { kind: "ended" };
+      }
+      if (isPartial) begun = step.lease;
+      batch = await batchOf(node, step.lease.registers, stepDeadline);
+    }
+  } catch (error) {
+    if (begun === undefined || !(error instanceof OperationError)) throw error;
+    const detail = "the lease has been revoked, but its keys are still being deleted; revoke it again to wait for that";
+    throw new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
+  }
+}
+
+/** The first keys whose values fit into one transaction. The sizes are hints, and do not affect what is deleted. */
+export async function batchOf(
+  node: LeaseContext,
+  registers: readonly string[],
+  deadline: () => number,
+): Promise<Batch> {
+  const replica = node.replica();
+  const sizeOf = async (key: string): Promise<number> =>
+    replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0;
+  let bytes = 0;
+  for (let from = 0; bytes + (registers.length - from) * valueBytesMax > stepBytesMax; ) {
+    for (const size of await Promise.all(registers.slice(from, from + readsMax).map(sizeOf))) {
+      bytes += Math.min(size, valueBytesMax);
+      if (bytes > stepBytesMax) return { registers: registers.slice(0, from), isPartial: true };
+      from++;
+    }
+  }
+  return { registers, isPartial: false };
+}
+
+function stepOf(register: string, holds: Condition, isPartial: boolean, contents: Contents): Resolution<Step> {
+  const writes = new Map<string, Uint8Array | undefined>();
+  const current = contents.get(register);
+  if (current === undefined) return { writes, output: { kind: "gone" } };
+  const lease = leaseIn(current);
+  if (!holds(current) && !isEnding(current, lease)) return { writes, output: { kind: "renewed", current } };
+  const left = lease.registers.filter((each) => !contents.has(each));
+  if (left.length > 0 && !isPartial) return { writes, output: { kind: "more", lease } };
+  const id = register.slice(leasePrefix.length);
+  for (const each of lease.registers) {
+    // A key that was overwritten without the lease no longer belongs to it.
+    if (contents.get(each)?.tag === id) writes.set(each, undefined);
+  }
+  if (left.length === 0) {
+    writes.set(register, lease.successor && encoded(lease.successor));
+    return { writes, freesSpace: true, output: { kind: "ended" } };
+  }
+  const rest: Lease = { ...lease, registers: left, endingAt: current.version + 1 };
+  return { writes: writes.set(register, encoded(rest)), freesSpace: true, output: { kind: "more", lease: rest } };
+}
