@@ -19,13 +19,14 @@ export function subscribeToLocalWrites(
     const isTagged = value !== undefined && hasTag(value);
     if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return selects?.(key, isTagged) === true;
     if (isTagged) tagged.add(key);
-    else return tagged.delete(key);
-    return true;
+    return tagged.has(key);
   };
   return (key, register) => {
     if (!isSubscribed(key, register?.value)) return;
     const content = register?.value && contentOf(register.value);
     if (isHeld(content)) return;
+    // A key stays subscribed until the removal of its tag has been reported.
+    if (content?.tag === undefined) tagged.delete(key);
     attention.stored(key, content && currentOf(content), register?.accepted.proposer === process);
   };
 }

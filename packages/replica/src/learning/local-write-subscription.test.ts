@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { ballotOf } from "../test-support/acceptor.test-support.ts";
+import { subscribeToLocalWrites } from "./local-write-subscription.ts";
+
+it("reports the removal of a tag that the store first saw under a lock", () => {
+  const ballot = ballotOf(5);
+  const tags: (string | undefined)[] = [];
+  const written = subscribeToLocalWrites(
+    { prefix: "time/", key: "users", taggedPrefix: "machine/", stored: (_, current) => void tags.push(current?.tag) },
+    ballot.proposer,
+  );
+  const write = (fields: Partial<Envelope>) => {
+    const value = encodeEnvelope({ ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(1), ...fields });
+    written("machine/1", { promised: ballot, accepted: ballot, value });
+  };
+  write({ tag: "pending work" });
+  write({ marks: { hold: { transaction: "t", home: "a", attempt: 0 }, note: undefined } });
+  write({});
+  // Later writes without a tag are of no interest.
+  write({});
+  expect(tags).toEqual(["pending work", undefined]);
+});
