@@ -79,7 +79,7 @@ export const time: readonly Mutant[] = [
     breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
-        file: "packages/services/src/leases/lease.ts",
+        file: "packages/services/src/leases/ending.ts",
         from: "if (contents.get(each)?.tag === id) writes.set(each, undefined);",
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
