@@ -93,7 +93,7 @@ export const groups: readonly Mutant[] = [
     name: "group-record-unbounded",
     rule: "R23",
     breaks: "a group's commit record may exceed the size limit",
-    rewrites: [{ file: `${folder}evaluation.ts`, from: "if (mustFit && ", to: "if (!draft && " }],
+    rewrites: [{ file: `${folder}evaluation.ts`, from: "if (isShared && ", to: "if (!draft && " }],
     killer: scripted(tests, "leaves the writes that do not fit"),
   },
   {
