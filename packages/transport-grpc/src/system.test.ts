@@ -33,6 +33,16 @@ test("the clock keeps running when the host program installs fake timers", async
   expect(systemClock.now() - startedAtMs).toBeGreaterThanOrEqual(delayMs);
 });
 
+test("a past deadline runs its task and a distant one does not, without a process warning", async () => {
+  const warn = vi.spyOn(process, "emitWarning");
+  const distant = vi.fn();
+  const cancel = systemClock.after(2 ** 40, distant);
+  await new Promise<void>((resolve) => systemClock.after(-5, resolve));
+  cancel();
+  expect([warn.mock.calls, distant.mock.calls]).toEqual([[], []]);
+  warn.mockRestore();
+});
+
 test("random numbers do not repeat when the pool is refilled", () => {
   const drawn = Array.from({ length: 2_000 }, () => systemRandom.uint32());
   // Among 2,000 32-bit numbers, one collision occurs once in 2,000 runs, and two practically never.

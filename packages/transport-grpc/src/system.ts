@@ -8,6 +8,11 @@ import type { Clock, Random } from "@quorate/replica";
 const { clearTimeout, setImmediate, setTimeout } = globalThis;
 const now = performance.now.bind(performance);
 
+/** Callers pass the time left until a deadline, which may be past or far away. Node.js warns outside this range. */
+function clamped(delayMs: number): number {
+  return Math.min(Math.max(0, delayMs), 2 ** 31 - 1);
+}
+
 /** The `Clock` port on the timers of Node.js. `now()` is `performance.now()`: monotonic milliseconds. */
 export const systemClock: Clock = {
   now,
@@ -16,10 +21,10 @@ export const systemClock: Clock = {
     const run = (): void => {
       // Timers count whole milliseconds from the event loop's cached time, so they can fire early.
       const earlyMs = dueAtMs - now();
-      if (earlyMs > 0) timer = setTimeout(run, Math.ceil(earlyMs));
+      if (earlyMs > 0) timer = setTimeout(run, clamped(Math.ceil(earlyMs)));
       else task();
     };
-    let timer = setTimeout(run, delayMs);
+    let timer = setTimeout(run, clamped(delayMs));
     return () => clearTimeout(timer);
   },
   wall: () => Date.now(),

@@ -1,7 +1,17 @@
+import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { consoleLine } from "./log.ts";
 
 const base = { level: 30, time: "2026-01-02T03:04:05.678Z", node: "n1" };
+
+it("logs a process warning as one JSON record", () => {
+  const script = `
+    import { createLogger, logProcessWarnings } from ${JSON.stringify(new URL("log.ts", import.meta.url).href)};
+    logProcessWarnings(createLogger("n1", "info", "json"));
+    setTimeout(() => {}, -1);`;
+  const { stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", script], { encoding: "utf8" });
+  expect(JSON.parse(stderr)).toMatchObject({ level: 40, msg: expect.stringMatching(/^TimeoutNegativeWarning: /) });
+});
 
 describe("a log line for people", () => {
   it("has time, level, node, message and the facts", () => {

@@ -31,6 +31,14 @@ function openStderr(onLost: (lines: number) => void): LogWriter {
   return lines;
 }
 
+/** Replaces the listener with which Node.js prints warnings as plain text, which would corrupt a JSON log. */
+export function logProcessWarnings(log: ProcessLogger): void {
+  // With --no-warnings there is no listener.
+  if (process.listenerCount("warning") === 0) return;
+  process.removeAllListeners("warning");
+  process.on("warning", (warning) => log.warn({ err: warning }, `${warning.name}: ${warning.message}`));
+}
+
 /** Resolves when the log is flushed, or cannot be. */
 export async function logSettled(): Promise<void> {
   await stderr?.settle();

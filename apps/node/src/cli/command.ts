@@ -1,4 +1,5 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
+import { formatDurationMs } from "@quorate/services/values";
 import { Command, InvalidArgumentError } from "commander";
 import { durationArgument, endpointsArgument, type WriteOut, writeOutArgument } from "./arguments.ts";
 import { InvalidInput, reportFailure } from "./failure.ts";
@@ -11,16 +12,16 @@ import { tokenFor, tokenOptions } from "./token.ts";
 export interface CommandKind {
   readonly effect: "read" | "write";
   readonly timeoutMs: number;
-  /** The timeout for finding a node that accepts the request. */
-  readonly connectTimeoutMs: number;
+  /** A shorter default for finding a node that accepts the request. An explicit timeout replaces both. */
+  readonly connectTimeoutMs?: number;
   /** The command that shows the state of the affected machine, for hints. */
   readonly stateCommand?: string;
 }
 
 /** Read-only commands. */
-export const READ: CommandKind = { effect: "read", timeoutMs: 5_000, connectTimeoutMs: Number.POSITIVE_INFINITY };
+export const READ: CommandKind = { effect: "read", timeoutMs: 5_000 };
 /** Commands that write one key or instance. */
-export const WRITE: CommandKind = { effect: "write", timeoutMs: 5_000, connectTimeoutMs: Number.POSITIVE_INFINITY };
+export const WRITE: CommandKind = { effect: "write", timeoutMs: 5_000 };
 /** Membership changes copy data and need a long timeout, but an unreachable cluster should still fail quickly. */
 export const CHANGE: CommandKind = { effect: "write", timeoutMs: 60_000, connectTimeoutMs: 5_000 };
 
@@ -43,6 +44,9 @@ export interface Session extends Common {
   readonly token: string | undefined;
   readonly shell: Shell;
 }
+
+/** The longest timeout that the client accepts for a request. Only the wait for a lock can be longer. */
+const REQUEST_MS_MAX = 24 * 60 * 60 * 1000;
 
 const DEFAULT_ENDPOINT = "http://127.0.0.1:4270";
 /** The default endpoint if a TLS option is set. */
@@ -88,13 +92,14 @@ export function common(command: Command, shell: Shell, kind: CommandKind): Commo
       ],
     discovery:
       !hasNoDiscovery(command) && (fromEnvironment(command, shell, "QUORATE_DISCOVERY", booleanArgument) ?? true),
-    timeoutMs:
-      flag<number>(command, "timeout") ??
-      fromEnvironment(command, shell, "QUORATE_TIMEOUT", durationArgument) ??
-      kind.timeoutMs,
+    timeoutMs: explicitTimeout(command, shell) ?? kind.timeoutMs,
     tls,
     writeOut: flag<WriteOut>(command, "writeOut"),
   };
+}
+
+function explicitTimeout(command: Command, shell: Shell): number | undefined {
+  return flag<number>(command, "timeout") ?? fromEnvironment(command, shell, "QUORATE_TIMEOUT", durationArgument);
 }
 
 function tlsFor(command: Command, shell: Shell): TlsOptions | undefined {
@@ -124,14 +129,18 @@ export async function run(
   act: (session: Session) => Promise<void>,
 ): Promise<void> {
   const options = common(command, shell, kind);
+  if (options.timeoutMs > REQUEST_MS_MAX && Number.isFinite(kind.timeoutMs)) {
+    usageError(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
+  }
+  const connectMs = explicitTimeout(command, shell) ?? kind.connectTimeoutMs ?? kind.timeoutMs;
   let client: Client | undefined;
   try {
     checkEncoding(shell.argv);
-    const { endpoints, timeoutMs, tls } = options;
+    const { endpoints, tls } = options;
     const token = await tokenFor((name) => flag(command, name), shell);
     client = await connected(shell, {
       endpoints,
-      timeoutMs: Math.min(timeoutMs, kind.connectTimeoutMs),
+      timeoutMs: Math.min(connectMs, REQUEST_MS_MAX),
       ...(options.discovery ? {} : { discovery: false }),
       ...(tls === undefined ? {} : { tls }),
       ...(token === undefined ? {} : { token }),

@@ -82,16 +82,16 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   MEMBER_EXISTS: "choose another name, or use `quorate member replace`",
   MEMBER_NOT_FOUND: "run `quorate member list` to see the member names",
   MEMBER_UNREACHABLE:
-    "start the new node with --standby before adding it, and check that the members can reach its URL",
+    "start the named node and check that the members can reach its URL; a new node needs --standby and an empty --data-dir",
   UNIMPLEMENTED: "this node runs an older release; upgrade it, or use another endpoint",
   MEMBER_OUTDATED: "upgrade the named nodes to the release that the others run, then retry",
   LAST_MEMBER: "a cluster must have at least one member; add another one first",
-  UNSAFE_RECONFIG: "first restart, remove or replace the members that are down; see `quorate endpoint health`",
+  UNSAFE_RECONFIG: "first restart, remove or replace the members that are down; `quorate doctor` lists them",
   RANGE_CHANGED: "retry when the keys change less often, or omit --snapshot",
   RECONFIG_IN_PROGRESS:
     "wait for the current membership change (`quorate reconfig status`) or abort it (`quorate reconfig abort`)",
   RECONFIG_ABORTED: "find out why the named member did not respond, then retry",
-  NO_QUORUM: "restore a majority of the members; `quorate endpoint health` shows which are down",
+  NO_QUORUM: "restore a majority of the members; `quorate doctor` shows which are down, and how to recover",
   NOT_READY: "wait until the node is ready, or use another endpoint",
   DRAINING: "the node is shutting down; use another endpoint",
   OVERLOADED: "retry later, with fewer concurrent requests",
@@ -102,6 +102,12 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
     "replace a member that lost its data with `quorate member replace NAME NAME --peer-urls URL`",
   CORRUPT: "replace the corrupt member with `quorate member replace OLD NEW --peer-urls URL`",
 };
+
+/** The next step after a backup that the members could not take. */
+export const backupAdvice: string =
+  "a backup needs a majority of the members, counting a witness, and no membership change in progress; " +
+  "check with `quorate doctor`, then retry. If the majority is permanently lost, `quorate export FILE` saves the keys " +
+  "while a voter still serves, and `quorate rescue DIR --unsafe --out FILE` saves all data of a stopped node";
 
 /** Appears in a node's message for an automatic abort, but not for one requested by a user or another coordinator. */
 const AUTOMATIC_ABORT = "aborted because";
@@ -190,6 +196,12 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
   }
   if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(attempt.command)) {
     return "run `quorate upgrade` once every member runs the latest release";
+  }
+  if (attempt.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
+    return backupAdvice;
+  }
+  if (reason === "MEMBER_UNREACHABLE" && attempt.command === "upgrade") {
+    return "an upgrade needs every member; `quorate doctor` shows which are down, and how to recover";
   }
   if (reason === "REJECTED_BY_TRANSITION") {
     return `the state machine rejected the transition and is unchanged; \`quorate ${attempt.stateCommand ?? "state MACHINE ID"}\` shows its state`;

@@ -3,7 +3,7 @@ import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { tokenFor } from "./token.ts";
-import { type ProcessLogger, createLogger, logSettled } from "../base/log.ts";
+import { type ProcessLogger, createLogger, logProcessWarnings, logSettled } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import type { Parts } from "../start/compose.ts";
@@ -87,8 +87,9 @@ export async function start(commandLine: CommandLine, environment: Environment):
   }
 }
 
-/** Exits the process after an uncaught error, unless the error affects only one request. */
+/** Logs process warnings, and exits the process after an uncaught error, unless the error affects only one request. */
 export function handleUncaughtErrors(log: ProcessLogger): void {
+  logProcessWarnings(log);
   process.on("uncaughtException", (error) => {
     if (!affectsOneRequest(error)) exitOnError(error, log);
     log.error({ err: error }, "failed to send a response; the node keeps running");

@@ -95,6 +95,31 @@ describe("what is said of a cluster", () => {
     expect(quorum?.todo).toContain("quorate rescue");
   });
 
+  it("advises a replacement only while the other members can decide one", () => {
+    const todos = (...given: Parameters<typeof surveyOf>) =>
+      clusterFindings(surveyOf(...given))
+        .map(({ todo }) => todo)
+        .join("\n");
+    expect(todos([report("n1"), report("n2")], { n3: "DEADLINE" })).toContain("`quorate member replace n3 NEW");
+    expect(todos([report("n1"), report("n2")], { n3: "NOT_READY" })).toContain(
+      "`quorate member replace n3 n3 --peer-urls http://10.0.0.3:4270`",
+    );
+    expect(todos([report("n1"), report("n2", { room: "low" })], { n3: "DEADLINE" })).toMatch(
+      /free up disk space on n2, then .*member replace n3/,
+    );
+    const roles = ["voter", "suspended", "witness"] as const;
+    for (const members of [three, three.map((each, index) => ({ ...each, role: roles[index]! }))]) {
+      const alone = todos([report("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
+      expect(alone).not.toContain("member replace");
+      expect(alone).toMatch(/quorate rescue .* data directories of n1,/);
+    }
+  });
+
+  it("tells a development build from the release before it, and from the one that it leads to", () => {
+    const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) => report(`n${index + 1}`, {}, { version }));
+    expect(problems(surveyOf(versions))).toEqual(["note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0"]);
+  });
+
   it("tells a member that only this command does not reach from a dead one, and one of an older release", () => {
     const alive = ["n1", "n2"].map((name) => report(name));
     expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([

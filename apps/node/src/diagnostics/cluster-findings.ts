@@ -1,7 +1,8 @@
 import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/client";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
-import { autopilotFindings, isVoter, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
+import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
+import { type Condition, canReconfigure, isVoter, memberAdvice } from "./recovery-advice.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
@@ -38,14 +39,16 @@ export function clusterFindings(survey: ClusterReport, here?: string): readonly 
   const own = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
   const alive = aliveIn(survey, own);
   const { newest, standbys = [], autopilot } = survey;
+  const full = new Set(own.filter(({ room }) => room !== "ample").map(({ storeId }) => storeId));
+  const condition = { members: newest.members, alive, full };
   // The clock of a standby does not vote (R24), but it will after a promotion.
   const otherClocks = [
     ...own.filter(isStandby),
     ...(here === undefined ? [] : [{ member: here, aheadMs: 0, unsureMs: 0 }]),
   ];
   const all = [
-    ...memberFindings(survey, own, alive),
-    ...quorumFindings(newest, alive),
+    ...memberFindings(survey, own, condition),
+    ...quorumFindings(newest, alive, full),
     ...zoneFindings(newest.joint ? newest.joining : newest.members),
     ...standbyFindings(standbys, alive),
     ...(autopilot === undefined
@@ -53,7 +56,7 @@ export function clusterFindings(survey: ClusterReport, here?: string): readonly 
       : autopilot instanceof Error
         ? [unknownAutopilot(autopilot)]
         : autopilotFindings(autopilot)),
-    ...changeFindings(newest, own, alive),
+    ...changeFindings(newest, own, condition),
     ...clockFindings(
       own.filter((report) => !isStandby(report)),
       otherClocks,
@@ -92,7 +95,7 @@ function aliveIn({ newest, silent }: Survey<NodeReport>, own: readonly NodeRepor
 function memberFindings(
   { newest, answers, silent, standbys = [] }: ClusterReport,
   own: readonly NodeReport[],
-  alive: ReadonlySet<string>,
+  condition: Condition,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
   const members = everyone(newest);
@@ -105,8 +108,12 @@ function memberFindings(
       other !== undefined
         ? `a different store responds at ${peerUrl}`
         : (error?.message ?? `${peerUrl} was not contacted`);
-    if (!alive.has(storeId)) {
-      findings.must("members", `${name} did not respond: ${why}`, recoveryAdvice(member, newest.members));
+    if (!condition.alive.has(storeId)) {
+      // A member that is being added cannot be replaced.
+      const todo = newest.members.includes(member)
+        ? memberAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
+        : "restart it, or wait until the membership change is aborted";
+      findings.must("members", `${name} did not respond: ${why}`, todo);
     } else if (error?.reason === "UNIMPLEMENTED") {
       findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
@@ -126,25 +133,16 @@ function memberFindings(
   return findings.all;
 }
 
-function recoveryAdvice({ name, role }: Member, members: readonly Member[]): string {
-  const isSoleCopy = role === "voter" && members.some((member) => member.role === "suspended");
-  if (isSoleCopy) return "restart it; it has the only current copy of the data, so it cannot be replaced";
-  const start = role === "witness" ? "start a new node with --role witness and " : "";
-  return `restart it; if its host or disk is lost, ${start}run \`quorate member replace ${name} NEW --peer-urls URL\``;
-}
-
-function changeFindings(
-  newest: NodeReport,
-  own: readonly NodeReport[],
-  alive: ReadonlySet<string>,
-): readonly Finding[] {
+function changeFindings(newest: NodeReport, own: readonly NodeReport[], condition: Condition): readonly Finding[] {
   const findings = new Findings("cluster");
   const { joint, epoch, members, joining } = newest;
   if (joint) {
     const to = joining.map(({ name }) => name).join(", ");
-    const missing = everyone(newest).filter(({ storeId }) => !alive.has(storeId));
+    const missing = everyone(newest).filter(({ storeId }) => !condition.alive.has(storeId));
     const found = `the membership is changing from ${members.map(({ name }) => name).join(", ")} to ${to}`;
-    const look = "check `quorate reconfig status`, or roll back with `quorate reconfig abort`";
+    const look = canReconfigure(condition)
+      ? "check `quorate reconfig status`, or roll back with `quorate reconfig abort`"
+      : "restart the members that are down; without them the change can neither finish nor be aborted";
     if (missing.length === 0) findings.note("change", found, look);
     else findings.must("change", `${found}, and ${missing.map(({ name }) => name).join(", ")} did not respond`, look);
   } else findings.ok("change", `no membership change is in progress, epoch ${epoch}`);
@@ -220,7 +218,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     findings.must(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
-      "start any stopped members so that a majority is running, and check the network between them",
+      "restart the members that are down, and check the network between the nodes",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
   if (!isStandby(report)) reachFindings(findings, report, everyone(newest), own);
@@ -248,11 +246,14 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     findings.note(
       "deleted keys",
       `${waiting} tombstones cannot be garbage-collected without a response from ${blockedBy.join(", ")}`,
-      "restart or remove the unresponsive members",
+      "recover the members that are down",
     );
   }
-  if (room !== "ample")
-    findings.must("space", "the disk is full, so the node rejects new data", "delete keys or free up disk space");
+  if (room !== "ample") {
+    // Deletes reach only voters.
+    const todo = isVoter(status) ? "delete keys or free up disk space" : "free up disk space";
+    findings.must("space", "the disk is full, so the node rejects new data", todo);
+  }
   if (status.insecure)
     findings.note(
       "encryption",

@@ -14,7 +14,7 @@ import {
   sameBallot,
   zeroBallot,
 } from "@quorate/synod";
-import { isVoter } from "./layout-findings.ts";
+import { isVoter } from "./recovery-advice.ts";
 
 /** A member with its response, or with the reason why it gave none. */
 export interface MemberResponse {

@@ -44,6 +44,27 @@ describe("the quorum findings", () => {
     expect(lines(quorum(degraded, "bw"))).toEqual([expect.stringMatching(/^must quorum: the only voter, a, /)]);
   });
 
+  it("name export and rescue for a sole voter that is alone, and a backup if only the witness is left", () => {
+    for (const members of [degraded, [a, w]]) {
+      expect(quorum(members, "a")).toMatchObject([
+        { urgency: "must", todo: expect.stringMatching(/quorate export .*quorate rescue /) },
+      ]);
+      const [{ todo } = expect.unreachable()] = quorum(members, "w");
+      expect(todo).toContain("restore a backup");
+      expect(todo).not.toContain("rescue");
+    }
+  });
+
+  it("do not count a member with a full disk", () => {
+    const view = { clusterId: "c", epoch: 3, storeId: "a", joint: false, members: [a, b, w], joining: [] };
+    expect(lines(quorumFindings(view, new Set("abw"), new Set("w")))).toEqual([
+      "ok spare: 3 of 3 members responded, 1 with a full disk; a quorum is 2, so the cluster tolerates 0 more failures",
+    ]);
+    expect(quorumFindings(view, new Set("aw"), new Set("w"))).toMatchObject([
+      { urgency: "must", todo: "free up disk space on w" },
+    ]);
+  });
+
   it("do not count the witness during a membership change", () => {
     expect(lines(quorum([a, b, w], "acw", [a, b, member("c")]))).toContain(
       "must quorum: 1 of 2 voters responded, but a quorum is 2: reads and writes fail",

@@ -1,31 +1,28 @@
 import type { AutopilotStatus, Member } from "@quorate/client";
 import { majority } from "@quorate/synod";
 import { type Finding, Findings } from "./finding.ts";
+import { type Condition, canReconfigure, disasterAdvice, isVoter, namesOf } from "./recovery-advice.ts";
 import type { ConfigurationView } from "./survey.ts";
-
-/** Whether a member votes on data. Releases up to 0.2.0 have only voters, and report no role. */
-export function isVoter({ role = "voter" }: Pick<Member, "role">): boolean {
-  return role === "voter";
-}
 
 /** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
 export function quorumFindings(
   { members, joining, joint }: ConfigurationView,
   alive: ReadonlySet<string>,
+  full: ReadonlySet<string> = new Set(),
 ): readonly Finding[] {
   const findings = new Findings("cluster");
+  const condition = { members, alive, full };
   const voters = members.filter(isVoter);
-  const suspended = members.find(({ role }) => role === "suspended");
   const [survivor] = voters;
-  if (suspended !== undefined && survivor !== undefined) {
-    suspensionFindings(findings, survivor, suspended, alive);
+  if (survivor !== undefined && voters.length === 1 && members.length > 1) {
+    soleVoterFindings(findings, survivor, condition);
   } else if (!joint && voters.length === 2 && members.length === 3) {
     // Any two of the three can serve: both voters, or one voter that fails over with the witness (W2).
-    majorityFindings(findings, members, alive, { noun: "member", suffix: "" });
-  } else majorityFindings(findings, voters, alive, { noun: nounFor(members), suffix: "" });
+    majorityFindings(findings, members, condition, { noun: "member", suffix: "" });
+  } else majorityFindings(findings, voters, condition, { noun: nounFor(members), suffix: "" });
   if (joint) {
     const suffix = " of the new configuration";
-    majorityFindings(findings, joining.filter(isVoter), alive, { noun: nounFor(joining), suffix });
+    majorityFindings(findings, joining.filter(isVoter), condition, { noun: nounFor(joining), suffix });
   }
   return findings.all;
 }
@@ -37,22 +34,29 @@ function nounFor(members: readonly Member[]): "member" | "voter" {
 function majorityFindings(
   findings: Findings,
   members: readonly Member[],
-  alive: ReadonlySet<string>,
+  condition: Condition,
   { noun, suffix }: { readonly noun: "member" | "voter"; readonly suffix: string },
 ): void {
   const count = members.length;
   const needed = majority(count);
-  const answering = members.filter(({ storeId }) => alive.has(storeId)).length;
-  const said = `${answering} of ${counted(count, noun)}${suffix} responded`;
-  if (answering < needed) {
-    findings.must(
-      "quorum",
-      `${said}, but a quorum is ${needed}: reads and writes fail`,
-      "restart the other members; if their data is permanently lost, see `quorate rescue --help`",
-    );
+  const answering = members.filter(({ storeId }) => condition.alive.has(storeId));
+  const full = answering.filter(({ storeId }) => condition.full.has(storeId));
+  const spare = answering.length - full.length - needed;
+  const said = `${answering.length} of ${counted(count, noun)}${suffix} responded`;
+  const butFull = full.length === 0 ? "" : `, ${full.length} with a full disk`;
+  if (answering.length < needed) {
+    const down = members.filter((member) => !answering.includes(member));
+    // Only a membership change can lack a quorum while the current members could still decide one.
+    const todo = canReconfigure(condition)
+      ? `restart ${namesOf(down)}, or roll back with \`quorate reconfig abort\``
+      : disasterAdvice(condition);
+    findings.must("quorum", `${said}, but a quorum is ${needed}: reads and writes fail`, todo);
+  } else if (spare < 0) {
+    const found = `${said}${butFull}, but a quorum is ${needed}: writes fail`;
+    findings.must("quorum", found, `free up disk space on ${namesOf(full)}`);
   } else if (needed < count) {
-    const tolerated = counted(answering - needed, "more failure");
-    findings.ok("spare", `${said}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
+    const tolerated = counted(spare, "more failure");
+    findings.ok("spare", `${said}${butFull}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
   } else {
     const withWitness =
       count === 1 ? "add a second voter with `quorate member add`" : "let the membership change finish";
@@ -64,24 +68,33 @@ function majorityFindings(
   }
 }
 
-/** After a failover, only the survivor has the current data (W3). */
-function suspensionFindings(findings: Findings, survivor: Member, suspended: Member, alive: ReadonlySet<string>): void {
-  if (!alive.has(survivor.storeId)) {
+/** One voter has the current data (W3). It serves alone, but needs another member to change the configuration. */
+function soleVoterFindings(findings: Findings, voter: Member, condition: Condition): void {
+  const { members, alive, full } = condition;
+  const suspended = members.find(({ role }) => role === "suspended");
+  if (!alive.has(voter.storeId)) {
+    const stale = suspended === undefined ? "" : `, and the data of ${suspended.name} is stale`;
+    const found = `the only voter, ${voter.name}, did not respond${stale}: reads and writes fail`;
+    findings.must("quorum", found, disasterAdvice(condition));
+  } else if (!canReconfigure(condition)) {
     findings.must(
       "quorum",
-      `the only voter, ${survivor.name}, did not respond, and the data of ${suspended.name} is stale: reads and writes fail`,
-      `restart ${survivor.name}; if its data is permanently lost, see \`quorate rescue --help\``,
+      `only ${voter.name} responded: membership changes and backups fail, and it will not serve again after a restart`,
+      `while ${voter.name} serves, save its keys with \`quorate export FILE\`; ${disasterAdvice(condition)}`,
     );
-    return;
+  } else if (suspended === undefined) {
+    majorityFindings(findings, [voter], condition, { noun: "voter", suffix: "" });
+  } else {
+    const { name, storeId } = suspended;
+    const returns = full.has(storeId)
+      ? `${name} returns once its disk has free space`
+      : `${name} returns automatically; if \`quorate reconfig status\` shows no progress, check its disk and network`;
+    findings.must(
+      "suspended",
+      `${name} is suspended: ${voter.name} has the only current copy of the data, so the cluster tolerates 0 more failures`,
+      `do not stop ${voter.name}; ${alive.has(storeId) ? returns : `restart ${name} or replace it`}`,
+    );
   }
-  const next = alive.has(suspended.storeId)
-    ? `${suspended.name} returns automatically; if \`quorate reconfig status\` shows no progress, check its disk and network`
-    : `restart ${suspended.name} or replace it`;
-  findings.must(
-    "suspended",
-    `${suspended.name} is suspended: ${survivor.name} has the only current copy of the data, so the cluster tolerates 0 more failures`,
-    `do not stop ${survivor.name}; ${next}`,
-  );
 }
 
 /** Checks whether the cluster survives the loss of any one zone. Reports nothing if no member has a zone. */
@@ -155,8 +168,4 @@ export function autopilotFindings({ state, reason, explanation, nodes, history }
 
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-function namesOf(members: readonly Member[]): string {
-  return members.map(({ name }) => name).join(", ");
 }

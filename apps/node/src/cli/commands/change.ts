@@ -1,6 +1,10 @@
 import type { ChangeOptions, Progress } from "@quorate/client";
 import type { Command } from "commander";
+import type { ExitCode } from "../../base/exit-code.ts";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { epochArgument } from "../arguments.ts";
+import { exitCodeOfSignal } from "../execute.ts";
+import { CommandError } from "../failure.ts";
 import { writeRows } from "../output.ts";
 import { type PhaseDescriptions, progressLine } from "../progress.ts";
 import type { Shell } from "../shell.ts";
@@ -53,7 +57,9 @@ export async function runChange(
   await run(command, shell, CHANGE, change.subject, async (session) => {
     const line = progressLine(shell.stderr, shell.now, change.phases);
     const phases = new Set<string>();
+    const signal = shell.interruption();
     const options: ChangeOptions = {
+      signal,
       timeoutMs: session.timeoutMs,
       onProgress: (progress: Progress) => {
         phases.add(progress.phase);
@@ -63,10 +69,29 @@ export async function runChange(
       ...(flags.dryRun === undefined ? {} : { dryRun: true }),
       ...(flags.allowDegraded === undefined ? {} : { allowDegraded: true }),
     };
-    const last = await act(session, options).finally(() => line.finish());
+    const last = await act(session, options)
+      .catch((error: unknown) => {
+        throw signal.aborted && isQuorateError(error)
+          ? interrupted(signal, flags.dryRun ? "not-applied" : error.outcome)
+          : error;
+      })
+      .finally(() => line.finish());
     const done = typeof change.done === "string" ? change.done : change.done(last, phases);
     writeResult(session, flags.dryRun === true, done, last);
   });
+}
+
+/** Cancelling the call ends only its progress reports. */
+function interrupted(signal: AbortSignal, outcome: string): CommandError {
+  const [message, next] =
+    outcome === "not-applied"
+      ? ["interrupted; nothing was changed", "run it again"]
+      : [
+          "interrupted, but the change continues in the cluster",
+          "follow it with `quorate reconfig status`, or stop a membership change with `quorate reconfig abort`",
+        ];
+  const exitCode = exitCodeOfSignal(signal.reason) as ExitCode;
+  return new CommandError(message, { exitCode, reason: "CANCELLED", outcome, next, metadata: {} });
 }
 
 function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: Progress): void {

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import type { Lock } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { durationArgument } from "../arguments.ts";
@@ -89,6 +90,9 @@ export function electCommand(shell: Shell): Command {
     });
 }
 
+/** The release must not inherit a long --timeout: if it fails, the lease expires. */
+const releaseMs = 5_000;
+
 /** Waits for a lock, uses it and releases it. If a signal ends the wait, the exit code is 128 plus the signal number. */
 async function withLock(
   shell: Shell,
@@ -104,7 +108,7 @@ async function withLock(
   try {
     await use(lock);
   } finally {
-    await lock.release().catch(() => undefined);
+    await Promise.race([lock.release().catch(() => undefined), once(AbortSignal.timeout(releaseMs), "abort")]);
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { quorate } from "../fake-cluster.test-support.ts";
+import { failure, quorate } from "../fake-cluster.test-support.ts";
 
 const node = (name: string, role: string, zone?: string) => ({
   name,
@@ -57,6 +57,42 @@ describe("member list", () => {
       failuresTolerated: 0,
     });
     expect(stderr).toBe("");
+  });
+});
+
+describe("member promote", () => {
+  it("adds the standby at its registered URL", async () => {
+    const answers = { members: degraded, addMember: done };
+    const { code, stdout, calls } = await quorate(["member", "promote", "s1", "--expected-epoch", "4"], { answers });
+    expect([code, stdout]).toEqual([0, "standby s1 promoted, epoch 5\n"]);
+    expect(calls.at(-1)).toMatchObject({ method: "addMember", args: ["s1", "http://s1:1", { expectedEpoch: 4 }] });
+  });
+
+  it.each([
+    ["n1", /already a member \[MEMBER_EXISTS/],
+    ["n2", /`quorate member replace n2 n2 --peer-urls http:\/\/n2:1`/],
+    ["s9", /not registered \[MEMBER_NOT_FOUND/],
+  ])("rejects %s", async (name, message) => {
+    const members = { ...degraded, standbys: [node("n2", "standby")] };
+    const { code, stderr, calls } = await quorate(["member", "promote", name], { answers: { members } });
+    expect([code, stderr, calls.length]).toEqual([4, expect.stringMatching(message), 1]);
+  });
+});
+
+describe("Ctrl-C during a membership change", () => {
+  it.each([
+    ["unknown", /the change continues in the cluster[^]*`quorate reconfig abort`/],
+    ["not-applied", /nothing was changed/],
+  ] as const)("says what became of a change whose outcome is %s", async (outcome, message) => {
+    const interruption = new AbortController();
+    const removeMember = (_: string, { signal }: { readonly signal: AbortSignal }) =>
+      new Promise((_, reject) => {
+        signal.addEventListener("abort", () => reject(failure("CANCELLED", outcome, 1)));
+        interruption.abort("SIGINT");
+      });
+    const given = { answers: { removeMember }, interruption: interruption.signal };
+    const stderr = expect.stringMatching(message);
+    expect(await quorate(["member", "remove", "n2"], given)).toMatchObject({ code: 130, stdout: "", stderr });
   });
 });
 

@@ -1,4 +1,7 @@
+import type { Member, Members } from "@quorate/client";
 import { type Command, Option } from "commander";
+import { ExitCode } from "../../base/exit-code.ts";
+import { CommandError } from "../failure.ts";
 import { urlArgument } from "../arguments.ts";
 import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
 import { dataByStore, dataOf, describeTolerance, hasPlacement, memberRows, memberTable } from "./members.ts";
@@ -11,9 +14,9 @@ interface PeerUrlFlags extends ChangeFlags {
   readonly role?: "voter" | "witness";
 }
 
-/** `quorate member list|add|remove|replace`. */
+/** `quorate member list|add|promote|remove|replace`. */
 export function memberCommand(shell: Shell): Command {
-  const command = defineCommand("member", "list, add, remove or replace cluster members", [
+  const command = defineCommand("member", "list, add, promote, remove or replace cluster members", [
     "member list",
     "member add n4 --peer-urls http://127.0.0.1:4274",
     "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
@@ -21,6 +24,7 @@ export function memberCommand(shell: Shell): Command {
   return command
     .addCommand(listCommand(shell))
     .addCommand(addCommand(shell))
+    .addCommand(promoteCommand(shell))
     .addCommand(removeCommand(shell))
     .addCommand(replaceCommand(shell));
 }
@@ -71,6 +75,40 @@ function addCommand(shell: Shell): Command {
     await runChange(command, shell, flags, change, ({ client }, options) =>
       client.addMember(name, flags.peerUrls, { ...options, ...roleOption(flags) }),
     );
+  });
+}
+
+function promoteCommand(shell: Shell): Command {
+  const command = defineCommand("promote", "make a registered standby a voter", [
+    "member promote s1",
+    "member promote s1 --dry-run",
+  ]);
+  return withChangeFlags(command.argument("<name>", "the name of the standby, as `member list` shows it")).action(
+    async (name: string, flags: ChangeFlags) => {
+      const change = { subject: `standby "${name}"`, done: `standby ${name} promoted` };
+      await runChange(command, shell, flags, change, async ({ client }, options) => {
+        const { peerUrl } = standbyNamed(name, await client.members({ signal: options.signal }));
+        return await client.addMember(name, peerUrl, options);
+      });
+    },
+  );
+}
+
+function standbyNamed(name: string, { members, standbys = [] }: Members): Member {
+  const [member, standby] = [members, standbys].map((nodes) => nodes.find((node) => node.name === name));
+  const details = { exitCode: ExitCode.preconditionFailed, outcome: "not-applied", metadata: {} };
+  if (member !== undefined) {
+    const next =
+      standby === undefined
+        ? "`quorate member list` shows the standbys"
+        : `to promote the standby of that name in its place, run \`quorate member replace ${name} ${name} --peer-urls ${standby.peerUrl}\``;
+    throw new CommandError(`${name} is already a member`, { ...details, reason: "MEMBER_EXISTS", next });
+  }
+  if (standby !== undefined) return standby;
+  throw new CommandError(`standby "${name}" is not registered`, {
+    ...details,
+    reason: "MEMBER_NOT_FOUND",
+    next: `\`quorate member list\` shows the standbys; add a node that runs with --standby with \`quorate member add ${name} --peer-urls URL\``,
   });
 }
 

@@ -1,4 +1,5 @@
-import type { Backup } from "@quorate/client";
+import type { Backup, Client } from "@quorate/client";
+import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
 import { passphraseIn } from "../../../backup/files.ts";
 import type { About, Totals } from "../../../backup/format/about.ts";
@@ -7,6 +8,9 @@ import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
 import { type CommandKind, run, defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
+import { ExitCode } from "../../../base/exit-code.ts";
+import { CommandError, backupAdvice } from "../../failure.ts";
+import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { countLine } from "../../count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
@@ -17,7 +21,10 @@ interface SaveFlags extends Passphrase, OutputFlags {
 }
 
 /** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
-const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000, connectTimeoutMs: 5_000 };
+const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000 };
+
+/** Lets the client report its own, more specific error first. */
+const graceMs = 100;
 
 /** `quorate backup save FILE [--since FILE]`. */
 export function saveCommand(shell: Shell): Command {
@@ -39,13 +46,33 @@ export function saveCommand(shell: Shell): Command {
       const output = await checkOutput(shell, file, flags);
       const line = countLine(shell, "saved");
       const described = await writeTo(shell, output, flags, async (target) => {
-        const backup = await client.backup({ timeoutMs });
+        const backup = await begin(client, timeoutMs);
         const onProgress = (count: number): void => line.show(count, backup.registers);
         return await write(backup, { target, passphrase, since: flags.since, onProgress });
       }).finally(() => line.finish());
       writeBackup(output === "-" ? shell.stderr : shell.stdout, writeOut, file, described);
     });
   });
+}
+
+/** The client's timeout does not limit the wait for the snapshot once a node has accepted the request. */
+async function begin(client: Client, timeoutMs: number): Promise<Backup> {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), timeoutMs + graceMs).unref();
+  try {
+    return await client.backup({ timeoutMs, signal: late.signal });
+  } catch (error) {
+    if (!late.signal.aborted || !isQuorateError(error) || error.reason !== "CANCELLED") throw error;
+    throw new CommandError(`the members did not take a snapshot within ${formatDurationMs(timeoutMs)}`, {
+      exitCode: ExitCode.timedOut,
+      reason: "DEADLINE",
+      outcome: "not-applied",
+      next: backupAdvice,
+      metadata: {},
+    });
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 interface Writing {

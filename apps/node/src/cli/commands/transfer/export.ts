@@ -17,7 +17,7 @@ interface ExportFlags {
 }
 
 /** The timeout applies to each page, and is long enough for the failure of a node. */
-const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000, connectTimeoutMs: 10_000 };
+const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000 };
 
 /** Lines are written in batches of about this length. */
 const batchChars = 64 * 1024;

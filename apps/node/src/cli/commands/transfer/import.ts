@@ -8,7 +8,7 @@ import type { Counts, ImportResult } from "./importer.ts";
 import type { ImportFlags } from "./validate.ts";
 
 /** The timeout applies to each key, and is long enough for the failure of a node. */
-const IMPORT: CommandKind = { effect: "write", timeoutMs: 30_000, connectTimeoutMs: 10_000 };
+const IMPORT: CommandKind = { effect: "write", timeoutMs: 30_000 };
 
 const labels: Readonly<Record<keyof Counts, string>> = {
   written: "written",

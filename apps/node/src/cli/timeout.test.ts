@@ -1,0 +1,142 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, type Socket, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type CallOptions, connect } from "@quorate/client";
+import { Command } from "commander";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { commandName } from "./command.ts";
+import { backup } from "./commands/backup/save.test-support.ts";
+import { failure, quorate } from "./fake-cluster.test-support.ts";
+import { buildProgram } from "./program.ts";
+import { type Surroundings, createShell } from "./shell.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "quorate-timeout-"));
+const file = (name: string): string => join(directory, name);
+const url = "--peer-urls http://127.0.0.1:1";
+
+/** The arguments of every command that contacts a node. */
+const commands: Readonly<Record<string, string>> = {
+  "member list": "",
+  "member add": `n4 ${url}`,
+  "member promote": "s1",
+  "member remove": "n1",
+  "member replace": `n1 n4 ${url}`,
+  reconfig: "--members n1=http://127.0.0.1:1",
+  "reconfig status": "",
+  "reconfig abort": "",
+  "autopilot set": "--voters 3",
+  "autopilot status": "",
+  "autopilot pause": "",
+  "autopilot resume": "",
+  "autopilot disable": "",
+  upgrade: "",
+  get: "k",
+  put: "k v",
+  del: "k",
+  cas: "k r v",
+  watch: "k",
+  txn: file("txn.json"),
+  lock: "l",
+  elect: "e",
+  "lease grant": "10s",
+  "lease keep-alive": "id",
+  "lease revoke": "id",
+  "lease timetolive": "id",
+  "lease list": "",
+  execute: "m id t",
+  state: "m id",
+  "failures list": "",
+  "failures retry": "--all",
+  "failures discard": "--all",
+  "endpoint health": "",
+  "endpoint status": "",
+  explain: "k",
+  export: file("out.jsonl"),
+  import: file("in.jsonl"),
+  "backup save": file("out.backup"),
+  "backup put": `${file("in.backup")} 000000`,
+  doctor: "",
+  "auth enable": "",
+  "auth disable": "",
+  "auth status": "",
+  "user add": "u",
+  "user list": "",
+  "user show": "u",
+  "user delete": "u",
+  "user grant-role": "u r",
+  "user revoke-role": "u r",
+  "role add": "r",
+  "role delete": "r",
+  "role list": "",
+  "role show": "r",
+  "role grant": "r read k",
+  "role revoke": "r read k",
+  "token add": "u",
+  "token list": "",
+  "token revoke": "id",
+  whoami: "",
+};
+const offline = ["start", "dev", "backup inspect", "backup get", "rescue", "cert", "completion", "version"];
+
+const sockets: Socket[] = [];
+/** Accepts connections and never responds. */
+const hung = createServer((socket) => sockets.push(socket.on("error", () => undefined)));
+
+beforeAll(async () => {
+  await once(hung.listen(0, "127.0.0.1"), "listening");
+  writeFileSync(file("in.jsonl"), '{"key":"k","value":"v"}\n');
+  writeFileSync(file("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
+  await quorate(["backup", "save", file("in.backup")], { answers: { backup: backup(1) } });
+});
+
+afterAll(() => {
+  for (const socket of sockets) socket.destroy();
+  hung.close();
+  rmSync(directory, { recursive: true });
+});
+
+function argvOf(name: string, timeout: string): readonly string[] {
+  const endpoint = `http://127.0.0.1:${(hung.address() as AddressInfo).port}`;
+  return `${name} ${commands[name]} --timeout ${timeout} --endpoints ${endpoint}`.split(/ +/);
+}
+
+it("the table has every command", async () => {
+  const surroundings = { argv: [], env: {} } as unknown as Surroundings;
+  const program = await buildProgram(createShell(surroundings), surroundings, new Command("start"));
+  const leaves = (command: Command): string[] =>
+    command.commands.length === 0 ? [commandName(command)] : command.commands.flatMap(leaves);
+  expect(["reconfig", ...leaves(program)].toSorted()).toEqual([...Object.keys(commands), ...offline].toSorted());
+});
+
+describe.concurrent.each(Object.keys(commands))("%s", (name) => {
+  it("gives the client all of a long --timeout", async () => {
+    const connect = (): never => {
+      throw failure("UNREACHABLE", "not-applied", 14);
+    };
+    expect((await quorate(argvOf(name, "10m"), { connect })).connected).toMatchObject([{ timeoutMs: 600_000 }]);
+  });
+
+  it("gives up after a short --timeout if the node hangs", async () => {
+    const startedAt = performance.now();
+    const { stdout, stderr } = await quorate(argvOf(name, "100ms"), { connect });
+    expect(stdout + stderr).toMatch(/before the timeout|within \d+ ?ms/);
+    // Below the shortest default, with room for a busy machine.
+    expect(performance.now() - startedAt).toBeLessThan(4_900);
+  });
+});
+
+it("backup save stops waiting for a snapshot at its --timeout, and names the alternatives", async () => {
+  const backup = ({ signal }: CallOptions) =>
+    new Promise((_, reject) => signal?.addEventListener("abort", () => reject(failure("CANCELLED", "not-applied", 1))));
+  const { code, stderr } = await quorate(argvOf("backup save", "20ms"), { answers: { backup } });
+  expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
+});
+
+it("only a lock can wait for more than a day", async () => {
+  const stderr = expect.stringContaining("--timeout must be at most 24h");
+  expect(await quorate(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
+  const { calls } = await quorate(argvOf("lock", "48h"), { answers: { lock: failure("LOCKED", "not-applied", 9) } });
+  expect(calls).toMatchObject([{ args: ["l", { timeoutMs: 48 * 3_600_000 }] }]);
+});
