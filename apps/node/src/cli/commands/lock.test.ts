@@ -1,3 +1,4 @@
+import type { Client } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { failure, quorate } from "../fake-cluster.test-support.ts";
 
@@ -47,8 +48,12 @@ describe("lock", () => {
     expect((await quorate(["lock", "job", "--foreground"])).code).toBe(64);
   });
 
-  it.each([["me"], ["--ttl", "5s"]])("elect --listen rejects %s", async (...words) => {
-    expect((await quorate(["elect", "job", "--listen", ...words])).code).toBe(64);
+  it.each([["me"], ["--ttl", "5s"]])("elect --listen ignores %s with a warning", async (...words) => {
+    const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as Client;
+    expect(await quorate(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
+      code: 0,
+      stderr: "warning: a proposal and --ttl have no effect with --listen\n",
+    });
   });
 
   it("says that it was lost", async () => {

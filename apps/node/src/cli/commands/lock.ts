@@ -72,11 +72,13 @@ export function electCommand(shell: Shell): Command {
   return command
     .argument("<name>", "the election name, 1 to 512 bytes of UTF-8; the leader holds the lock of this name")
     .argument("[proposal]", "the value that observers see while this process leads, such as its address", "")
-    .addOption(new Option("--listen", "print the proposal of the current leader and of each new one").conflicts("ttl"))
+    .addOption(new Option("--listen", "print the proposal of the current leader and of each new one"))
     .addOption(ttlOption())
     .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
       const { ttl: ttlMs = ttlMsDefault, listen } = flags;
-      if (listen === true && proposal !== "") usageError(command, "--listen cannot be used with a proposal");
+      if (listen === true && (proposal !== "" || flags.ttl !== undefined)) {
+        shell.stderr.write("warning: a proposal and --ttl have no effect with --listen\n");
+      }
       await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;
         const stop = shell.interruption();
