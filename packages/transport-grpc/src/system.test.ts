@@ -35,7 +35,7 @@ test("the clock keeps running when the host program installs fake timers", async
 
 test("a past deadline runs its task and a distant one does not, without a process warning", async () => {
   const warn = vi.spyOn(process, "emitWarning");
-  const distant = vi.fn();
+  const distant = vi.fn<() => void>();
   const cancel = systemClock.after(2 ** 40, distant);
   await new Promise<void>((resolve) => systemClock.after(-5, resolve));
   cancel();

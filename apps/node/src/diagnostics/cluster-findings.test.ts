@@ -108,7 +108,7 @@ describe("what is said of a cluster", () => {
       /free up disk space on n2, then .*member replace n3/,
     );
     const roles = ["voter", "suspended", "witness"] as const;
-    for (const members of [three, three.map((each, index) => ({ ...each, role: roles[index] }))]) {
+    for (const members of [three, three.map((each, index) => ({ ...each, role: roles[index] ?? "voter" }))]) {
       const alone = todos([report("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
       expect(alone).not.toContain("member replace");
       expect(alone).toMatch(/quorate rescue .* data directories of n1,/);
