@@ -14,6 +14,8 @@ export interface Given {
   readonly answers?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: Iterable<Uint8Array>;
+  /** Collects each write to standard output. */
+  readonly writes?: Buffer[];
   readonly isTTY?: boolean;
   /** What is wrong with a program that was run. */
   readonly leases?: object;
@@ -42,7 +44,7 @@ async function* listed(answer: (...args: unknown[]) => Promise<unknown>, args: r
 
 /** Runs the command line against a fake client. */
 export async function quorate(argv: readonly string[], given: Given = {}): Promise<Result> {
-  const stdout: Buffer[] = [];
+  const stdout = given.writes ?? [];
   const stderr: Buffer[] = [];
   const calls: Call[] = [];
   const connected: Result["connected"][number][] = [];

@@ -79,6 +79,29 @@ describe("import formats", () => {
     expect(pairs(await read('{"key":"a","flags":0,"value":"MQ=="}'))).toEqual([["a", "1"]]);
   });
 
+  it("reads the entries of an etcd response however much whitespace precedes them", async () => {
+    const gap = " ".repeat(300);
+    expect(pairs(await read(`{"header":{"kvs":[1]},"kvs"${gap}:${gap}[{"key":"YQ=="}]}`))).toEqual([["a", ""]]);
+  });
+
+  it("reads base64 that is wrapped in lines", async () => {
+    expect(pairs(await read('{"key":"a","valueBase64":"YW\\nJj\\r\\nZA==\\n"}'))).toEqual([["a", "abcd"]]);
+  });
+
+  it("limits the values in each record, not in the input", async () => {
+    const entries = Array<string>(11_000).fill('{"key":"YQ==","value":"MQ=="}').join();
+    expect(await read(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);
+  });
+
+  it("rejects a response of etcd or Consul that is cut off anywhere", async () => {
+    for (const format of ["etcd", "consul"] as const) {
+      const whole = JSON.stringify(documents[format](Object.entries({ a: "1", b: "2" }))[0], null, 1);
+      for (let length = 1; length < whole.length; length++) {
+        await expect(read(whole.slice(0, length))).rejects.toThrow("the input ends inside");
+      }
+    }
+  });
+
   it("reads an array without flags only in an explicit format", async () => {
     const array = '[{"key":"a","value":"MQ=="}]';
     await expect(read(array)).rejects.toMatchObject({ next: expect.stringContaining("--format") });
@@ -112,6 +135,9 @@ describe("import formats", () => {
     [`{"header":{},"kvs":[${kv} ${kv}]}`, "line 1, entry 1", "invalid JSON"],
     [`{"header":{},"kvs":[${kv},,${kv}]}`, "line 1", '","'],
     [`{"header":{},"kvs":{"key":"YQ=="}}`, "line 1", "array"],
+    [`{"header":{},"\\u006bvs":[${kv}]}`, "line 1", "without escapes"],
+    [`${good}{"key":"b","valueBase64":"YQ\\r=="}`, "line 2", "base64"],
+    [`${good}{"key":[${"0,".repeat(10_000)}`, "line 2", "more than 10000 values"],
     ['[\n{"key":"a","flags":0},\n7]', "line 3, entry 2", "got number"],
   ])("rejects bad input with its position and without its values (%#)", async (input, position, fact) => {
     const error: unknown = await read(input).catch((thrown: unknown) => thrown);

@@ -62,7 +62,10 @@ export class EntryReader {
     const lossy = lossyPart(record.text);
     if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
     if (!isEnvelope) return entryReaders[format](fields, record);
-    if (!Array.isArray(fields["kvs"] ?? [])) throw wrongType(position, "kvs", "an array", fields["kvs"]);
+    const kvs = fields["kvs"] ?? [];
+    if (!Array.isArray(kvs)) throw wrongType(position, "kvs", "an array", kvs);
+    // The entries of an array that was recognized have been removed from it.
+    if (kvs.length > 0) throw new BadRecord(position, 'the name "kvs" must be written without escapes');
     this.isPartial = fields["more"] === true;
     return undefined;
   }
@@ -125,18 +128,29 @@ function base64(position: Position, name: string, text: unknown): Buffer {
   const bytes = Buffer.from(text, "base64");
   // Node.js skips invalid characters, so only a round trip detects them. The `base64` program wraps its lines.
   const canonical = bytes.toString("base64");
-  if (canonical === text || canonical === text.replaceAll(/\r?\n/g, "")) return bytes;
+  if (canonical === text || isWrapped(canonical, text)) return bytes;
   throw new BadRecord(position, `"${name}" must be standard base64 with padding`);
+}
+
+/** Whether `text` is `line` with line breaks. Removing them first would take memory for each one. */
+function isWrapped(line: string, text: string): boolean {
+  let matched = 0;
+  for (let at = 0; at < text.length; at++) {
+    if (text[at] === line[matched]) matched++;
+    else if (text[at] !== "\n" && !text.startsWith("\r\n", at)) return false;
+  }
+  return matched === line.length;
 }
 
 /** Reads a 64-bit integer from the source text, because `JSON.parse` rounds it. */
 function integer64({ text, position }: JsonRecord, name: string, value: unknown): bigint {
   if (value === undefined || value === null || value === 0) return 0n;
   const digits = typeof value === "number" ? new RegExp(`"${name}"\\s*:\\s*([^\\s,}]+)`).exec(text)?.[1] : value;
-  if (typeof digits === "string" && /^-?\d+$/.test(digits)) return BigInt(digits);
+  // Converting a longer number would take more than linear time.
+  if (typeof digits === "string" && /^-?\d{1,100}$/.test(digits)) return BigInt(digits);
   // Some JSON tools rewrite large integers with an exponent.
   if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
-  throw wrongType(position, name, "an integer", value);
+  throw wrongType(position, name, "a 64-bit integer", value);
 }
 
 function wrongType(position: Position, name: string, expected: string, value: unknown): BadRecord {

@@ -5,24 +5,32 @@ import { join } from "node:path";
 import { fileError } from "../../../backup/files.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
+import { isPipe } from "./pipe.ts";
 
 const chunkBytes = 64 * 1024;
+
+/** Matches bytes as Latin-1, in UTF-8 or in UTF-16 without its zeros. */
+const blank = /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\r\n]*$/;
+const blankBytesMax = 16;
 
 /** Input that can be read more than once: an import validates all of it before the first write. */
 export interface Input {
   /** The file name, or "standard input". */
   readonly name: string;
+  readonly isPiped: boolean;
+  /** Whether it has nothing but the byte order mark or line end that a shell may add to no output. */
+  readonly isBlank: boolean;
   chunks(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
 }
 
 /** Opens a file, or standard input for "-". A pipe is first copied to a temporary file. */
 export async function openInput(file: string, stdin: Shell["stdin"]): Promise<Input> {
-  if (file === "-") return await inputOf("standard input", await spool(stdin));
+  if (file === "-") return await inputOf("standard input", isPipe(stdin), await spool(stdin));
   try {
     const handle = await open(file);
-    const isFile = (await handle.stat()).isFile();
-    return await inputOf(file, isFile ? handle : await spool(handle.createReadStream()));
+    const stats = await handle.stat();
+    return await inputOf(file, stats.isFIFO(), stats.isFile() ? handle : await spool(handle.createReadStream()));
   } catch (error) {
     // `consul kv import` takes @FILE.
     if (file.startsWith("@") && (error as NodeJS.ErrnoException).code === "ENOENT") {
@@ -32,10 +40,13 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
   }
 }
 
-async function inputOf(name: string, handle: FileHandle): Promise<Input> {
+async function inputOf(name: string, isPiped: boolean, handle: FileHandle): Promise<Input> {
   const opened = await handle.stat();
+  const { buffer: start } = await handle.read({ buffer: Buffer.alloc(blankBytesMax), position: 0 });
   return {
     name,
+    isPiped,
+    isBlank: opened.size <= blankBytesMax && blank.test(start.toString("latin1", 0, opened.size).replaceAll("\0", "")),
     async *chunks() {
       for (let position = 0; ; ) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });

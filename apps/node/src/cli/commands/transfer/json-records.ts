@@ -3,8 +3,16 @@
 /** The longest record: a 2 MiB value in which every byte needs a six-character escape still fits. */
 const recordCharsMax = 16 * 1024 ** 2;
 
+/** An entry has at most six values. Parsing allocates memory for each, so a record is rejected as soon as it has too many. */
+const recordValuesMax = 10_000;
+
+/** The tokens that precede the array of an etcd response. */
+const kvsName = '"kvs":';
+
 /** Skips the content of a string up to its next special character, much faster than a loop. */
 const plainText = /[^"\\\n]+/y;
+
+const sources = "the input must come from `quorate export`, `etcdctl get -w json` or `consul kv export`";
 
 /** The position of a record in the input. */
 export interface Position {
@@ -76,7 +84,9 @@ function encodingOf([first, second]: Uint8Array): string {
 /** The text of a value whose end has not been seen yet. */
 interface Open {
   text: string;
-  position: Position;
+  /** The number of its opening brackets and commas. */
+  values: number;
+  readonly position: Position;
 }
 
 /** Finds the boundaries of records by tracking strings and brackets. `JSON.parse` validates the text between them. */
@@ -90,6 +100,8 @@ class Splitter {
   /** The array whose elements are being split, and the depth inside its brackets. */
   #array: { readonly container: "array" | "kvs"; readonly depth: number; count: number } | undefined;
   #element: Open | undefined;
+  /** How many characters of `kvsName` the input ends with, ignoring whitespace between tokens. */
+  #kvsMatched = 0;
   #chunk = "";
   /** The offset in the chunk up to which the text has been copied. */
   #copied = 0;
@@ -98,16 +110,16 @@ class Splitter {
   push(chunk: string): readonly JsonRecord[] {
     [this.#chunk, this.#copied, this.#records] = [chunk, 0, []];
     for (let at = 0; at < chunk.length; at++) {
-      if (this.#isInString && !this.#isEscaped) {
+      if (this.#isInString && !this.#isEscaped && this.#kvsMatched === 0) {
         plainText.lastIndex = at;
         if (plainText.test(chunk)) at = plainText.lastIndex;
         if (at === chunk.length) break;
       }
       const character = chunk[at] as string;
       if (this.#isInString) this.#inString(character);
-      else if (character === "\n") this.line++;
       // Concatenated files have byte order marks between their records.
-      else if (!" \t\r\ufeff".includes(character)) this.#token(character, at);
+      else if (!" \t\r\n\ufeff".includes(character)) this.#token(character, at);
+      else if (character === "\n") this.line++;
     }
     this.#copyUpTo(chunk.length);
     return this.#records;
@@ -122,6 +134,7 @@ class Splitter {
 
   #inString(character: string): void {
     if (character === "\n") throw new BadRecord({ line: this.line }, "a string has no closing quote");
+    if (this.#kvsMatched > 0) this.#match(character);
     if (this.#isEscaped) this.#isEscaped = false;
     else if (character === "\\") this.#isEscaped = true;
     else if (character === '"') this.#isInString = false;
@@ -134,34 +147,48 @@ class Splitter {
       if (character === "," || character === "]") this.#endElement(character, at);
       else if (this.#element === undefined) {
         this.#copied = at;
-        this.#element = { text: "", position: { line: this.line, entry: ++array.count } };
+        this.#element = { text: "", values: 0, position: { line: this.line, entry: ++array.count } };
       }
       if (character === "}") throw new BadRecord({ line: this.line }, 'expected "," or "]", got "}"');
     }
+    if (character === "," || character === "{" || character === "[") this.#countValue();
     if (character === '"') this.#isInString = true;
     else if (character === "{") this.#depth++;
     else if (character === "[") this.#openArray(at);
     else if ((character === "}" || character === "]") && --this.#depth === 0) this.#endOuter(at);
+    this.#match(character);
+  }
+
+  #match(character: string): void {
+    this.#kvsMatched = this.#depth === 1 && character === kvsName[this.#kvsMatched] ? this.#kvsMatched + 1 : 0;
+  }
+
+  #countValue(): void {
+    const open = this.#open;
+    if (open === undefined || ++open.values <= recordValuesMax) return;
+    const message = `the JSON value that starts here contains more than ${recordValuesMax} values`;
+    throw new BadRecord(open.position, message, `check for a missing bracket; ${sources}`);
+  }
+
+  /** The record that the current character belongs to; undefined between records. */
+  get #open(): Open | undefined {
+    return this.#array === undefined ? this.#outer : this.#element;
   }
 
   #startOuter(character: string, at: number): void {
     const position = { line: this.line };
     if (character !== "{" && character !== "[") {
-      const next = "the input must come from `quorate export`, `etcdctl get -w json` or `consul kv export`";
-      throw new BadRecord(position, `expected a JSON object or array, got ${JSON.stringify(character)}`, next);
+      throw new BadRecord(position, `expected a JSON object or array, got ${JSON.stringify(character)}`, sources);
     }
     this.#copied = at;
-    this.#outer = { text: "", position };
+    this.#outer = { text: "", values: 0, position };
   }
 
   #openArray(at: number): void {
     const depth = ++this.#depth;
-    if (this.#array !== undefined || depth > 2) return;
+    if (this.#array !== undefined || (depth > 1 && this.#kvsMatched < kvsName.length)) return;
     this.#copyUpTo(at + 1);
-    if (depth === 1) this.#array = { container: "array", depth, count: 0 };
-    else if (/"kvs"\s*:\s*\[$/.test(this.#outer?.text.slice(-200) ?? "")) {
-      this.#array = { container: "kvs", depth, count: 0 };
-    }
+    this.#array = { container: depth === 1 ? "array" : "kvs", depth, count: 0 };
   }
 
   #endElement(character: "," | "]", at: number): void {
@@ -182,7 +209,7 @@ class Splitter {
   }
 
   #copyUpTo(end: number): void {
-    const open = this.#array === undefined ? this.#outer : this.#element;
+    const open = this.#open;
     const from = this.#copied;
     this.#copied = end;
     if (open === undefined) return;

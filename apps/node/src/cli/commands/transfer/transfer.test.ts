@@ -263,7 +263,10 @@ describe("quorate import", () => {
     expect((await run(["auth", "enable", "--token", root])).code).toBe(0);
     const denied = await run(["import", "-", "--token", token], numbered(2) + jsonl({ key: "z", value: "" }));
     expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
-    expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: "" });
+    expect(await run(["export", "--token", root])).toMatchObject({
+      code: 0,
+      stdout: expect.not.stringContaining("key"),
+    });
     expect((await run(["import", "-", "--token", token], numbered(2))).code).toBe(0);
     expect(await run(["export", "--token", token])).toMatchObject({
       stdout: numbered(2),

@@ -1,9 +1,10 @@
-import { hash } from "node:crypto";
 import type { Client } from "@quorate/client";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
+import { InvalidInput } from "../../failure.ts";
+import { checkDistinct } from "./duplicates.ts";
 import { EntryReader, type Format } from "./formats.ts";
 import type { Input } from "./input.ts";
-import { BadRecord, type Position, describePosition, jsonRecords } from "./json-records.ts";
+import { BadRecord, type Position, jsonRecords } from "./json-records.ts";
 import { type Excluded, type MappingFlags, type Write, mapEntry, quoted } from "./mapping.ts";
 import { keyPermissions } from "./permissions.ts";
 
@@ -39,6 +40,7 @@ export async function validate(
   flags: ImportFlags,
   onProgress: (count: number) => void,
 ): Promise<Plan> {
+  checkNotBlank(input, flags.format);
   const permissions = await keyPermissions(client);
   const isReading = flags.ifExists === "fail" || flags.dryRun === true;
   let valueBytesMax = valueBytesMaxOfAnyNode;
@@ -67,8 +69,8 @@ export async function validate(
   if (expiring !== undefined && flags.ifExists !== "overwrite") await probe(client, expiring.key, "", expiring.ttlMs);
   const limit = largest && (await exceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
-  // Sorted keys are distinct. With a lower limit, this pass also finds the first value that exceeds it.
-  if (!survey.isSorted || limit !== undefined) await checkDistinct(writes(), survey.isSorted);
+  // Sorted keys are distinct. With a lower limit, reading them again also finds the first value that exceeds it.
+  if (!survey.isSorted || limit !== undefined) await checkDistinct(writes, count);
   const warnings = [
     count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoted(flags.prefix)}` : ""}`,
     reader.isPartial && "etcd's output is partial: it was created with --limit, and the range has more keys",
@@ -77,6 +79,13 @@ export async function validate(
       "all values are empty; was etcdctl run with --keys-only?",
   ].filter((warning) => warning !== false);
   return { format: reader.format, total: count, commonPrefix, warnings, writes };
+}
+
+/** etcdctl and Consul print JSON even for an empty range. An empty file may be the JSON Lines of one. */
+function checkNotBlank({ name, isBlank, isPiped }: Input, format: Format | undefined): void {
+  if (!isBlank || format === "jsonl" || (format === undefined && !isPiped)) return;
+  const next = "check the command that exports the keys; if it succeeded and there are no keys, pass --format jsonl";
+  throw new InvalidInput(`${name} is empty, so the export has probably failed`, next);
 }
 
 /** A {@link BadRecord} that the cluster's state causes. It keeps the reason that a node would report. */
@@ -115,21 +124,6 @@ class Survey {
     let prefix = this.commonPrefix ?? write.key;
     while (!write.key.startsWith(prefix) || !prefix.isWellFormed()) prefix = prefix.slice(0, -1);
     this.commonPrefix = prefix;
-  }
-}
-
-async function checkDistinct(writes: AsyncIterable<Write>, isSorted: boolean): Promise<void> {
-  const seen = new Map<string, Position>();
-  for await (const { key, position } of writes) {
-    if (isSorted) continue;
-    // A digest keeps the memory per key independent of its length.
-    const digest = hash("sha256", key, "binary");
-    const first = seen.get(digest);
-    if (first !== undefined) {
-      const message = `key ${quoted(key)} already appears at ${describePosition(first)}`;
-      throw new BadRecord(position, message, "remove one of the two entries");
-    }
-    seen.set(digest, position);
   }
 }
 

@@ -1,0 +1,40 @@
+import { hash } from "node:crypto";
+import { BadRecord, type Position, describePosition } from "./json-records.ts";
+import { type Write, quoted } from "./mapping.ts";
+
+/** Only one duplicate is reported, so a file that repeats more keys than this needs no more memory. */
+const suspectsMax = 10_000;
+
+/** Throws {@link BadRecord} if two writes have the same key. Needs 8 bytes per key, whatever its length. */
+export async function checkDistinct(writes: () => AsyncIterable<Write>, countMax: number): Promise<void> {
+  const suspects = await repeatedDigests(writes(), countMax);
+  if (suspects.size === 0) return;
+  const seen = new Map<string, Position>();
+  for await (const { key, position } of writes()) {
+    if (!suspects.has(digestOf(key))) continue;
+    const first = seen.get(key);
+    if (first !== undefined) {
+      const message = `key ${quoted(key)} already appears at ${describePosition(first)}`;
+      throw new BadRecord(position, message, "remove one of the two entries");
+    }
+    seen.set(key, position);
+  }
+}
+
+async function repeatedDigests(writes: AsyncIterable<Write>, countMax: number): Promise<ReadonlySet<bigint>> {
+  const digests = new BigUint64Array(countMax);
+  let count = 0;
+  for await (const { key } of writes) digests[count++] = digestOf(key);
+  const repeated = new Set<bigint>();
+  let previous: bigint | undefined;
+  // oxlint-disable-next-line unicorn/no-array-sort -- a sorted copy would double the memory
+  for (const digest of digests.subarray(0, count).sort()) {
+    if (digest === previous && repeated.add(digest).size === suspectsMax) break;
+    previous = digest;
+  }
+  return repeated;
+}
+
+function digestOf(key: string): bigint {
+  return hash("sha256", key, "buffer").readBigUInt64LE();
+}

@@ -1,0 +1,34 @@
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { expect, it } from "vitest";
+import { testNodes } from "../../../embedded/cluster.test-support.ts";
+
+const main = fileURLToPath(new URL("../../../main.ts", import.meta.url));
+/** Slightly less than the longest record. Anything that takes quadratic time at this size exceeds the timeout. */
+const size = 16 * 1024 ** 2 - 1_000;
+
+const filled = (text: string, length = size): string => text.repeat(Math.floor(length / text.length));
+
+it.each<[string, () => string, RegExp]>([
+  ["an object with many arrays", () => `{${filled('"a":[],')}"b":0}`, /line 1: .*more than 10000 values/],
+  ["arrays after a long string", () => `{"a":"${filled("x", size - 40_000)}"${',"b":[]'.repeat(4_900)}}`, /field "a"/],
+  ["an entry with many objects", () => `[{"key":[${filled("{},")}0]}]`, /entry 1: .*more than 10000 values/],
+  ["deep nesting", () => `{"key":${filled("[", size / 2)}${filled("]", size / 2)}}`, /more than 10000 values/],
+  ["a long number", () => `[{"key":"a","flags":${filled("7")}}]`, /"flags" must be a 64-bit integer/],
+  ["a long binary key", () => `{"kvs":[{"key":"${filled("////")}"}]}`, /must be 1 to 1024 bytes/],
+  ["many line breaks in base64", () => `{"key":"a","valueBase64":"${filled("A\\n")}?"}`, /must be standard base64/],
+  ["several of the longest records", () => `${`{"key":"a","value":"${filled("€")}"}\n`.repeat(3)}?`, /line 4: /],
+])("rejects %s within a heap of 128 MB", { timeout: 150_000 }, async (name, inputOf, message) => {
+  const nodes = testNodes();
+  const [{ url }, file] = [await nodes.start("n1"), nodes.directoryOf("keys.json")];
+  writeFileSync(file, inputOf());
+  const node = ["--conditions=@quorate/source", "--max-old-space-size=128", main];
+  const flags = ["--endpoints", url, "--escape-keys", ...(name.startsWith("several") ? ["--skip-invalid"] : [])];
+  const ending = await new Promise((resolve) => {
+    execFile(process.execPath, [...node, "import", file, ...flags], { timeout: 120_000 }, (error, _, stderr) =>
+      resolve([error?.code ?? error?.signal, stderr]),
+    );
+  });
+  expect(ending).toEqual([3, expect.stringMatching(message)]);
+});
