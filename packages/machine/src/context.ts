@@ -29,6 +29,8 @@ export interface FinishedEffect {
   readonly id: string;
   /** The effect's `meta`, if any. */
   readonly meta?: Json;
+  /** The version of the machine that started the effect and wrote `meta`, if it is an earlier one. */
+  readonly version?: number;
 }
 
 /** The values from which a transition's context is built. */
@@ -40,7 +42,7 @@ export interface Moment {
   /** The instance's ID. Without it, a transition that reads `id` fails. */
   readonly id?: string | undefined;
   /** The effect whose result is the transition's input. Its `meta` is encoded as JSON, as in a `StartedEffect`. */
-  readonly effect?: { readonly name: string; readonly id: string; readonly meta?: string | undefined } | undefined;
+  readonly effect?: (Omit<FinishedEffect, "meta"> & { readonly meta?: string | undefined }) | undefined;
 }
 
 /** A {@link Moment}, or only the instance's ID for a caller that has no time or random seed. */
@@ -55,8 +57,8 @@ export function contextOf(machine: string, given: Circumstances | undefined): In
   // Not enumerable, so that a transition can still copy its context.
   if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: noId });
   if (moment?.effect === undefined) return context as InstanceContext;
-  const { name, id: effectId, meta } = moment.effect;
-  const effect = { name, id: effectId, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };
+  const { meta, ...source } = moment.effect;
+  const effect = { ...source, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };
   return Object.assign(context as InstanceContext, { effect });
 }
 

@@ -13,6 +13,8 @@ export interface EffectContext {
   readonly attempt: number;
   /** The ID of the instance that started the effect. */
   readonly id: string;
+  /** The version of the machine that started the effect, if it is lower than the worker's. */
+  readonly version?: number;
 }
 
 /**

@@ -26,6 +26,7 @@ export type {
   MachineDefinition,
   MachineOptions,
   Migrate,
+  MigrateInput,
   OutputOf,
   StateOf,
   TransitionName,

@@ -42,6 +42,8 @@ export interface AnyTransition {
   readonly input?: StandardSchema<unknown, unknown>;
   /** If true, only alarms, messages and the results of effects may call the transition. */
   readonly internal?: boolean | undefined;
+  /** Converts the input of an alarm, message or effect result that was created for an earlier version. */
+  readonly migrateInput?: MigrateInput | undefined;
   /**
    * Computes the next state. The third argument is an {@link InstanceContext}; code that calls `apply` directly may
    * omit it.
@@ -65,13 +67,22 @@ export interface MachineDefinition<State = unknown, Transitions extends AnyTrans
   readonly initial: State;
   /** The machine's transitions, by name. */
   readonly transitions: Transitions;
-  /** The version of the state format. Default: 1. */
+  /** The version of the formats of the state and of the inputs. Default: 1. */
   readonly version?: number;
   /** Converts states written by earlier versions. */
   readonly migrate?: Migrate;
   /** The default handlers of `client.work`, by effect type. Nodes never run them. */
   readonly handlers?: AnyHandlers;
+  /** Converts the inputs of effects that earlier versions started, by effect type. Workers run them. */
+  readonly migrateEffectInput?: Readonly<Record<string, MigrateInput>>;
 }
+
+/**
+ * Converts the input of pending work from the format of an earlier `version` of the machine to the current one. It must be
+ * pure and synchronous.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- what an earlier version wrote has a type that is gone
+export type MigrateInput = (input: any, version: number) => unknown;
 
 /**
  * Converts a state written by an earlier `version` of the machine to the current version. It receives its own copy of
@@ -166,13 +177,18 @@ export interface MachineOptions<State, Schemas, Transitions> {
   readonly name: string;
   /** The state of an instance before its first transition. It must be JSON. */
   readonly initial: State;
-  /** The version of the state format. Increase it when the code can no longer read older states. Default: 1. */
+  /**
+   * Increase it when the state, or the input of an alarm, message, effect or effect result, changes its format. Code with
+   * a lower version never runs on the states or the pending work of a higher one. Default: 1.
+   */
   readonly version?: number;
   /** Converts a state written by an earlier `version` to the current one. Required if `version` is 2 or higher. */
   // oxlint-disable-next-line typescript/no-explicit-any -- what an earlier version wrote has a type that is gone
   readonly migrate?: (state: any, version: number) => KeepingLiterals<NoInfer<State>>;
   /** The default handlers of `client.work`, by effect type. Nodes never run them. */
   readonly handlers?: AnyHandlers | undefined;
+  /** Converts the inputs of effects that earlier versions started, by effect type, before a worker's handler runs. */
+  readonly migrateEffectInput?: Readonly<Record<string, MigrateInput>> | undefined;
   /** The machine's transitions, by name. At least one is required. */
   readonly transitions: {
     readonly [Name in keyof Schemas]: {
@@ -180,6 +196,8 @@ export interface MachineOptions<State, Schemas, Transitions> {
       readonly input?: Schemas[Name] & StandardSchema<unknown, unknown>;
       /** If true, only alarms, messages and the results of effects may call the transition. */
       readonly internal?: boolean | undefined;
+      /** Converts the input of an alarm, message or effect result for an earlier version, before it is validated. */
+      readonly migrateInput?: MigrateInput | undefined;
       /**
        * Computes the next state from copies of the state and input. It must be pure and synchronous. If it throws, the
        * transition is rejected and nothing changes.
@@ -193,8 +211,9 @@ export interface MachineOptions<State, Schemas, Transitions> {
   } & Transitions;
 }
 
-const optionNames = ["name", "initial", "transitions", "version", "migrate"];
+const optionNames = ["name", "initial", "transitions", "version", "migrate", "migrateEffectInput"];
 const isBoolean = (value: unknown): boolean => typeof value === "boolean";
+const isFunction = (value: unknown): boolean => typeof value === "function";
 const addedOptions: AddedFields = {
   handlers: {
     form: "an object of functions",
@@ -204,6 +223,7 @@ const addedOptions: AddedFields = {
 };
 const addedTransitionOptions: AddedFields = {
   internal: { form: "a boolean", accepts: isBoolean, isMisspelt: isBoolean },
+  migrateInput: { form: "a function", accepts: isFunction, isMisspelt: isFunction },
 };
 
 /**
@@ -226,6 +246,7 @@ export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
     transitions: checkTransitions(given["transitions"], `state machine ${JSON.stringify(name)}`),
     ...checkVersion(given["version"], given["migrate"], `state machine ${JSON.stringify(name)}`),
     ...checkHandlers(given["handlers"], `state machine ${JSON.stringify(name)}`),
+    ...checkEffectMigrations(given["migrateEffectInput"], `state machine ${JSON.stringify(name)}`),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }
@@ -308,6 +329,15 @@ function checkHandlers(handlers: unknown, owner: string): Pick<AnyMachine, "hand
     throw new TypeError(`the handler ${JSON.stringify(type)} of ${owner} must be a function, got ${shown(handler)}`);
   }
   return { handlers: Object.freeze({ ...(handlers as AnyHandlers) }) };
+}
+
+function checkEffectMigrations(migrations: unknown, owner: string): Pick<AnyMachine, "migrateEffectInput"> {
+  if (migrations === undefined || migrations === null) return {};
+  // Ignoring the option would give a handler an input in the wrong format.
+  if (!isRecord(migrations) || !Object.values(migrations).every(isFunction)) {
+    throw new TypeError(`migrateEffectInput of ${owner} must have the form { TYPE: (input, version) => input }`);
+  }
+  return { migrateEffectInput: Object.freeze({ ...(migrations as Record<string, MigrateInput>) }) };
 }
 
 function resemblesHandlers(value: unknown): value is object {

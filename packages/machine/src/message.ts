@@ -2,6 +2,7 @@ import { isRecord, shown } from "./fields.ts";
 import type { AnyMachine, DeclaredTransitionName, InputOf } from "./machine.ts";
 import { checkTransitionName } from "./names.ts";
 import type { Message } from "./send.ts";
+import { versionOf } from "./transition.ts";
 
 /** The input argument of {@link message}, which is optional if its type allows undefined. */
 type MessageInput<Machine extends AnyMachine, Name extends DeclaredTransitionName<Machine>> =
@@ -31,5 +32,8 @@ export function message(machine: AnyMachine | string, id: string, transition: st
     throw new TypeError(`the receiver of a message must be a machine definition or its name, got ${shown(machine)}`);
   }
   checkTransitionName("a message", transition, machine);
-  return { machine: machine.name, id, transition, ...given };
+  // Not enumerable, so that the message equals one that names its receiver.
+  return Object.defineProperty({ machine: machine.name, id, transition, ...given }, "version", {
+    value: versionOf(machine),
+  });
 }

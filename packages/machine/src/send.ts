@@ -12,6 +12,11 @@ export interface Message {
   readonly transition: string;
   /** The transition's input. It must be JSON, and is validated on delivery like any other input. */
   readonly input?: unknown;
+  /**
+   * The version of the receiver's machine that the input is written for. `message` takes it from the definition. Default:
+   * the version that the sender's node has loaded.
+   */
+  readonly version?: number;
 }
 
 /** The stored form of a message. */
@@ -20,7 +25,7 @@ export interface SentMessage extends Omit<Message, "input"> {
   readonly input?: string;
 }
 
-const messageFields = ["machine", "id", "transition", "input"];
+const messageFields = ["machine", "id", "transition", "input", "version"];
 
 /** Whether a value is meant as a message or a list of them, even if it is not a valid one. */
 export function resemblesMessages(value: unknown): boolean {
@@ -41,12 +46,21 @@ export function sentMessages(send: unknown, sender: Named): readonly SentMessage
 function sentMessage(item: unknown, where: string, sender: Named): SentMessage {
   if (!isRecord(item) || Array.isArray(item)) throw new TypeError(`${where} must be a message, got ${shown(item)}`);
   checkExactFields(item, messageFields, where);
-  const { id, input } = item;
+  const { id, input, version } = item;
   const machine = checkName(`${where}.machine`, item["machine"]);
   const transition = checkName(`${where}.transition`, item["transition"]);
   if (typeof id !== "string" || id === "") {
     throw new TypeError(`${where}.id must be a non-empty string, got ${shown(id)}`);
   }
   if (machine === sender.name) checkTransitionName(where, transition, sender);
-  return { machine, id, transition, ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }) };
+  if (version !== undefined && !(Number.isSafeInteger(version) && Number(version) >= 1)) {
+    throw new TypeError(`${where}.version must be a positive integer, got ${shown(version)}`);
+  }
+  return {
+    machine,
+    id,
+    transition,
+    ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
+    ...(version === undefined ? {} : { version: Number(version) }),
+  };
 }

@@ -25,11 +25,28 @@ export type CheckedTransition =
   | { readonly kind: "unknown-transition"; readonly known: readonly string[] }
   | { readonly kind: "invalid-input"; readonly message: string };
 
-/** Validates a transition's name and input without running it. Never throws. */
-export function checkTransition(machine: AnyMachine, transition: string, input: unknown): CheckedTransition {
+/**
+ * Validates a transition's name and input without running it. An input that was created for an earlier `version` of the
+ * machine first passes through the transition's `migrateInput`. Never throws.
+ */
+export function checkTransition(
+  machine: AnyMachine,
+  transition: string,
+  input: unknown,
+  version: number = versionOf(machine),
+): CheckedTransition {
   const found = findTransition(machine, transition);
   if (found === undefined) return { kind: "unknown-transition", known: Object.keys(machine.transitions) };
-  return checkInput(found.input, input);
+  if (version >= versionOf(machine) || typeof found.migrateInput !== "function") return checkInput(found.input, input);
+  const where = `migrateInput from version ${version}`;
+  try {
+    const made = found.migrateInput(input, version);
+    if (!(made instanceof Promise)) return checkInput(found.input, made);
+    const { message } = promised(made, `${where} must return the input synchronously, but it returned a promise`);
+    return { kind: "invalid-input", message };
+  } catch (thrown) {
+    return { kind: "invalid-input", message: `${where} threw: ${describeThrown(thrown)}` };
+  }
 }
 
 /**

@@ -1,7 +1,9 @@
 import type { Client, Worker } from "@quorate/client";
+import type { AnyMachine } from "@quorate/machine";
+import { inlineMachines } from "@quorate/services";
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { Target } from "./networks.ts";
-import { type ClusterOptions, check, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
+import { type ClusterOptions, check, checkMachines, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
 import { World } from "./world.ts";
 
 /** The options of {@link testCluster}. */
@@ -37,6 +39,8 @@ export interface TestCluster extends AsyncDisposable {
   crash(this: void, participant: Participant): void;
   /** Starts a node or a worker again, after killing it if it is running. */
   restart(this: void, participant: Participant): void;
+  /** Restarts these nodes with other state machine code. Without names, it restarts all nodes. */
+  deploy(this: void, machines: readonly AnyMachine[], ...nodes: readonly string[]): void;
   /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. A restart does not end a partition. */
   partition(this: void, ...participants: readonly Participant[]): void;
   /** Ends all partitions. */
@@ -97,6 +101,15 @@ export async function startCluster(world: World): Promise<TestCluster> {
     restart(participant) {
       const start = world.crash(find(participant));
       start();
+    },
+    deploy(machines, ...names) {
+      world.checkOpen();
+      checkMachines(machines);
+      for (const name of names) check(nodes.includes(name), `expected a node (${nodes.join(", ")})`, name);
+      for (const node of world.nodes.filter(({ name }) => names.length === 0 || names.includes(name))) {
+        node.machines = inlineMachines(machines);
+        world.crash(node)();
+      }
     },
     partition(...participants) {
       check(participants.length > 0, "partition needs at least one node or worker", participants);

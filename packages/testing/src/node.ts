@@ -33,6 +33,8 @@ export class TestNode {
   running: NodeProcess | undefined;
   /** The tags of the instances on the disk, by register. They hold the alarms, messages and effects. */
   readonly tags: Map<string, string> = new Map();
+  /** The code that the next process loads. */
+  machines: Machines;
   readonly #host: NodeHost;
   readonly #disk = createMemoryDisk();
   #ageLog = "";
@@ -43,6 +45,7 @@ export class TestNode {
     this.name = name;
     this.url = `http://${name}:4270`;
     this.#host = host;
+    this.machines = host.machines;
   }
 
   /** Starts a process, unless there is one. Opening the store takes no virtual time. */
@@ -61,7 +64,8 @@ export class TestNode {
   }
 
   async #open(owner: Owner): Promise<void> {
-    const { time, stream, peers, machines, log, onWrite, onFailure } = this.#host;
+    const { time, stream, peers, log, onWrite, onFailure } = this.#host;
+    const { machines } = this;
     const [clock, random] = [time.clockOf(owner), stream.fork(owner.name)];
     const services = createServices({ name: this.name, clock, random: random.fork("services"), log, machines });
     services.leaseExpiry.ages.resume(this.#ageLog, {

@@ -50,16 +50,7 @@ export function clusterOptionsOf(
 ): Pick<WorldOptions, "machines" | "nodes" | "startMs" | "log"> {
   checkNames(options, ["machines", "nodes", "now", "log", ...others]);
   const { machines, nodes = 3, now = Date.UTC(2030, 0), log = errorsOnly } = options;
-  check(Array.isArray(options.machines), "machines must be an array of machine definitions", machines);
-  const named = new Map<string, AnyMachine>();
-  for (const [index, machine] of machines.entries()) {
-    if ("__xstatenode" in Object(machine)) {
-      throw new TypeError(`machines[${index}] is an XState machine; wrap it with fromXState from @quorate/xstate`);
-    }
-    check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
-    check((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
-    named.set(machine.name, machine);
-  }
+  checkMachines(machines);
   check(Number.isInteger(nodes) && nodes >= 1 && nodes <= 7, "nodes must be an integer between 1 and 7", nodes);
   const startMs = now instanceof Date ? now.getTime() : now;
   check(
@@ -70,4 +61,19 @@ export function clusterOptionsOf(
   const isLogger = (["debug", "info", "warn", "error"] as const).every((level) => typeof log?.[level] === "function");
   check(isLogger, "log must have the methods debug, info, warn and error", log);
   return { machines, nodes, startMs, log };
+}
+
+/** Throws a TypeError unless these are machine definitions with distinct names. */
+export function checkMachines(machines: readonly AnyMachine[]): void {
+  const given: unknown = machines;
+  check(Array.isArray(given), "machines must be an array of machine definitions", machines);
+  const named = new Map<string, AnyMachine>();
+  for (const [index, machine] of machines.entries()) {
+    if ("__xstatenode" in Object(machine)) {
+      throw new TypeError(`machines[${index}] is an XState machine; wrap it with fromXState from @quorate/xstate`);
+    }
+    check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
+    check((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
+    named.set(machine.name, machine);
+  }
 }

@@ -368,7 +368,8 @@ export const schema: Namespace = {
                 "waitMs": { "type": "uint32", "id": 4 },
                 "worker": { "type": "string", "id": 5 },
                 "ttlMs": { "type": "uint32", "id": 6 },
-                "running": { "rule": "repeated", "type": "EffectClaim", "id": 7 }
+                "running": { "rule": "repeated", "type": "EffectClaim", "id": 7 },
+                "version": { "type": "uint64", "id": 15 }
               }
             },
             "EffectClaim": {
@@ -394,7 +395,8 @@ export const schema: Namespace = {
                 "inputJson": { "type": "string", "id": 6 },
                 "attempt": { "type": "uint32", "id": 7 },
                 "timeoutMs": { "type": "uint32", "id": 8 },
-                "usesOutput": { "type": "bool", "id": 9 }
+                "usesOutput": { "type": "bool", "id": 9 },
+                "version": { "type": "uint64", "id": 15 }
               }
             },
             "EffectCompleteRequest": {
@@ -402,7 +404,8 @@ export const schema: Namespace = {
                 "machine": { "type": "string", "id": 1 },
                 "id": { "type": "string", "id": 2 },
                 "effectId": { "type": "string", "id": 3 },
-                "outputJson": { "type": "string", "id": 4 }
+                "outputJson": { "type": "string", "id": 4 },
+                "version": { "type": "uint64", "id": 15 }
               }
             },
             "EffectFailRequest": {
@@ -413,7 +416,8 @@ export const schema: Namespace = {
                 "message": { "type": "string", "id": 4 },
                 "code": { "type": "string", "id": 5 },
                 "dataJson": { "type": "string", "id": 6 },
-                "permanent": { "type": "bool", "id": 7 }
+                "permanent": { "type": "bool", "id": 7 },
+                "version": { "type": "uint64", "id": 15 }
               }
             },
             "EffectResultResponse": {

@@ -110,10 +110,11 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
 }
 
 /** Work that waits for code would otherwise be retried only after several seconds. */
-function afterReload({ failureLog, alarms, messages }: Services): void {
+function afterReload({ failureLog, alarms, messages, effects }: Services): void {
   failureLog.reset();
   alarms.retryNow();
   messages.retryNow();
+  effects.retryNow();
 }
 
 function printResult(result: LoadResult): void {

@@ -127,9 +127,9 @@ function run(machine: AnyMachine, transition: string, ...rest: RunArguments): Tr
   return migrated(machine, state, version);
 }
 
-function checked(machine: AnyMachine, [transition, input]: Step): Checked {
+function checked(machine: AnyMachine, [transition, input, , , , , version]: Step): Checked {
   const result = checkedText(
-    checkTransition(machine, transition, typeof input === "string" ? JSON.parse(input) : undefined),
+    checkTransition(machine, transition, typeof input === "string" ? JSON.parse(input) : undefined, version),
   );
   return result.kind === "ok" && result.input === input ? 0 : result;
 }

@@ -10,7 +10,7 @@ import {
   type TransitionHost,
   remoteChange,
 } from "@quorate/services/internal";
-import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/runner";
+import { type MachineFacts, type Step, checkStepOf, migration } from "@quorate/services/runner";
 import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
 
 /** Loads machines whose code runs in child processes. Throws a {@link StartRefusal} that names the file. */
@@ -41,16 +41,16 @@ export function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
   return {
     ...facts,
     migrated: async (id, start) => (await runner.run(subjectOf(id, false), start, [migration]))[0],
-    async check(id, transition, input) {
+    async check(id, transition, input, inputVersion) {
       if (!Object.hasOwn(transitions, transition)) {
         return { kind: "unknown-transition", known: Object.keys(transitions) };
       }
       // A transition without input that receives none needs no round trip to the machine process.
-      if (transitions[transition] === false && (input === undefined || input === null)) {
+      if (transitions[transition] === false && inputVersion === undefined && (input === undefined || input === null)) {
         return { kind: "ok", input: undefined };
       }
       const text = input === undefined ? undefined : JSON.stringify(input);
-      return await runner.check(subjectOf(id, false), stepOf(transition, text));
+      return await runner.check(subjectOf(id, false), checkStepOf(transition, text, inputVersion));
     },
     change: (id, step, host) => change(id, step, false, host),
     mayTravel: (id, step) => runner.mayTravel(subjectOf(id, false), step),

@@ -76,7 +76,12 @@ export class Attempt {
     let output: unknown;
     try {
       const input: unknown = inputJson === "" ? undefined : JSON.parse(inputJson);
-      output = await this.#owner.settings.handlers.get(type)?.(input, { effectId, signal, attempt, id });
+      const { handlers, migrations, version: own } = this.#owner.settings;
+      // A node of release 0.3.0 reports no version.
+      const version = Number(this.effect.version) || own;
+      const migrate = version < own ? migrations.get(type) : undefined;
+      const context = { effectId, signal, attempt, id, ...(version < own && { version }) };
+      output = await handlers.get(type)?.(migrate === undefined ? input : await migrate(input, version), context);
     } catch (error) {
       if (signal.aborted) return undefined;
       this.#warn(error);
@@ -115,7 +120,7 @@ export class Attempt {
     const { runner, settings, ended: signal } = this.#owner;
     const { id, effectId, claim } = this.effect;
     const call = { name: "effect result", kind: "idempotent" } as const;
-    const request = { ...outcome, machine: settings.machine, id, effectId, claim };
+    const request = { ...outcome, machine: settings.machine, version: settings.version, id, effectId, claim };
     if (outcome.kind === "done") await runner.unary({ ...call, method: services.Effect.Complete, request }, { signal });
     else await runner.unary({ ...call, method: services.Effect.Fail, request }, { signal });
   }

@@ -1,4 +1,4 @@
-import type { AnyHandlers, AnyMachine, EffectHandler } from "@quorate/machine";
+import type { AnyHandlers, AnyMachine, EffectHandler, MigrateInput } from "@quorate/machine";
 import { describeValue, invalid, requireOnly, requireSignal, requireText, typeName } from "../input/validate.ts";
 import { threw } from "./outcome.ts";
 
@@ -22,6 +22,11 @@ export interface WorkOptions {
    * hours. Default: 10 seconds. Raise it if a handler blocks the event loop.
    */
   readonly ttlMs?: number | undefined;
+  /**
+   * The version of the machine that the handlers are written for. The worker gets no effect that a higher version started.
+   * Default: that of the definition, or of the node if the machine is given by name.
+   */
+  readonly version?: number | undefined;
   /** Closes the worker when it is aborted. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -35,6 +40,9 @@ export interface WorkOptions {
 export interface WorkSettings {
   readonly machine: string;
   readonly handlers: ReadonlyMap<string, EffectHandler>;
+  /** 0 if the version is unknown. */
+  readonly version: number;
+  readonly migrations: ReadonlyMap<string, MigrateInput>;
   readonly concurrency: number;
   readonly ttlMs: number;
   readonly signal: AbortSignal | undefined;
@@ -52,14 +60,18 @@ export function settingsOf(
   options: WorkOptions = {},
 ): WorkSettings {
   const machine = requireText("machine name", typeof definition === "string" ? definition : definition?.name);
-  requireOnly(options, ["concurrency", "ttlMs", "signal", "onError"]);
+  requireOnly(options, ["concurrency", "ttlMs", "version", "signal", "onError"]);
   const { concurrency = 16, ttlMs = 10_000, signal, onError } = options;
   if (onError !== undefined && typeof onError !== "function") {
     throw invalid(`onError must be a function, got ${typeName(onError)}`);
   }
+  const defined = typeof definition === "string" ? undefined : definition;
+  const version = options.version ?? (defined && (defined.version ?? 1));
   return {
     machine,
-    handlers: handlersOf(machine, typeof definition === "string" ? undefined : definition.handlers, given),
+    handlers: handlersOf(machine, defined?.handlers, given),
+    version: version === undefined ? 0 : requireRange("version", version, 1, Number.MAX_SAFE_INTEGER),
+    migrations: new Map(Object.entries(defined?.migrateEffectInput ?? {})),
     concurrency: requireRange("concurrency", concurrency, 1, countMax),
     ttlMs: requireRange("ttlMs", ttlMs, 1_000, 24 * 60 * 60_000),
     signal: requireSignal(signal),

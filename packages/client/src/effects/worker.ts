@@ -161,9 +161,9 @@ export class PollingWorker implements Worker {
   }
 
   #request(limit: number) {
-    const { machine, handlers, ttlMs } = this.#settings;
+    const { machine, version, handlers, ttlMs } = this.#settings;
     const running = [...this.#held].map(({ effect: { id, claim } }) => ({ id, claim }));
-    return { machine, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
+    return { machine, version, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
   }
 
   /** Aborts the handlers if the next poll does not return before the cluster may give their effects to another worker. */

@@ -144,7 +144,7 @@ export function createServices(options: ServicesOptions): Services {
   const autopilot = new Autopilot({ ...base, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
-  const effects = new EffectIndex({ clock, random, workCounters, leaseExpiry });
+  const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
   const followers = { failureIndex, leaseExpiry, alarms, messages, effects };
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {

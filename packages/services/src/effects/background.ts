@@ -1,5 +1,6 @@
 import { agreedTime } from "../base/agreed-time.ts";
 import { rankOf } from "../leases/lease.ts";
+import { rolloutLeftMs } from "../transitions/internal-call.ts";
 import { announce } from "./announcements.ts";
 import type { EffectContext } from "./context.ts";
 import type { EffectTasks } from "./effect-index.ts";
@@ -10,6 +11,7 @@ export function effectTasks(node: EffectContext): EffectTasks {
   return {
     rankOf: (register) => rankOf(node, register),
     time: () => agreedTime(node),
+    rolloutLeftMs: (at) => rolloutLeftMs(node, at),
     expire: (register) => expireAttempts(node, register),
     announce: (offers) => announce(node, offers),
   };

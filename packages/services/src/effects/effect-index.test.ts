@@ -6,13 +6,21 @@ import { EffectIndex } from "./effect-index.ts";
 
 function indexOf() {
   const [clock, workCounters] = [new MovedClock(), { effectsPending: 0 }];
-  const index = new EffectIndex({ clock, random: realRandom, workCounters, leaseExpiry: { tracks: () => true } });
+  const index = new EffectIndex({
+    clock,
+    random: realRandom,
+    machines: new Map(),
+    workCounters,
+    leaseExpiry: { tracks: () => true },
+  });
   const store = (id: string, isOwn = true): void => {
     const tag = JSON.stringify({ effects: [{ id, name: id, type: "mail", attempt: 0, at: 0 }] });
     index.stored(`machine/job/${id}`, { tag }, isOwn);
   };
   const take = (rights: Rights, count: number): string[] =>
-    index.ready.take(index.ready.queuesFor("job", ["mail"], rights), count, Infinity).map(({ register }) => register);
+    index.ready
+      .take(index.ready.queuesFor("job", ["mail"], { rights, version: 1 }), count, Infinity)
+      .map(({ register }) => register);
   return { clock, workCounters, index, store, take };
 }
 

@@ -3,6 +3,8 @@ import { instanceOf } from "../base/instance-register.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import type { WorkCounters } from "../base/work-counters.ts";
 import type { LeaseExpiry } from "../leases/expiry.ts";
+import { decodeStamp } from "../transitions/code-stamp.ts";
+import type { Machines } from "../transitions/hosted-machine.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
 import { backoffLeftMs, claimable, isSuspect, workerOf } from "./attempts.ts";
 import { workerPrefix } from "./worker-prefix.ts";
@@ -13,6 +15,7 @@ import { WaitingPolls } from "./waiting-polls.ts";
 export interface EffectIndexOptions {
   readonly clock: Clock;
   readonly random: Random;
+  readonly machines: Machines;
   readonly workCounters: Pick<WorkCounters, "effectsPending">;
   readonly leaseExpiry: Pick<LeaseExpiry, "tracks">;
 }
@@ -21,6 +24,8 @@ export interface EffectIndexOptions {
 export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   /** The wall-clock time that a majority of the members have reached. */
   readonly time: () => number;
+  /** How much longer an effect of newer code, which became ready at this time, may wait before it becomes a failure. */
+  readonly rolloutLeftMs: (at: number) => number;
   /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
   readonly expire: (register: string) => Promise<number | undefined>;
   /** Tells the other voters about offers that no worker has taken. */
@@ -29,6 +34,7 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
 
 /** What the index keeps of an effect. Inputs stay in the store. */
 interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" | "queue" | "claim"> {
+  readonly version: number;
   readonly bytes: number;
   readonly isSuspect: boolean;
 }
@@ -96,10 +102,18 @@ export class EffectIndex {
     this.polls.stop();
   }
 
+  /** Checks all effects again, because the machine code has changed. */
+  retryNow(): void {
+    for (const register of this.#entries.keys()) this.#schedule(register, 0);
+  }
+
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Pick<Current, "tag"> | undefined, isOwn: boolean): void {
     const { effects = [] } = parseTag(current?.tag);
-    if (effects.length > 0 || this.#entries.has(register)) this.#set(register, effects.map(summaryOf), isOwn);
+    if (effects.length === 0 && !this.#entries.has(register)) return;
+    const machine = this.#options.machines.get(instanceOf(register).machine);
+    const summaries = effects.map((effect) => summaryOf(effect, decodeStamp(effect.code, machine).version));
+    this.#set(register, summaries, isOwn);
   }
 
   /** Must be called when the local store writes a lease. */
@@ -153,7 +167,8 @@ export class EffectIndex {
     for (const worker of workersOf(effects)) {
       this.#claimed.set(worker, (this.#claimed.get(worker) ?? new Set<string>()).add(register));
     }
-    if (isRetimed || attemptsOf(effects) !== attemptsOf(old?.effects ?? [])) this.#schedule(register, 0);
+    const checks = (all: readonly Summary[]): string => deadlinesOf(this.#expiring(register, all));
+    if (isRetimed || checks(effects) !== checks(old?.effects ?? [])) this.#schedule(register, 0);
     this.polls.changed(register);
     if (this.#cancelTick !== undefined) return;
     this.#aheadMs = this.#time() - this.#options.clock.now();
@@ -166,27 +181,36 @@ export class EffectIndex {
     const time = this.#time();
     const heads = new Map<string, Summary>();
     for (const effect of claimable(effects)) {
-      const topic = topicOf(instanceOf(register).machine, effect.type, effect.isSuspect);
-      const head = heads.get(topic);
-      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(topic, effect);
+      // An effect that older workers may not claim must not hide one that they may.
+      const group = `${effect.version} ${effect.isSuspect} ${effect.type}`;
+      const head = heads.get(group);
+      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(group, effect);
     }
-    return [...heads].map(([topic, head]) => {
+    return [...heads.values()].map((head) => {
       const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
       if (same !== undefined) return same;
       const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
       const readyMs = clock.now() + backoffLeftMs(head, time) + yieldMs;
-      return { register, topic, type: head.type, bytes: head.bytes, readyMs, head };
+      const topic = topicOf(instanceOf(register).machine, head.type, head.isSuspect);
+      return { register, topic, type: head.type, version: head.version, bytes: head.bytes, readyMs, head };
     });
   }
 
-  /** Schedules the next check of the instance's running attempts. */
+  /** The effects with a deadline: those that are claimed, and those that newer code than this node's has started. */
+  #expiring(register: string, effects: readonly Summary[]): Summary[] {
+    const loaded = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
+    return effects.filter(({ claim, version }) => claim !== undefined || version > loaded);
+  }
+
+  /** Schedules the check for the instance's next deadline. */
   #schedule(register: string, leastMs: number): void {
-    const running = this.#entries.get(register)?.effects.filter(({ claim }) => claim !== undefined) ?? [];
-    if (running.length === 0) return this.#deadlines.clear(register);
-    const at = Math.min(...running.map((effect) => effect.at));
-    const lacksLease = workersOf(running).some((worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker));
-    const inMs = Math.min(at - this.#time(), lacksLease ? leaseLookMs : Number.POSITIVE_INFINITY);
-    this.#deadlines.set(register, Math.max(leastMs, inMs), at);
+    const expiring = this.#expiring(register, this.#entries.get(register)?.effects ?? []);
+    if (expiring.length === 0) return this.#deadlines.clear(register);
+    const leftMs = ({ claim, at }: Summary): number =>
+      claim === undefined ? (this.#tasks?.rolloutLeftMs(at) ?? 0) : at - this.#time();
+    const lacksLease = workersOf(expiring).some((worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker));
+    const inMs = Math.min(...expiring.map(leftMs), lacksLease ? leaseLookMs : Number.POSITIVE_INFINITY);
+    this.#deadlines.set(register, Math.max(leastMs, inMs), Math.min(...expiring.map(({ at }) => at)));
   }
 
   #tickLater(): void {
@@ -200,6 +224,7 @@ export class EffectIndex {
       this.#aheadMs = aheadMs;
       for (const [register, { effects }] of this.#entries) {
         if (effects.some(({ attempt }) => attempt > 0)) this.#set(register, effects, false, true);
+        else this.#schedule(register, 0);
       }
     }
     const waiting = this.#nextWaiting();
@@ -222,17 +247,17 @@ export class EffectIndex {
   }
 }
 
-function summaryOf(effect: PendingEffect): Summary {
+function summaryOf(effect: PendingEffect, version: number): Summary {
   const { id, type, attempt, at, queue, claim, input = "" } = effect;
   const bytes = Buffer.byteLength(input);
-  return { id, type, attempt, at, queue, claim, bytes, isSuspect: isSuspect(effect) } as Summary;
+  return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isSuspect(effect) } as Summary;
 }
 
 function workersOf(effects: readonly Summary[]): string[] {
   return effects.flatMap(({ claim }) => workerOf(claim) ?? []);
 }
 
-/** Identifies the running attempts. An unrelated write must not postpone the check that is scheduled for them. */
-function attemptsOf(effects: readonly Summary[]): string {
-  return effects.flatMap(({ claim, at }) => (claim === undefined ? [] : [claim, at])).join();
+/** Identifies the deadlines. An unrelated write must not postpone the check that is scheduled for them. */
+function deadlinesOf(effects: readonly Summary[]): string {
+  return effects.flatMap(({ claim, at }) => [claim, at]).join();
 }

@@ -1,8 +1,9 @@
 import { allow } from "../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../auth/rights.ts";
 import { agreedTime } from "../base/agreed-time.ts";
-import { instancePrefix } from "../base/instance-register.ts";
+import { instanceOf, instancePrefix } from "../base/instance-register.ts";
 import { randomId } from "../base/random.ts";
+import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import { backoffLeftMs, claimOf, claimable, claimed, isSuspect, released, suspectMark, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
@@ -16,6 +17,8 @@ export interface Poll {
   readonly machine: string;
   readonly types: readonly string[];
   readonly limit: number;
+  /** The version of the machine that the worker's handlers are written for. Default: that of this node. */
+  readonly version?: number | undefined;
   /** When to stop waiting, on the node's clock. */
   readonly until: number;
   /** Undefined if the worker's claims last until their timeout. */
@@ -94,13 +97,20 @@ function rightsOf({ access, caller }: EffectContext): Rights | undefined {
   return access.isOff ? allRights : caller.rights;
 }
 
+function versionOf({ machines }: EffectContext, { machine, version }: Poll): number {
+  return version ?? machines.get(machine)?.version ?? 1;
+}
+
 /** The order starts at a random type, so that a poll for a single effect does not always prefer the first. */
-function queuesOf(node: EffectContext, { machine, types, limit }: Poll, areSuspect: boolean): readonly ReadyQueue[] {
+function queuesOf(node: EffectContext, request: Poll, areSuspect: boolean): readonly ReadyQueue[] {
+  const { machine, types, limit } = request;
   if (limit === 0) return [];
   const rights = rightsOf(node);
   const first = node.random.uint32() % types.length;
   const rotated = [...types.slice(first), ...types.slice(0, first)];
-  return rights === undefined ? [] : node.effects.ready.queuesFor(machine, rotated, rights, areSuspect);
+  return rights === undefined
+    ? []
+    : node.effects.ready.queuesFor(machine, rotated, { rights, version: versionOf(node, request) }, areSuspect);
 }
 
 async function wait(
@@ -168,6 +178,7 @@ async function claimReady(
   suspects: readonly ReadyQueue[],
 ): Promise<Claimed[]> {
   const { lease, signal } = request;
+  const version = versionOf(node, request);
   const [suspect] = node.effects.ready.take(suspects, 1, inputBytesMax);
   const limit = request.limit - (suspect === undefined ? 0 : 1);
   const others = node.effects.ready.take(queues, limit, inputBytesMax);
@@ -180,7 +191,7 @@ async function claimReady(
       const areSuspect = index === others.length;
       const count = areSuspect ? 1 : Math.ceil((limit - index) / others.length);
       const bytes = inputBytesMax / offers.length;
-      return claimFrom(node, register, { type, areSuspect, count, bytes, worker: lease?.key });
+      return claimFrom(node, register, { type, version, areSuspect, count, bytes, worker: lease?.key });
     }),
   );
   const started = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
@@ -196,6 +207,7 @@ async function claimReady(
 /** How much a poll may claim from one instance. The first effect may exceed `bytes`. */
 interface Share {
   readonly type: string;
+  readonly version: number;
   readonly areSuspect: boolean;
   readonly count: number;
   readonly bytes: number;
@@ -204,10 +216,12 @@ interface Share {
 
 async function claimFrom(node: EffectContext, register: string, share: Share): Promise<Claimed[]> {
   const [now, prefix] = [agreedTime(node), claimOf(share.worker, randomId(node.random, 6))];
+  const machine = node.machines.get(instanceOf(register).machine);
   const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
     let bytes = 0;
     return claimable(effects)
       .filter((effect) => effect.type === share.type && isSuspect(effect) === share.areSuspect)
+      .filter((effect) => decodeStamp(effect.code, machine).version <= share.version)
       .filter((effect) => backoffLeftMs(effect, now) <= clockMarginMs)
       .slice(0, share.count)
       .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= share.bytes || index === 0)

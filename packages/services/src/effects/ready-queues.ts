@@ -10,6 +10,8 @@ export interface Offer {
   /** The machine and the type; see {@link topicOf}. */
   readonly topic: string;
   readonly type: string;
+  /** The version of the machine that started the effect. */
+  readonly version: number;
   /** The size of the next effect's input. */
   readonly bytes: number;
   /** When this node may claim the effect, on its monotonic clock. */
@@ -20,9 +22,15 @@ interface Item extends HeapItem {
   readonly offer: Offer;
 }
 
-/** The offers of one topic that workers with the same permissions may claim, oldest first. */
-export interface ReadyQueue {
+/** What decides which effects of a topic a worker may claim. */
+export interface WorkerScope {
   readonly rights: Rights;
+  /** The highest version of the machine whose effects the worker can run. */
+  readonly version: number;
+}
+
+/** The offers of one topic that workers with the same scope may claim, oldest first. */
+export interface ReadyQueue extends WorkerScope {
   readonly heap: Heap<Item>;
   readonly items: Map<Offer, Item>;
   /** The waiting polls, in order of arrival. */
@@ -45,13 +53,13 @@ export function topicOf(machine: string, type: string, isSuspect: boolean): stri
 }
 
 /**
- * Matches offers with polls. Each set of permissions has its own queue, so a worker never scans the effects that it may
+ * Matches offers with polls. Each worker scope has its own queue, so a worker never scans the effects that it may
  * not run. Adding, removing and taking an offer take logarithmic time.
  */
 export class ReadyQueues {
   readonly #clock: Clock;
   readonly #offers = new Map<string, Set<Offer>>();
-  /** By topic, then by the instances that the workers may write. */
+  /** By topic, then by the version of the workers and the instances that they may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   #queueCount = 0;
   #sweptAtMs = 0;
@@ -84,13 +92,13 @@ export class ReadyQueues {
     return this.#queues.has(topic);
   }
 
-  /** The queues from which a worker with these permissions takes effects of these types. */
-  queuesFor(machine: string, types: readonly string[], rights: Rights, isSuspect = false): ReadyQueue[] {
+  /** The queues from which a worker takes effects of these types. */
+  queuesFor(machine: string, types: readonly string[], worker: WorkerScope, isSuspect = false): ReadyQueue[] {
     this.#sweep();
-    const scope = JSON.stringify(rights.within("write", instancePrefix(machine)));
+    const scope = JSON.stringify([worker.version, worker.rights.within("write", instancePrefix(machine))]);
     return types.map((type) => {
       const topic = topicOf(machine, type, isSuspect);
-      const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, rights);
+      const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, worker);
       queue.usedAtMs = this.#clock.now();
       return queue;
     });
@@ -133,12 +141,12 @@ export class ReadyQueues {
     });
   }
 
-  #create(topic: string, scope: string, rights: Rights): ReadyQueue {
+  #create(topic: string, scope: string, worker: WorkerScope): ReadyQueue {
     if (this.#queueCount >= 2 * typesMax) {
       throw new ServiceError("OVERLOADED", `workers may poll a node for at most ${typesMax} effect types in total`);
     }
     const queue: ReadyQueue = {
-      rights,
+      ...worker,
       heap: new Heap(),
       items: new Map(),
       waiters: new Set(),
@@ -165,7 +173,8 @@ export class ReadyQueues {
   }
 }
 
-function enqueue({ rights, heap, items }: ReadyQueue, offer: Offer): void {
+function enqueue({ rights, version, heap, items }: ReadyQueue, offer: Offer): void {
+  if (offer.version > version) return;
   if (!rights.allows("write", offer.register)) return;
   const item = { offer, priority: offer.readyMs, index: 0 };
   items.set(offer, item);

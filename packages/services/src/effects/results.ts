@@ -7,9 +7,10 @@ import { instanceOf } from "../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { rejected } from "../machines/execute.ts";
+import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { prepareCall } from "../transitions/internal-call.ts";
+import { newerVersion, prepareCall, rolloutLeftMs } from "../transitions/internal-call.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
@@ -39,17 +40,24 @@ class Postponed extends ServiceError {
   }
 }
 
+/** What every report of a worker has. */
+interface Report {
+  /** The version of the machine that the worker's handlers are written for. Default: the one that started the effect. */
+  readonly version?: number | undefined;
+}
+
 /** Removes an effect and runs its `onDone` transition. Resolves with false if the effect is no longer pending. */
 export async function completeEffect(
   node: EffectContext,
   register: string,
-  { effectId, output }: { readonly effectId: string; readonly output: string | undefined },
+  { effectId, output, version }: Report & { readonly effectId: string; readonly output: string | undefined },
   deadline: number,
 ): Promise<boolean> {
   const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
   if (effect === undefined || effect.result !== undefined) return false;
   if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
-  const result = { effect, transition: effect.onDone, input: output, isCurrent: hasNoResult };
+  const reported = withResultVersion(node, register, effect, version);
+  const result = { effect: reported, transition: effect.onDone, input: output, isCurrent: hasNoResult };
   const isAccepted = await finishOrStore(node, register, result, deadline);
   if (isAccepted) node.workCounters.effects.done++;
   return isAccepted;
@@ -59,22 +67,38 @@ export async function completeEffect(
 export async function failEffect(
   node: EffectContext,
   register: string,
-  { claim, error }: { readonly claim: string; readonly error: AttemptError },
+  { claim, error, version }: Report & { readonly claim: string; readonly error: AttemptError },
   deadline: number,
 ): Promise<boolean> {
   node.effects.polls.finished(register, claim);
   const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
   if (effect === undefined || effect.result !== undefined) return false;
-  return await endAttempt(node, register, effect, error, deadline);
+  return await endAttempt(node, register, withResultVersion(node, register, effect, version), error, deadline);
+}
+
+/** A result has the format of the code that produced it, which may be newer than the effect and than this node (R30). */
+function withResultVersion(
+  { machines }: EffectContext,
+  register: string,
+  effect: PendingEffect,
+  version: number | undefined,
+): PendingEffect {
+  return {
+    ...effect,
+    code: encodeStamp(decodeStamp(effect.code, machines.get(instanceOf(register).machine)), version),
+  };
 }
 
 /**
- * Fails the attempts of an instance that have timed out or lost their worker, and applies its stored results. Resolves
- * with a retry delay, if needed.
+ * Fails the attempts of an instance that have timed out or lost their worker, and the effects whose code was rolled back.
+ * Applies its stored results. Resolves with a retry delay, if needed.
  */
 export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
   const deadline = node.clock.now() + node.requestTimeoutMs;
-  const running = (await readEffects(node, register, deadline)).filter(({ claim }) => claim !== undefined);
+  const effects = await readEffects(node, register, deadline);
+  // Each failure is a transaction on the instance, so concurrent ones would only compete.
+  for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
+  const running = effects.filter(({ claim }) => claim !== undefined);
   const delays = await Promise.all(
     running.map(async (effect) => {
       try {
@@ -89,11 +113,21 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
   return delays.flat().length === 0 ? undefined : Math.min(...delays.flat());
 }
 
+/** An effect that newer code started, and that no worker has claimed for a whole rollout, becomes a failure. */
+async function failIfRolledBack(node: EffectContext, register: string, effect: PendingEffect): Promise<void> {
+  const { machine } = instanceOf(register);
+  const message = newerVersion(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
+  if (message === undefined || rolloutLeftMs(node, effect.at) > 0) return;
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  await recordFailure(node, register, { kind: "effect", effect }, { reason: "MACHINE_OUTDATED", message }, deadline);
+}
+
 async function expire(node: EffectContext, register: string, pending: PendingEffect, deadline: number): Promise<void> {
   const { result, ...effect } = pending;
   if (result === undefined) {
     const error = await expiryOf(node, effect, deadline);
-    if (error !== undefined) await endAttempt(node, register, effect, error, deadline);
+    if (error === undefined) return;
+    await endAttempt(node, register, withResultVersion(node, register, effect, undefined), error, deadline);
   } else {
     const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
     await finish(node, register, { effect, transition: result.transition, input: result.input, isCurrent }, deadline);
@@ -176,7 +210,7 @@ async function finishOrStore(
     const [stored, now] = [{ transition: call.transition, input: call.input }, agreedTime(node)];
     const isPending = (each: PendingEffect): boolean => each.id === result.effect.id && result.isCurrent(each);
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
-      effects.filter(isPending).map((each) => withResult(each, stored, now));
+      effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
     if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
     // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not.
     if (error.reason !== "MACHINE_OUTDATED") throw error;

@@ -5,8 +5,17 @@ import { agreedTime } from "../base/agreed-time.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { checkText, readRegister, shown } from "../kv/kv.ts";
+import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type Origin, type PendingMessage, type Tag, parseTag, retagged, withState } from "../transitions/tag.ts";
+import {
+  type Origin,
+  type PendingMessage,
+  type Tag,
+  encodeTag,
+  parseTag,
+  retagged,
+  withState,
+} from "../transitions/tag.ts";
 import { alarmExcess, instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
@@ -44,9 +53,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
   const retry: Retry = {
     at: agreedTime(node),
     key: randomId(node.random, 12),
-    // With the fingerprint of code that has been replaced, the work would wait for a node that still has that code.
     origin: ({ code }) => ({
-      code: node.machines.get(machine)?.fingerprint ?? code,
+      code: restamped(node, machine, work, code),
       ...(actor !== undefined && { by: actor }),
     }),
   };
@@ -57,11 +65,13 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     const tag = conflictOf(current, failure.work) ?? withWork(parseTag(current?.tag), failure.work, retry);
     if (tag instanceof ServiceError) return { writes: new Map(), output: tag };
     const write = retagged(current ?? { payload: new Uint8Array() }, tag);
+    // The new origin does not count, or work that was accepted exactly at a limit could never be retried.
+    const counted = withWork(parseTag(current?.tag), failure.work, { ...retry, origin: () => ({ code: "" }) });
     const excess =
       failure.work.kind === "alarm"
-        ? alarmExcess(tag)
-        : (workExcess(tag, node.valueBytesMax) ??
-          sizeExcess(instanceBytes(write.payload, write.tag), node.valueBytesMax));
+        ? alarmExcess(counted)
+        : (workExcess(counted, node.valueBytesMax) ??
+          sizeExcess(instanceBytes(write.payload, encodeTag(counted)), node.valueBytesMax));
     if (excess !== undefined) {
       return {
         writes: new Map(),
@@ -75,6 +85,18 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
   const output = await node.replica().transact([instance, register], transform, deadline);
   if (output instanceof ServiceError) throw output;
   return output;
+}
+
+/**
+ * Keeps the versions, because the input is unchanged. With the fingerprint of code that has been replaced, the work would
+ * wait for a node that still has that code.
+ */
+function restamped({ machines }: MachineContext, machine: string, work: FailedWork, code: string): string {
+  const creator = machines.get(machine);
+  if (creator === undefined) return code;
+  const receiver = machines.get(work.kind === "message" ? work.message.machine : machine);
+  const { version, inputVersion } = decodeStamp(code, creator, receiver);
+  return encodeStamp({ fingerprint: creator.fingerprint, version }, inputVersion);
 }
 
 /** Deletion and a newer alarm or effect with the same name would have cancelled the work. A message outlives its sender. */

@@ -4,6 +4,7 @@ import { levelOf } from "@quorate/membership";
 import type { Current, Decision } from "@quorate/replica";
 import { keyBytesMax } from "../base/context.ts";
 import { randomId } from "../base/random.ts";
+import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type Step, authorOf, nameOf } from "./job.ts";
 import { type InstanceWrite, type PendingEffect, type Tag, deleted, encodeTag, isStateless, parseTag } from "./tag.ts";
@@ -16,7 +17,7 @@ type Stored = Pick<Current, "payload" | "tag">;
 /** One transition of one instance, and the code that runs it. */
 export interface Writer {
   readonly step: Step;
-  readonly machine: { readonly version: number; readonly fingerprint: string };
+  readonly machine: LoadedCode;
   readonly host: TransitionHost | undefined;
 }
 
@@ -114,9 +115,14 @@ function createdWork({ send = [], effects = {} }: Applied, current: Stored | und
   const base = createHash("sha256")
     .update(JSON.stringify([nonce, current?.tag?.length, send, effects]))
     .digest("base64url");
-  const origin = { at: writer.step[2] ?? 0, code: writer.machine.fingerprint, ...authorOf(writer.step) };
+  const origin = { at: writer.step[2] ?? 0, code: encodeStamp(writer.machine), ...authorOf(writer.step) };
   return {
-    outbox: send.map((message, index) => ({ ...message, key: `${base.slice(0, 16)}${index}`, ...origin })),
+    outbox: send.map(({ version, ...message }, index) => ({
+      ...message,
+      key: `${base.slice(0, 16)}${index}`,
+      ...origin,
+      code: encodeStamp(writer.machine, version ?? hostOf(writer).machines.get(message.machine)?.version),
+    })),
     effects: Object.entries(effects).flatMap(([name, effect], index): PendingEffect[] =>
       effect === null ? [] : [{ ...effect, name, id: `e${base.slice(16, 38)}${index}`, attempt: 0, ...origin }],
     ),
@@ -132,7 +138,7 @@ function nextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag 
 }
 
 function changedAlarms(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {
-  const origin = { code: machine.fingerprint, set: nameOf(step), ...authorOf(step) };
+  const origin = { code: encodeStamp(machine), set: nameOf(step), ...authorOf(step) };
   const alarms = new Map(Object.entries(before.alarms ?? {}));
   for (const [name, alarm] of Object.entries(changes)) {
     alarms.delete(name);

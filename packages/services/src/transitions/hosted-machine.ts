@@ -10,8 +10,11 @@ export interface TransitionHost extends Pick<KvContext, "replica" | "random" | "
 
 /** A state machine as the services use it. A machine runner implements this interface. */
 export interface HostedMachine extends MachineFacts {
-  /** Validates the name and input of a transition before anything is sent or stored. */
-  check(id: string, transition: string, input: unknown): Promise<CheckedText | RunnerRejection>;
+  /**
+   * Validates the name and input of a transition before anything is sent or stored. `inputVersion` is set if the input is
+   * written for an earlier version of the machine, and must be migrated.
+   */
+  check(id: string, transition: string, input: unknown, inputVersion?: number): Promise<CheckedText | RunnerRejection>;
   /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
   change(id: string, step: Step, host?: TransitionHost): Change<Ran>;
   /** Whether the transition may be forwarded to another node. */

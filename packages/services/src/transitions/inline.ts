@@ -18,7 +18,7 @@ export function inlineMachines(definitions: Iterable<AnyMachine>): Machines {
 function hosted(machine: AnyMachine): HostedMachine {
   return {
     ...factsOf(machine),
-    check: async (_, transition, input) => checkedText(checkTransition(machine, transition, input)),
+    check: async (_, transition, input, version) => checkedText(checkTransition(machine, transition, input, version)),
     change: (id, step, host) => inlineChange(machine, step, id, host),
     mayTravel: () => false,
     forwardedChange: () => undefined,

@@ -2,6 +2,8 @@ import { type Change, Unready } from "@quorate/replica";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
+import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
+import { allowsWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
 import { stepOf } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
@@ -17,7 +19,7 @@ export interface InternalCall {
   readonly input?: string | undefined;
   /** The id of the user with whose permissions the transition runs (R27). */
   readonly by?: string | undefined;
-  /** The fingerprint of the machine that created the call. */
+  /** The code that created the call; see {@link CodeStamp}. */
   readonly code: string;
   /** When the call became due, as Unix time in milliseconds. */
   readonly at: number;
@@ -37,6 +39,7 @@ export type PreparedCall =
       readonly kind: "failed";
       readonly reason:
         | "PERMISSION_DENIED"
+        | "MACHINE_OUTDATED"
         | "UNKNOWN_MACHINE"
         | "UNKNOWN_TRANSITION"
         | "INVALID_ARGUMENT"
@@ -63,12 +66,21 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
       ? { kind: "later", retryMs: outdatedRetryMs }
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
+  const stamp = decodeStamp(call.code, node.machines.get(call.sender ?? name), machine);
+  const newer = newerVersion(node, call.sender ?? name, stamp.version) ?? newerVersion(node, name, stamp.inputVersion);
+  if (newer !== undefined) {
+    return rolloutLeftMs(node, call.at) > 0
+      ? { kind: "later", retryMs: outdatedRetryMs }
+      : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
+  }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
   const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
-  const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
+  const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
+  const check = await node.deadlines.within(deadline, machine.check(id, transition, input, inputVersion), tooBusy);
   if (check.kind === "ok") {
     const moment = await momentAt(node, deadline);
-    const step = stepOf(transition, check.input, effect === undefined ? moment : { ...moment, effect }, by);
+    const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
+    const step = stepOf(transition, check.input, source === undefined ? moment : { ...moment, effect: source }, by);
     return { kind: "ready", change: bounded(machine.change(id, step, node), node.valueBytesMax) };
   }
   if (check.kind === "rejected") {
@@ -78,6 +90,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   return unlessElsewhere(
     node,
     call,
+    stamp,
     check.kind === "invalid-input"
       ? {
           kind: "failed",
@@ -90,6 +103,20 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
           message: `state machine ${name} has no transition ${JSON.stringify(transition)}`,
         },
   );
+}
+
+/** Describes why this node must not run work of this version of a machine (R30); undefined if it may. */
+export function newerVersion({ machines }: MachineContext, name: string, version: number): string | undefined {
+  const loaded = machines.get(name)?.version ?? version;
+  if (loaded >= version) return undefined;
+  return `the work needs version ${version} of state machine ${name}, but this node runs version ${loaded}; deploy that version and retry`;
+}
+
+/** How much longer work that became due at `at` waits for a node with newer code, before it becomes a failure. */
+export function rolloutLeftMs(node: MachineContext, at: number): number {
+  // Below the format level of failures, the work would be dropped.
+  if (!allowsWork(node)) return rolloutMsMax;
+  return node.isSoleCode === true ? 0 : at + rolloutMsMax - agreedTime(node);
 }
 
 /** Rejects a state that the replica would refuse with an error, which the caller would retry forever. */
@@ -107,8 +134,13 @@ function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
  * During a rolling update, only some nodes have the code that created a call. The creator of a message is another
  * machine than its receiver, so any loaded machine may match.
  */
-function unlessElsewhere(node: MachineContext, call: InternalCall, failure: PreparedCall): PreparedCall {
-  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === call.code);
+function unlessElsewhere(
+  node: MachineContext,
+  call: InternalCall,
+  stamp: CodeStamp,
+  failure: PreparedCall,
+): PreparedCall {
+  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === stamp.fingerprint);
   return !hasCode && node.isSoleCode !== true && isRollingOut(node, call)
     ? { kind: "later", retryMs: outdatedRetryMs }
     : failure;

@@ -15,15 +15,16 @@ export interface MachineFacts {
 
 /**
  * A transition and its JSON input. A step to run also has the time, the random seed and the user id of its operation,
- * and the effect whose result it receives.
+ * and the effect whose result it receives. A step to check has the machine version of its input, if that is an earlier one.
  */
 export type Step = readonly [
   transition: string,
   input?: string | null,
-  now?: number,
-  seed?: number,
+  now?: number | null,
+  seed?: number | null,
   by?: string | null,
-  effect?: NonNullable<Moment["effect"]>,
+  effect?: NonNullable<Moment["effect"]> | null,
+  inputVersion?: number,
 ];
 
 /** A job for a machine runner: inputs to validate, or transitions to run in sequence. */
@@ -65,15 +66,22 @@ export function stepOf(transition: string, input: string | undefined, moment?: M
   return input === undefined ? [transition] : [transition, input];
 }
 
+/** A step whose input is to be validated. With `inputVersion`, it is migrated first. */
+export function checkStepOf(transition: string, input: string | undefined, inputVersion: number | undefined): Step {
+  return inputVersion === undefined
+    ? stepOf(transition, input)
+    : [transition, input ?? null, null, null, null, null, inputVersion];
+}
+
 /** The moment of a step that runs on the instance `id`. */
 export function momentOf([, , now, seed, , effect]: Step, id: string): Moment | undefined {
-  if (now === undefined || seed === undefined) return undefined;
-  return effect === undefined ? { now, seed, id } : { now, seed, id, effect };
+  if (typeof now !== "number" || typeof seed !== "number") return undefined;
+  return effect ? { now, seed, id, effect } : { now, seed, id };
 }
 
 /** Identifies the operation that a step belongs to. */
-export function nameOf([, , now = 0, seed = 0]: Step): string {
-  return `${now}.${seed}`;
+export function nameOf([, , now, seed]: Step): string {
+  return `${now ?? 0}.${seed ?? 0}`;
 }
 
 /** The id of the user who requested the step, if authentication is enabled. */

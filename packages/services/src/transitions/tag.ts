@@ -16,7 +16,7 @@ export interface Tag {
 
 /** The code and user that created an alarm, message or effect. */
 export interface Origin {
-  /** The fingerprint of the machine that created it. */
+  /** The fingerprint and version of the machine that created it; see `CodeStamp`. */
   readonly code: string;
   /** The id of the user with whose permissions it runs (R27); absent if authentication was disabled. */
   readonly by?: string;
@@ -36,7 +36,7 @@ export interface NamedAlarm extends PendingAlarm {
 export type EffectSource = NonNullable<Moment["effect"]>;
 
 /** A message in the outbox of its sender. */
-export interface PendingMessage extends SentMessage, Origin {
+export interface PendingMessage extends Omit<SentMessage, "version">, Origin {
   /** Globally unique. Two attempts of one transition that send different messages use different keys. */
   readonly key: string;
   /** When it was sent, as Unix time in milliseconds. */

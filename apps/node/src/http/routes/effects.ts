@@ -8,6 +8,7 @@ const { countMax, waitMsMax } = effectOperations;
 const id = string("The id of the instance.");
 const effectId = string("Globally unique, and the same in every attempt. Use it as an idempotency key.");
 const claim = string("Identifies one attempt.");
+const version = v.optional(integer("The version of the machine that the worker is written for; 0 if unknown."), 0);
 const accepted = v.object({
   accepted: boolean("False if nothing changed, because the effect or the attempt had already ended."),
 });
@@ -27,6 +28,7 @@ export const effectRoutes: readonly Route[] = [
         limit: v.optional(integer("The maximum number of effects to claim.", 0, countMax), 1),
         waitMs: v.optional(integer("How long to wait, in milliseconds.", 0, waitMsMax), waitMsMax),
         worker: v.optional(string("A unique id. The worker's claims then end when it stops polling."), ""),
+        version,
         ttlMs: v.optional(ttl("How long the claims of `worker` outlast its last poll. Default: 10000.")),
         running: v.optional(
           arrayOf(v.strictObject({ id, claim }), "Every claim that the worker holds. Its other claims are released."),
@@ -46,6 +48,7 @@ export const effectRoutes: readonly Route[] = [
           input: v.optional(described(v.unknown(), "The input of the effect, any JSON value.")),
           attempt: integer("The number of this attempt, starting at 1."),
           timeoutMs: integer(),
+          version: integer("The version of the machine that started the effect."),
           usesOutput: boolean("False if no transition receives the output."),
         }),
       ),
@@ -73,7 +76,7 @@ export const effectRoutes: readonly Route[] = [
     method: "POST",
     path: "/v1/effects/:machine/complete",
     body: jsonBody(
-      { id, effectId, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
+      { id, effectId, version, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
       { id: "1", effectId: "ID", output: "sent" },
     ),
     statuses: { 200: "The effect is no longer pending." },
@@ -97,6 +100,7 @@ export const effectRoutes: readonly Route[] = [
       {
         id,
         claim,
+        version,
         message: string("What went wrong."),
         code: v.optional(string("An error code."), ""),
         data: v.optional(described(v.unknown(), "Details, any JSON value.")),

@@ -10,6 +10,7 @@ import { workerKey } from "../../effects/worker-lease.ts";
 import { checkSize, checkText } from "../../kv/kv.ts";
 import { checkTtl } from "../../leases/lease.ts";
 import { machineNamed, parseJson, registerOf } from "../../machines/execute.ts";
+import { decodeStamp } from "../../transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
 
 /** The longest that one poll waits. */
@@ -24,7 +25,12 @@ const dataBytesMax = 16 * 1024;
 const messageLengthMax = 1_000;
 const codeBytesMax = 256;
 
-interface PollRequest {
+/** The version of the machine that a worker is written for; 0 if it states none. */
+interface Versioned {
+  readonly version: string | number;
+}
+
+interface PollRequest extends Versioned {
   readonly machine: string;
   readonly types: readonly string[];
   readonly limit: number;
@@ -44,6 +50,7 @@ interface WireEffect {
   readonly attempt: number;
   readonly timeoutMs: number;
   readonly usesOutput: boolean;
+  readonly version: number;
 }
 
 interface Instance {
@@ -65,23 +72,27 @@ export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; canc
   },
 };
 
-export const complete: Operation<Instance & { effectId: string; outputJson: string }, { accepted: boolean }> = {
+export const complete: Operation<
+  Instance & Versioned & { effectId: string; outputJson: string },
+  { accepted: boolean }
+> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
-  async run(context, { machine, id, effectId, outputJson }, { deadline }) {
+  async run(context, { machine, id, effectId, outputJson, version }, { deadline }) {
     const register = registerOf(machineNamed(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
     const value = jsonField(context, "output", outputJson, outputBytesMax);
     const output = value === undefined ? undefined : JSON.stringify(value);
-    return { accepted: await completeEffect(context, register, { effectId, output }, deadline) };
+    const report = { effectId, output, version: workerVersion(version) };
+    return { accepted: await completeEffect(context, register, report, deadline) };
   },
 };
 
 export const fail: Operation<
-  Instance & { claim: string; message: string; code: string; dataJson: string; permanent: boolean },
+  Instance & Versioned & { claim: string; message: string; code: string; dataJson: string; permanent: boolean },
   { accepted: boolean }
 > = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
-  async run(context, { machine, id, claim, message, code, dataJson, permanent }, { deadline }) {
+  async run(context, { machine, id, claim, message, code, dataJson, permanent, version }, { deadline }) {
     const register = registerOf(machineNamed(context, machine), id);
     checkText("claim", claim, nameBytesMax);
     if (code !== "") checkText("code", code, codeBytesMax);
@@ -92,7 +103,9 @@ export const fail: Operation<
       ...(data !== undefined && { data }),
       isPermanent: permanent,
     };
-    return { accepted: await failEffect(context, register, { claim, error }, deadline) };
+    return {
+      accepted: await failEffect(context, register, { claim, error, version: workerVersion(version) }, deadline),
+    };
   },
 };
 
@@ -119,11 +132,18 @@ function checkedPoll(context: RequestContext, request: PollRequest, { deadline, 
     machine,
     types: [...new Set(types)],
     limit,
+    version: workerVersion(request.version),
     until: now + waitMs,
     lease: name === "" ? undefined : { key: workerKey(context, machine, name), ttlMs },
     running: new Map(running.map(({ id, claim }) => [claim, registerOf(hosted, id)])),
     signal,
   };
+}
+
+function workerVersion(given: Versioned["version"]): number | undefined {
+  const version = Number(given);
+  if (Number.isSafeInteger(version)) return version || undefined;
+  throw invalid("version", `version must be at most ${Number.MAX_SAFE_INTEGER}, got ${given}`);
 }
 
 function jsonField(context: RequestContext, field: string, text: string, bytesMax: number): Json | undefined {
@@ -135,7 +155,9 @@ function wireEffect({ machines }: RequestContext, { register, effect }: Claimed)
   const { machine, id } = instanceOf(register);
   const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, timeoutMs, onDone, code } = effect;
   const hosted = machines.get(machine);
+  const { fingerprint, version } = decodeStamp(code, hosted);
   // Other code may define the transition with an input.
-  const isIgnored = onDone === undefined || (hosted?.transitions[onDone] === false && hosted.fingerprint === code);
-  return { id, effectId, claim, name, type, inputJson, attempt, timeoutMs, usesOutput: !isIgnored };
+  const isIgnored =
+    onDone === undefined || (hosted?.transitions[onDone] === false && hosted.fingerprint === fingerprint);
+  return { id, effectId, claim, name, type, inputJson, attempt, timeoutMs, usesOutput: !isIgnored, version };
 }

@@ -1,5 +1,6 @@
 // Original file: quorate/v1/effect.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface ClaimedEffect {
   'id'?: (string);
@@ -11,6 +12,7 @@ export interface ClaimedEffect {
   'attempt'?: (number);
   'timeoutMs'?: (number);
   'usesOutput'?: (boolean);
+  'version'?: (number | string | Long);
 }
 
 export interface ClaimedEffect__Output {
@@ -23,4 +25,5 @@ export interface ClaimedEffect__Output {
   'attempt': (number);
   'timeoutMs': (number);
   'usesOutput': (boolean);
+  'version': (string);
 }

@@ -1,11 +1,13 @@
 // Original file: quorate/v1/effect.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface EffectCompleteRequest {
   'machine'?: (string);
   'id'?: (string);
   'effectId'?: (string);
   'outputJson'?: (string);
+  'version'?: (number | string | Long);
 }
 
 export interface EffectCompleteRequest__Output {
@@ -13,4 +15,5 @@ export interface EffectCompleteRequest__Output {
   'id': (string);
   'effectId': (string);
   'outputJson': (string);
+  'version': (string);
 }

@@ -1,5 +1,6 @@
 // Original file: quorate/v1/effect.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface EffectFailRequest {
   'machine'?: (string);
@@ -9,6 +10,7 @@ export interface EffectFailRequest {
   'code'?: (string);
   'dataJson'?: (string);
   'permanent'?: (boolean);
+  'version'?: (number | string | Long);
 }
 
 export interface EffectFailRequest__Output {
@@ -19,4 +21,5 @@ export interface EffectFailRequest__Output {
   'code': (string);
   'dataJson': (string);
   'permanent': (boolean);
+  'version': (string);
 }

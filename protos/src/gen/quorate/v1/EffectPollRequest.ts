@@ -1,6 +1,7 @@
 // Original file: quorate/v1/effect.proto
 
 import type { EffectClaim as _quorate_v1_EffectClaim, EffectClaim__Output as _quorate_v1_EffectClaim__Output } from '../../quorate/v1/EffectClaim.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface EffectPollRequest {
   'machine'?: (string);
@@ -10,6 +11,7 @@ export interface EffectPollRequest {
   'worker'?: (string);
   'ttlMs'?: (number);
   'running'?: (_quorate_v1_EffectClaim)[];
+  'version'?: (number | string | Long);
 }
 
 export interface EffectPollRequest__Output {
@@ -20,4 +22,5 @@ export interface EffectPollRequest__Output {
   'worker': (string);
   'ttlMs': (number);
   'running': (_quorate_v1_EffectClaim__Output)[];
+  'version': (string);
 }

@@ -1,0 +1,234 @@
+import {
+  type AnyMachine,
+  type EffectContext,
+  type Message,
+  defineMachine,
+  effectError,
+  message,
+  reject,
+} from "@quorate/machine";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
+import { testCluster } from "./cluster.ts";
+
+const ignore = (): void => {};
+const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+
+/** Version 2 adds a currency to every input. The schemas of version 1 would strip it. */
+const moneyOf = (version: number) => z.object({ cents: z.int(), ...(version > 1 && { currency: z.string() }) });
+const addCurrency = (input: object, version: number): object => ({ ...input, currency: `USD from ${version}` });
+const [usd, eur] = [{ cents: 5 }, { cents: 5, currency: "EUR" }];
+const migrated = { cents: 5, currency: "USD from 1" };
+
+/** Appends what it is given to its state. `do` returns its input as the result. */
+function ledgerOf(version: number, inputVersion = version): AnyMachine {
+  const migrateInput = inputVersion > 1 ? addCurrency : undefined;
+  return defineMachine({
+    name: "ledger",
+    initial: [] as unknown[],
+    version,
+    migrate: (state) => state,
+    migrateEffectInput: version > 1 ? { charge: addCurrency } : undefined,
+    transitions: {
+      do: { input: z.unknown(), apply: (state, result) => ({ state, ...(result as object) }) },
+      book: { input: moneyOf(inputVersion), migrateInput, apply: (state, line) => ({ state: [...state, line] }) },
+      failed: { input: effectError, apply: (state, _, { effect }) => ({ state: [...state, effect?.version] }) },
+    },
+  });
+}
+
+function orderOf(version: number, receiver: AnyMachine | string): AnyMachine {
+  const send = (id: string, line: unknown): Message[] => [message(receiver, id, "book", line)];
+  return defineMachine({
+    name: "order",
+    initial: 0,
+    version,
+    migrate: (state) => state,
+    transitions: {
+      pay: { input: z.unknown(), apply: (state, line, { id }) => ({ state: state + 1, send: send(id, line) }) },
+    },
+  });
+}
+
+const [ledger1, ledger2] = [ledgerOf(1), ledgerOf(2)];
+const [v1, v2] = [
+  [ledger1, orderOf(1, ledger1)],
+  [ledger2, orderOf(2, ledger2)],
+];
+
+async function start(machines: readonly AnyMachine[], nodes = 1) {
+  const cluster = await testCluster({ machines, nodes, log });
+  onTestFinished(() => cluster.close());
+  const { client } = cluster;
+  const failures = async () => {
+    const all = [];
+    for await (const failure of client.failures.list()) all.push(failure);
+    return all;
+  };
+  return {
+    cluster,
+    client,
+    run: (machine: string, transition: string, input: unknown) =>
+      client.machine(machine, "a").execute(transition, input),
+    booked: async () => (await client.machine("ledger", "a").get()).state,
+    reasons: async () => (await failures()).map(({ kind, reason }) => `${kind} ${reason}`),
+    retryAll: async () => {
+      for (const { failureId } of await failures()) await client.failures.retry(failureId);
+    },
+  };
+}
+
+const alarm = (input: object) => ({ alarms: { due: { afterMs: 60_000, transition: "book", input } } });
+const charge = (input: object) => ({
+  type: "charge",
+  input,
+  onDone: "book",
+  onError: "failed",
+  retry: { attempts: 1 },
+});
+
+/** Has no transition `book`, so that a message to it becomes a failure, which a test can make pending at any time. */
+const closedLedger = (version: number): AnyMachine =>
+  defineMachine({
+    name: "ledger",
+    initial: [],
+    version,
+    migrate: (state) => state,
+    transitions: { other: { apply: (state) => ({ state }) } },
+  });
+
+describe("a message", () => {
+  it.each([
+    ["both machines", [closedLedger(2), orderOf(2, ledger2)], v2],
+    ["the receiver, given by definition", [closedLedger(2), orderOf(1, ledger2)], [ledger2]],
+    ["the receiver, given by name", [closedLedger(2), orderOf(1, "ledger")], [ledger2]],
+    ["the sender", [closedLedger(1), orderOf(2, ledger1)], [ledgerOf(1, 2), orderOf(2, ledger1)]],
+  ])("of newer code waits for the one node that has the new version of %s", async (_, sending, upgraded) => {
+    const { cluster, run, booked, reasons, retryAll } = await start(sending, 3);
+    await run("order", "pay", eur);
+    await cluster.settle();
+    cluster.deploy(v1);
+    await retryAll();
+    await cluster.advance("15s");
+    expect([await booked(), await reasons()]).toEqual([[], []]);
+    cluster.deploy(upgraded, "n3");
+    await cluster.settle();
+    expect([await booked(), await reasons()]).toEqual([[eur], []]);
+  });
+
+  it("is migrated from the version that its sender knew, whatever the node has loaded", async () => {
+    const { cluster, run, booked } = await start([ledger2, orderOf(3, ledger1)]);
+    await run("order", "pay", usd);
+    await run("ledger", "do", { send: [{ machine: "ledger", id: "a", transition: "book", input: eur }] });
+    await cluster.settle();
+    expect(await booked()).toEqual([migrated, eur]);
+  });
+
+  it("keeps its version when newer code retries it", async () => {
+    const { cluster, run, booked, retryAll } = await start([closedLedger(1), orderOf(1, ledger1)]);
+    await run("order", "pay", usd);
+    await cluster.settle();
+    cluster.deploy(v2);
+    await retryAll();
+    await cluster.settle();
+    expect(await booked()).toEqual([migrated]);
+  });
+
+  it("records the versions when a transaction sends it", async () => {
+    const { cluster, client, booked } = await start([ledger2, orderOf(1, ledger1)]);
+    await client.transaction(async (tx) => void (await tx.machine("order", "a").execute("pay", usd)));
+    await cluster.settle();
+    expect(await booked()).toEqual([migrated]);
+  });
+
+  it("that release 0.3.0 stored without a version is migrated from version 1", async () => {
+    const { cluster, client, booked } = await start(v2);
+    const stored = { machine: "ledger", id: "a", transition: "book", key: "k", at: cluster.now, code: "fingerprint" };
+    const tag = JSON.stringify({ outbox: [{ ...stored, input: JSON.stringify(usd) }] });
+    await client.putState({ key: "machine/order/a", value: Buffer.from("1"), tag }, { pendingWork: "restore" });
+    await cluster.settle();
+    expect(await booked()).toEqual([migrated]);
+  });
+});
+
+describe("an alarm", () => {
+  it("of an earlier version has its input migrated, unlike the input of a client", async () => {
+    const { cluster, run, booked } = await start(v1);
+    await run("ledger", "do", alarm(usd));
+    cluster.deploy(v2);
+    await run("ledger", "book", eur);
+    await cluster.advance("1m");
+    expect(await booked()).toEqual([eur, migrated]);
+  });
+});
+
+describe("an effect", () => {
+  it("of an earlier version has its input migrated, and the result of the newer worker is not", async () => {
+    const { cluster, client, run, booked } = await start(v1);
+    await run("ledger", "do", { effects: { one: charge(usd) } });
+    cluster.deploy(v2);
+    client.work(ledger2, {
+      charge: (input: object, { version }: EffectContext) => ({ ...eur, currency: JSON.stringify([input, version]) }),
+    });
+    await cluster.settle();
+    expect(await booked()).toEqual([{ cents: 5, currency: JSON.stringify([migrated, 1]) }]);
+  });
+
+  it.each([
+    ["definition", ledger1, {}],
+    ["version", "ledger", { version: 1 }],
+  ])("is not given to a worker with an older %s, whose own results are migrated", async (_, machine, options) => {
+    const { cluster, client, run, booked } = await start(v1);
+    await run("ledger", "do", { effects: { old: { ...charge(usd), queue: "q" } } });
+    cluster.deploy(v2);
+    await run("ledger", "do", { effects: { new: charge(eur) } });
+    client.work(machine, { charge: () => usd }, options);
+    await cluster.advance("1m");
+    expect(await booked()).toEqual([migrated]);
+    client.work(ledger2, { charge: (input: object) => input });
+    await cluster.settle();
+    expect(await booked()).toEqual([migrated, eur]);
+  });
+
+  it("keeps the result of a newer worker until a node has that version, and does not run again", async () => {
+    const { cluster, client, run, booked } = await start(v1);
+    let runs = 0;
+    client.work(ledger2, { charge: () => ({ ...eur, runs: ++runs }) });
+    await run("ledger", "do", { effects: { one: charge(usd) } });
+    await cluster.advance("2m");
+    expect([await booked(), runs]).toEqual([[], 1]);
+    cluster.deploy(v2);
+    await cluster.advance("15s");
+    expect([await booked(), runs]).toEqual([[eur], 1]);
+  });
+
+  it("tells its result transition which earlier version started it", async () => {
+    const { cluster, client, run, booked } = await start(v1);
+    await run("ledger", "do", { effects: { one: charge(usd) } });
+    cluster.deploy(v2);
+    client.work(ledger2, { charge: () => reject("DECLINED") });
+    await cluster.settle();
+    expect(await booked()).toEqual([1]);
+  });
+});
+
+it("lists the work of newer code an hour after a rollback, and runs it unchanged after the next deployment", async () => {
+  const { cluster, client, run, booked, reasons, retryAll } = await start([closedLedger(2), orderOf(2, ledger2)]);
+  await run("order", "pay", eur);
+  await cluster.settle();
+  cluster.deploy(v2);
+  await run("ledger", "do", { ...alarm(eur), effects: { one: charge(eur) } });
+  cluster.deploy(v1);
+  await retryAll();
+  const worker = client.work("ledger", { charge: () => usd });
+  await cluster.advance("55m");
+  expect(await reasons()).toEqual([]);
+  await cluster.advance("10m");
+  expect(await reasons()).toEqual(["alarm", "effect", "message"].map((kind) => `${kind} MACHINE_OUTDATED`));
+  await worker.close();
+  cluster.deploy(v2);
+  client.work(ledger2, { charge: (input: object) => input });
+  await retryAll();
+  await cluster.settle();
+  expect([await booked(), await reasons()]).toEqual([[eur, eur, eur], []]);
+});
