@@ -8,6 +8,7 @@ import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { countLine } from "../../count-line.ts";
 import { isStandardOutput, writeTo } from "../backup/output-file.ts";
+import { emptyExport, isPipe } from "./pipe.ts";
 
 interface ExportFlags {
   readonly prefix?: string;
@@ -21,6 +22,9 @@ const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000 };
 
 /** Lines are written in batches of about this length. */
 const batchChars = 64 * 1024;
+
+/** The end of every line. A batch leaves its last one to the next, so that the output of a killed export is invalid. */
+const lineEnd = "}\n";
 
 /** `quorate export [FILE]`. */
 export function exportCommand(shell: Shell): Command {
@@ -69,6 +73,7 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
   const { shell } = session;
   const line = countLine(shell, "exported", "keys");
   let count = 0;
+  let withheld = "";
   try {
     await writeTo(shell, output, flags, async (target) => {
       let batch = "";
@@ -76,12 +81,12 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
         batch += text;
         count++;
         if (batch.length < batchChars) continue;
-        await target.write(Buffer.from(batch));
-        batch = "";
+        await target.write(Buffer.from(batch.slice(0, -lineEnd.length)));
+        batch = withheld = lineEnd;
         // Progress would garble lines that go to the same terminal.
         if (output !== "-" || shell.stdout.isTTY !== true) line.show(count, undefined);
       }
-      await target.write(Buffer.from(batch));
+      await target.write(Buffer.from(count === 0 && output === "-" && isPipe(shell.stdout) ? emptyExport : batch));
     });
     return count;
   } catch (error) {
@@ -89,9 +94,9 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
       shell.exitCode = ExitCode.error;
       return undefined;
     }
-    // Whole lines look like a complete export. This line makes an import reject them.
+    // This line tells an import why its input is incomplete.
     const { incompleteField } = await import("./formats.ts");
-    if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`{"${incompleteField}":true}\n`);
+    if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`${withheld}{"${incompleteField}":true}\n`);
     throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupported() : error;
   } finally {
     line.finish();
