@@ -56,7 +56,7 @@ Read the key before retrying, or use compare-and-set or an [idempotency key](../
     table(["Reason", remedy], Object.entries(storeReasons).map(plainRow)),
     "## Client errors",
     `In TypeScript, errors are instances of \`QuorateError\`; \`instanceof\` works across copies of the package.
-Calls reject unknown options with \`INVALID_ARGUMENT\`, and \`connect\` with a \`TypeError\`; \`undefined\` counts as absent.`,
+An unknown option is ignored with one warning. If ignoring it would give a wrong result, as with a misspelt condition, TTL or filter, the call fails with \`INVALID_ARGUMENT\`.`,
     table(
       ["Reason", "Exit code", remedy],
       [

@@ -49,15 +49,8 @@ import { type Watch, watchOf } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { Renewal } from "./tls/renewal.ts";
-import {
-  describeValue,
-  invalid,
-  isTimeout,
-  optionsProblem,
-  requireOnly,
-  timeoutForm,
-  typeName,
-} from "./input/validate.ts";
+import { optionsProblem, warnOnce } from "./input/options.ts";
+import { describeValue, invalid, isTimeout, requireOnly, timeoutForm, typeName } from "./input/validate.ts";
 
 /** Options for {@link connect}. */
 export interface ConnectOptions {
@@ -275,7 +268,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     id: string,
     options: unknown = {},
   ): UntypedMachine | TypedMachine<AnyMachine> {
-    requireOnly(options, []);
+    requireOnly(options, [], []);
     return untypedMachine(operator, typeof machine === "string" ? machine : machine.name, id) as UntypedMachine &
       TypedMachine<AnyMachine>;
   }
@@ -336,7 +329,7 @@ function listOf(operator: Operator): Client["list"] {
   function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
   function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
     const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
-    if (!isMachine && options !== undefined)
+    if (!isMachine && optionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined)
       throw invalid("list() takes a single options object: use list(options) or list(machine, options)");
     return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
   }
@@ -373,7 +366,8 @@ function checkOptions(options: ConnectOptions): {
   if (clusterId !== undefined && (typeof clusterId !== "string" || clusterId === "")) {
     throw new TypeError(`clusterId must be a non-empty string, got ${describeValue(clusterId)}`);
   }
-  const problem = optionsProblem(options, connectOptions);
+  // Without its cluster ID, the client would accept any cluster.
+  const problem = optionsProblem(options, connectOptions, [/^clusterid$/]);
   if (problem !== undefined) throw new TypeError(problem);
   const urls = endpoints.map(requireEndpoint);
   return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
@@ -382,7 +376,9 @@ function checkOptions(options: ConnectOptions): {
 function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
   if (flag === undefined) return byDefault;
   if (typeof flag === "boolean") return flag;
-  throw new TypeError(`\`${name}\` must be true or false, got ${flag === null ? "null" : typeof flag}`);
+  // Programs that are older than the option may pass a field of their own with this name.
+  warnOnce(`\`${name}\` must be true or false, got ${typeName(flag)}; it is ignored`);
+  return byDefault;
 }
 
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {
@@ -391,8 +387,8 @@ function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renew
       `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
     );
   }
-  const problem = optionsProblem(tls ?? {}, tlsOptions);
-  if (problem !== undefined) throw new TypeError(`tls: ${problem}`);
+  // An ignored option cannot disable encryption or verification, so this only warns.
+  optionsProblem(tls, tlsOptions, []);
   const checked = checkToken(token);
   try {
     return new Renewal(tls, checked);

@@ -4,7 +4,16 @@ import type { Method } from "./connection/method.ts";
 import { QuorateError, withMessage } from "./error.ts";
 import { integer } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
-import { describeValue, invalid, requireEpoch, requireFlags, requireOptions, requireText } from "./input/validate.ts";
+import { significant } from "./input/options.ts";
+import {
+  describeValue,
+  invalid,
+  requireEpoch,
+  requireFlags,
+  requireOptions,
+  requireOptionsOf,
+  requireText,
+} from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status } from "./status.ts";
 
@@ -165,7 +174,7 @@ export class Cluster {
   }
 
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
-    requireOptions(options);
+    requireOptionsOf(significant.condition, options);
     const method = services.Cluster.Abort;
     const { header, members } = await this.runner.unary(
       { name: "abortReconfiguration", kind: "write", method, request: {} },
@@ -234,9 +243,9 @@ export class Cluster {
     request: Request,
     given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptions(given, ...changeOptionNames);
-    const { expectedEpoch, dryRun = false, allowDegraded = false, onProgress, ...options } = given;
-    requireFlags({ dryRun, allowDegraded });
+    requireOptionsOf(ofChanges, given, ...changeOptionNames);
+    const { expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
+    const [dryRun, allowDegraded] = [flagOf(given, "dryRun"), flagOf(given, "allowDegraded")];
     const epoch = requireEpoch(expectedEpoch);
     const asked = {
       ...request,
@@ -259,10 +268,18 @@ export class Cluster {
   }
 }
 
+const ofChanges = [...significant.condition, /^(roles?$|witness|learner|standby)/];
 const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
 
+/** Earlier releases accepted null and numbers. A string is rejected, because "false" would count as true. */
+function flagOf(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
+  const given: unknown = options[name] ?? false;
+  if (typeof given !== "number") requireFlags({ [name]: given });
+  return Boolean(given);
+}
+
 function splitRole(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
-  requireOptions(given, ...changeOptionNames, "role");
+  requireOptionsOf(ofChanges, given, ...changeOptionNames, "role");
   const { role, ...options } = given;
   return { role: role === undefined ? undefined : requireRole(role), options };
 }

@@ -2,7 +2,16 @@ import type { ExpectedContent } from "@quorate/protos/calls";
 import { type Life, requireExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator } from "./operations/runner.ts";
 import { type OnceOptions, deleteOnce, stepIf, withIdempotencyKey } from "./operations/idempotency.ts";
-import { invalid, requireFlags, requireText, requireValue, requireOptions } from "./input/validate.ts";
+import { significant, warnOnce } from "./input/options.ts";
+import {
+  invalid,
+  rejectBareTtl,
+  requireFlags,
+  requireOptions,
+  requireOptionsOf,
+  requireText,
+  requireValue,
+} from "./input/validate.ts";
 
 /** The value of a key, with its revision and version. */
 export interface Entry {
@@ -66,7 +75,8 @@ export class KeyValue {
     value: string | Uint8Array,
     options: PutOptions = {},
   ): Promise<Written & { readonly created: boolean }> {
-    requireOptions(options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
+    rejectBareTtl(options);
+    requireOptionsOf(significant.write, options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
     const operation = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
     const { revision, version, created } = await this.write("put", operation, conditionOf(options), options);
     return { revision, version, created };
@@ -74,7 +84,7 @@ export class KeyValue {
 
   /** See `Client.delete`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number }> {
-    requireOptions(options, "ifRevision", "idempotencyKey");
+    requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
     const { ifRevision } = options;
     const operation = {
       kind: "delete",
@@ -95,7 +105,7 @@ export class KeyValue {
     value: string | Uint8Array,
     options: CallOptions & Life & OnceOptions = {},
   ): Promise<Written> {
-    requireOptions(options, "ttlMs", "lease", "idempotencyKey");
+    requireOptionsOf(significant.write, options, "ttlMs", "lease", "idempotencyKey");
     const put = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
     const { revision, version } = await this.write("compareAndSet", put, requireExpected(expected), options);
     return { revision, version };
@@ -135,11 +145,12 @@ export function revisionCondition(ifRevision: string | undefined): ExpectedConte
 /** Validates the condition of a write. An {@link Entry} from a read is a valid condition. */
 export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
-  const misplaced = ["ttl", "ttlMs", "lease", "idempotencyKey", "timeoutMs", "signal"].find(
-    (name) => name in Object(expected),
-  );
-  if (misplaced !== undefined)
-    throw invalid(`${misplaced} must be passed in the options argument, not in the expected condition`);
+  const has = (name: string): boolean => (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
+  const misplaced = (name: string): string =>
+    `${name} must be passed in the options argument, not in the expected condition`;
+  const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(has);
+  if (unapplied !== undefined) throw invalid(misplaced(unapplied));
+  for (const name of ["timeoutMs", "signal"]) if (has(name)) warnOnce(`${misplaced(name)}, where it is ignored`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };

@@ -1,6 +1,15 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { describeValue, invalid, requireFlags, requireOptions, requireText, typeName } from "./input/validate.ts";
+import { significant } from "./input/options.ts";
+import {
+  describeValue,
+  invalid,
+  requireFlags,
+  requireOptions,
+  requireOptionsOf,
+  requireText,
+  typeName,
+} from "./input/validate.ts";
 import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
 import type { AnswerTo, CallOptions, Operator } from "./operations/runner.ts";
@@ -54,7 +63,7 @@ const triesMax = 5;
 
 /** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
-  requireOptions(options, ...pageOptions, "withTtl");
+  requireOptionsOf(significant.selection, options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
   requireFlags({ withTtl });
   for await (const entries of pagesOf(paging, (page) => keysIn(operator, { ...page, withTtl }, false, options))) {
@@ -147,7 +156,7 @@ async function* pagesOf<Listed>(
   options: ListOptions,
   ask: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
-  requireOptions(options, ...pageOptions);
+  requireOptionsOf(significant.selection, options, ...pageOptions);
   const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
     if (typeof flag !== "boolean") throw invalid(`${name} must be true or false, got ${describeValue(flag)}`);

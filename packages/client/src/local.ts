@@ -13,6 +13,8 @@ export type { Call, CallEvents, Ended } from "./connection/call.ts";
 export { http2Transport } from "./connection/http2-transport.ts";
 export type { TraceHeaders } from "./connection/tracing.ts";
 export type { ConnectAttempt, Connection, Transport } from "./connection/transport.ts";
+export { type Significant, significant } from "./input/options.ts";
+export { requireOnly } from "./input/validate.ts";
 export type { LocalNode } from "./operations/local.ts";
 export type { Platform, Timer } from "./platform.ts";
 export type { LocalWatch, WatchableNode } from "./watching/local.ts";

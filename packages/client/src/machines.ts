@@ -4,7 +4,8 @@ import type { PendingAlarmReceived } from "@quorate/protos/contract";
 import { decodeJson, encodeInput } from "./input/json.ts";
 import { type DeleteOptions, revisionCondition } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
-import { requireText, requireOptions } from "./input/validate.ts";
+import { significant } from "./input/options.ts";
+import { requireOptions, requireOptionsOf, requireText } from "./input/validate.ts";
 import { type OnceOptions, deleteOnce, stepIf } from "./operations/idempotency.ts";
 
 /** Options for a transition. */
@@ -105,7 +106,7 @@ export function inputOf(inputJson: string): Json | undefined {
 export function untypedMachine(operator: Operator, name: string, id: string): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {
-      requireOptions(options, "ifRevision", "idempotencyKey");
+      requireOptionsOf(significant.write, options, "ifRevision", "idempotencyKey");
       const expected = revisionCondition(options.ifRevision);
       const operation = {
         kind: "execute",
@@ -132,7 +133,7 @@ export function untypedMachine(operator: Operator, name: string, id: string): Un
       return { state, revision: revision === "" ? undefined : revision, version };
     },
     async delete(options = {}) {
-      requireOptions(options, "ifRevision", "idempotencyKey");
+      requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
       const { ifRevision } = options;
       const operation = {
         kind: "deleteState",

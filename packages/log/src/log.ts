@@ -4,7 +4,7 @@ import { Batches, type Weighed } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { failure } from "./error.ts";
 import { Journal } from "./journal.ts";
-import { requireKnownOptions } from "./options.ts";
+import { checkOptions } from "./options.ts";
 import { eventsMax, placeOf, positionOf } from "./position.ts";
 
 /**
@@ -70,13 +70,13 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
   return {
     name,
     async append(events, options = {}) {
-      requireKnownOptions("append", options);
+      checkOptions("append", options);
       return { position: await batches.ask(appendedOf(events), options) };
     },
     read: (options = {}) => entries<Event>(journal, options, false),
     follow: (options = {}) => entries<Event>(journal, options, true),
     async trim(before, options = {}) {
-      requireKnownOptions("trim", options);
+      checkOptions("idempotent", options);
       const [number] = placeOf(requirePosition("before", before));
       const { begin } = await journal.bounds(options);
       const end = number > begin ? await journal.end(options) : begin;
@@ -85,7 +85,7 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
       return { begin: positionOf(Math.max(begin, number)) };
     },
     async bounds(options = {}) {
-      requireKnownOptions("bounds", options);
+      checkOptions("get", options);
       const { begin } = await journal.bounds(options);
       return { begin: positionOf(begin), end: positionOf(await journal.end(options)) };
     },
@@ -97,7 +97,7 @@ async function* entries<Event>(
   { from, ...options }: ReadOptions,
   isLive: boolean,
 ): AsyncGenerator<LogEntry<Event>, void> {
-  requireKnownOptions(isLive ? "follow" : "read", options, ["from", "timeoutMs", "signal"]);
+  checkOptions("read", options);
   const first = from === undefined ? positionOf((await journal.bounds(options)).begin) : requirePosition("from", from);
   let [next] = placeOf(first);
   do {

@@ -6,7 +6,7 @@ import { failure } from "./error.ts";
 import { type Command, type Done, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
 import { type Log, openLog } from "./log.ts";
-import { requireKnownOptions } from "./options.ts";
+import { checkOptions } from "./options.ts";
 import { positionOf } from "./position.ts";
 
 /** Options for {@link logMachine}. */
@@ -42,7 +42,7 @@ export function logMachine<Machine extends AnyMachine>(
   id: string,
   settings: LogMachineOptions = {},
 ): LogMachine<Machine> {
-  requireKnownOptions("logMachine", settings, ["snapshotEvery", "legacySnapshotVersion"]);
+  checkOptions("machine", settings);
   const { snapshotEvery = 1_000, legacySnapshotVersion } = settings;
   if (typeof id !== "string" || id === "")
     throw new TypeError(`instance id must be a non-empty string, got ${id === "" ? '""' : typeof id}`);
@@ -66,7 +66,7 @@ export function logMachine<Machine extends AnyMachine>(
   const machine = {
     log: openLog<Transition>(client, name),
     async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
-      requireKnownOptions("logMachine.execute", options);
+      checkOptions("append", options);
       const { output, version } = await batches.ask(commandOf(definition, transition, input), options);
       return {
         output: JSON.parse(output) as Json,
@@ -75,13 +75,13 @@ export function logMachine<Machine extends AnyMachine>(
       };
     },
     async get(options: CallOptions = {}): Promise<MachineState<Json>> {
-      requireKnownOptions("logMachine.get", options);
+      checkOptions("get", options);
       const { state, version } = await batches.ask(look, options);
       const revision = version === 0 ? undefined : String(version);
       return { state: JSON.parse(state) as Json, revision, version };
     },
     async snapshot(options: CallOptions = {}): Promise<{ readonly position: number }> {
-      requireKnownOptions("logMachine.snapshot", options);
+      checkOptions("get", options);
       await batches.ask(look, options);
       return { position: positionOf(await fold.save(options)) };
     },

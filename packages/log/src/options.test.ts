@@ -10,27 +10,26 @@ const counter = defineMachine({
   transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } },
 });
 
-it("rejects an unknown option by name before any call to the cluster", async () => {
+it("R28: rejects an option whose absence would give a wrong result, before any call to the cluster", async () => {
   const memory = new Memory();
   const client = memory.client();
   const [log, machine, once] = [openLog(client, "l"), logMachine(client, counter, "a"), writeOnce(client, "k")];
-  const options = { timeout: 5 } as CallOptions;
-  const calls: readonly (() => Promise<unknown>)[] = [
-    () => log.append([1], options),
-    () => log.read(options).next(),
-    () => log.follow(options).next(),
-    () => log.trim(0, options),
-    () => log.bounds(options),
-    () => machine.execute("add", undefined, options),
-    () => machine.get(options),
-    () => machine.snapshot(options),
-    () => once.write("v", options),
-    () => once.read(options),
-  ];
-  for (const call of calls) {
-    await expect(call()).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
-    await expect(call()).rejects.toThrow("has no option timeout;");
+  const calls: Readonly<Record<string, (options: CallOptions) => Promise<unknown>>> = {
+    expectedPosition: (options) => log.append([1], options),
+    after: (options) => log.read(options).next(),
+    start: (options) => log.follow(options).next(),
+    dryRun: (options) => log.trim(0, options),
+    idempotencyKey: (options) => machine.execute("add", undefined, options),
+    ttlMs: (options) => once.write("v", options),
+    legacyVersion: async (options) => logMachine(client, counter, "a", options as LogMachineOptions),
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    const message = expect.stringContaining(`unknown option ${name};`);
+    await expect(call({ [name]: 1 })).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+      outcome: "not-applied",
+      message,
+    });
   }
-  expect(() => logMachine(client, counter, "a", options as LogMachineOptions)).toThrow("has no option timeout;");
   expect(memory.calls).toEqual([]);
 });

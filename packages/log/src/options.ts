@@ -1,11 +1,23 @@
-import { failure } from "./error.ts";
+import { type Significant, requireOnly, significant } from "@quorate/client/local";
 
-const callOptions: readonly string[] = ["timeoutMs", "signal"];
+// An unknown option is ignored with a warning, unless ignoring it would give a wrong result (R28).
 
-/** Rejects an option that the operation would otherwise ignore. Options that are undefined count as absent. */
-export function requireKnownOptions(operation: string, options: object, known: readonly string[] = callOptions): void {
-  for (const [name, value] of Object.entries(options)) {
-    if (value === undefined || known.includes(name)) continue;
-    throw failure("INVALID_ARGUMENT", `${operation} has no option ${name}; its options are ${known.join(", ")}`);
-  }
+type Kind = "get" | "read" | "append" | "idempotent" | "machine";
+
+const call = ["timeoutMs", "signal"];
+
+/** The options of each kind of operation, and the unknown options that it rejects. */
+const kinds: Readonly<Record<Kind, readonly [names: readonly string[], rejected: Significant]>> = {
+  get: [call, []],
+  read: [[...call, "from"], [/^(from|form$|start|after|since|offset|position|(to|until|limit|reverse)$)/]],
+  append: [call, significant.write],
+  // Trimming and writing once are idempotent anyway.
+  idempotent: [call, [...significant.condition, ...significant.expiry]],
+  machine: [["snapshotEvery", "legacySnapshotVersion"], [/^legacy/]],
+};
+
+/** Checks the options of an operation. Throws INVALID_ARGUMENT. */
+export function checkOptions(kind: Kind, options: unknown): void {
+  const [names, rejected] = kinds[kind];
+  requireOnly(options, names, rejected);
 }

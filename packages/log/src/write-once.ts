@@ -1,6 +1,6 @@
 import type { CallOptions, Client } from "@quorate/client";
 import { claim } from "./claim.ts";
-import { requireKnownOptions } from "./options.ts";
+import { checkOptions } from "./options.ts";
 import { patienceOf } from "./deadline.ts";
 
 /** A register that keeps the first value written to it. */
@@ -18,14 +18,14 @@ export interface WriteOnce {
  */
 export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: string): WriteOnce {
   const read = async (options: CallOptions = {}): Promise<string | undefined> => {
-    requireKnownOptions("writeOnce.read", options);
+    checkOptions("get", options);
     const entry = await client.get(key, options);
     return entry && new TextDecoder().decode(entry.value);
   };
   return {
     read,
     async write(value, options = {}) {
-      requireKnownOptions("writeOnce.write", options);
+      checkOptions("idempotent", options);
       const patience = patienceOf(options);
       for (;;) {
         const { isMine } = await claim(client, key, value, patience);

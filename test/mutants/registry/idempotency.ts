@@ -14,6 +14,13 @@ export const idempotency: readonly Mutant[] = [
     killer: scripted(recordTest, "that was rejected stays rejected"),
   },
   {
+    name: "canonical-digest-written-early",
+    rule: "R26",
+    breaks: "a record has the canonical digest while a member may be unable to match it",
+    rewrites: [{ file: record, from: "level >= canonicalLevel", to: "true" }],
+    killer: scripted("apps/node/src/integration/idempotent-inputs.test.ts", "matches a record of level 4"),
+  },
+  {
     name: "rejection-recorded-early",
     rule: "R26",
     breaks: "a rejection is recorded while a member may be unable to read it",

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { quorate } from "./fake-cluster.test-support.ts";
 
-describe("a flag that would have no effect is a usage error", () => {
+describe("a flag whose absence would give a wrong result is a usage error", () => {
   it.each([
-    [["put", "k", "v", "--lease", ""], "--lease must not be empty"],
+    [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
     [["role", "grant", "r", "read", "--machine", ""], "--machine must not be empty"],
     [["token", "add", "ada", "--data-dir", ""], "--data-dir must not be empty"],
@@ -12,8 +12,6 @@ describe("a flag that would have no effect is a usage error", () => {
     [["del", "--prefix", "a/", "--idempotency-key", "1"], "--idempotency-key"],
     [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
-    [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only cannot be used with --write-out json"],
-    [["--token-file", "root.token", "start"], "--token-file has no effect before the word"],
   ])("%j", async (argv, message) => {
     const { code, stderr, connected } = await quorate(argv);
     expect({ code, connected }).toEqual({ code: 64, connected: [] });
@@ -29,6 +27,25 @@ describe("a flag that would have no effect is a usage error", () => {
       answers: { list: [] },
     });
     expect({ code, connected }).toMatchObject({ code: 0, connected: [{ timeoutMs: 2_000 }] });
+  });
+});
+
+describe("any other flag that has no effect is a warning", () => {
+  const answers = { put: { revision: "r", version: 1 }, get: { value: Buffer.from("v"), revision: "r", version: 1 } };
+
+  it.each([
+    [["put", "k", "v", "--lease", ""], "--lease is empty", [undefined]],
+    [
+      ["put", "k", "v", "--ttl", "5s", "--ttl", "6s", "--ttl", "7s"],
+      "--ttl is given more than once",
+      [{ ttlMs: 7_000 }],
+    ],
+    [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]],
+    [["--token-file", "root.token", "start"], "--token-file has no effect before the word", []],
+  ])("%j", async (argv, message, options) => {
+    const { code, stderr, calls } = await quorate(argv, { answers });
+    expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);
+    expect(stderr.trimEnd().split("\n")).toEqual([expect.stringContaining(`warning: ${message}`)]);
   });
 });
 

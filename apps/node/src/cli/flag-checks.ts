@@ -1,31 +1,36 @@
 import type { Command } from "commander";
 import { usageError } from "./command.ts";
+import type { Sink } from "./shell.ts";
+
+/** Flags that select data or set a condition. With two values, ignoring the first would give a wrong result. */
+const singleValued = /^(machine|id|kind|expected-epoch|idempotency-key|if-revision|.*prefix)$/;
 
 /**
- * Rejects flags that would otherwise have no effect: an empty value (typically an unset shell variable), a second value
- * for a flag that takes one, and a flag that the command does not read.
+ * Reports flags that would have no effect: an empty value (typically an unset shell variable), a second value for a flag
+ * that takes one, and a flag that the command does not read. They are usage errors if ignoring them would give a wrong
+ * result, and otherwise warnings (R28).
  */
-export function checkFlags(program: Command, start: Command): void {
+export function checkFlags(program: Command, start: Command, stderr: Sink): void {
+  const warn = (message: string): void => void stderr.write(`warning: ${message}\n`);
   // A wrapper script sets these and lets its caller override them, so the last value wins.
   const overridable = new Set(program.options.map((option) => option.name()));
   // `start` validates its values itself, together with those of the environment and the configuration file, and `doctor`
   // must accept the same command line.
   const others = withSubcommands(program).filter((command) => command !== start && command.name() !== "doctor");
-  for (const command of others) checkValues(command, overridable);
+  for (const command of others) checkValues(command, overridable, warn);
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     const name = command.name();
-    if ((command === start || name === "dev") && misplaced !== undefined) {
-      usageError(
-        command,
-        `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`,
-      );
-    }
+    if (misplaced === undefined || (command !== start && name !== "dev")) return;
+    const problem = `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`;
+    // Release 0.2.0 started a node with such a command line.
+    if (command === start) warn(problem);
+    else usageError(command, problem);
   });
   program.hook("preAction", (_, command) => {
     const writeOut: unknown = command.getOptionValue("writeOut") ?? command.optsWithGlobals()["writeOut"] ?? "simple";
     if (command.getOptionValue("printValueOnly") === true && writeOut !== "simple") {
-      usageError(command, `--print-value-only cannot be used with --write-out ${String(writeOut)}`);
+      warn(`--print-value-only has no effect with --write-out ${String(writeOut)}`);
     }
   });
 }
@@ -34,17 +39,22 @@ function withSubcommands(command: Command): readonly Command[] {
   return [command, ...command.commands.flatMap(withSubcommands)];
 }
 
-function checkValues(command: Command, overridable: ReadonlySet<string>): void {
+function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (message: string) => void): void {
   for (const option of command.options.filter(({ required }) => required)) {
     const name = option.name();
-    let first: string | undefined;
+    const values = new Set<string>();
     command.on(`option:${name}`, (value: string) => {
-      // Every key starts with the empty prefix.
-      if (value === "" && !name.endsWith("prefix")) usageError(command, `--${name} must not be empty`);
-      first ??= value;
+      if (value === "" && name === "lease") {
+        command.setOptionValue(name, undefined);
+        warn("--lease is empty and is ignored, so the key does not expire");
+      } else if (value === "" && !name.endsWith("prefix")) {
+        // Every key starts with the empty prefix. No other empty value names anything.
+        usageError(command, `--${name} must not be empty`);
+      }
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
-      if (value !== first && !isList && !overridable.has(name))
-        usageError(command, `--${name} must be given only once`);
+      if (isList || overridable.has(name) || values.has(value) || values.add(value).size !== 2) return;
+      if (singleValued.test(name)) usageError(command, `--${name} must be given only once`);
+      warn(`--${name} is given more than once; the last value is used`);
     });
   }
 }

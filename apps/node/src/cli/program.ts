@@ -46,7 +46,7 @@ export async function buildProgram(shell: Shell, { argv, env }: Surroundings, st
   program.version(`quorate ${packageVersion()}`, "--version", "print the version");
   program.addCommand(start);
   for (const create of await loadCommands(argv)) program.addCommand(create(shell, program));
-  checkFlags(program, start);
+  checkFlags(program, start, shell.stderr);
   program.hook("preAction", (_, command) => {
     const problem = findMisspelledVariable(env);
     if (problem !== undefined) usageError(command, problem);

@@ -78,13 +78,27 @@ describe("the client's idempotencyKey", () => {
     await expect(put("b")).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND", metadata: { recorded: "true" } });
   });
 
-  it("is rejected as gRPC metadata, where it would have no effect", async () => {
+  it("is rejected as gRPC metadata of a write, which a retry would apply again", async () => {
     const { port, replica } = await setUp();
     const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => kv.close());
     const metadata = Metadata.fromHttp2Headers({ "idempotency-key": "a" });
     const error = await new Promise((resolve) => void kv.Put({ key: "k" }, metadata, resolve));
     expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
+  });
+
+  it("is ignored as metadata of a read, a lease call, and a write that has its own key", async () => {
+    const { port } = await setUp();
+    const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
+    const leases = new clients.Lease(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => [kv, leases].forEach((client) => client.close()));
+    const metadata = Metadata.fromHttp2Headers({ "idempotency-key": "a", authorization: `Bearer ${tokenOf("ada")}` });
+    const errors = [
+      await new Promise((resolve) => void kv.Write({ key: "k", idempotencyKey: "a" }, metadata, resolve)),
+      await new Promise((resolve) => void kv.Get({ key: "k" }, metadata, resolve)),
+      await new Promise((resolve) => void leases.Grant({ ttlMs: 5_000 }, metadata, resolve)),
+    ];
+    expect(errors).toEqual([null, null, null]);
   });
 
   it("is rejected as metadata of a session, whose operations would ignore it", async () => {

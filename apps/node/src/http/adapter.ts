@@ -72,6 +72,7 @@ async function serve(
   const idempotencyKey = isWrite
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;
+  if (isWrite) warnOfEmptyParameters(pipeline, request);
   const toRelayed = () => {
     const query = route.query === undefined ? {} : request.query;
     return relayedHttp(route, { params: decoded.params, query, headers, body: bodyOf(request), idempotencyKey });
@@ -91,6 +92,15 @@ async function serve(
   if (result === undefined || body === undefined) return await reply.send();
   if (typeof result === "string") return await reply.type(result).send(body);
   return await reply.type("application/json").send(JSON.stringify(body));
+}
+
+/** An empty `?ttl=` may come from an unset variable. Only declared parameters get this far. */
+function warnOfEmptyParameters(pipeline: Pipeline, request: FastifyRequest): void {
+  const query = request.query as Readonly<Record<string, unknown>>;
+  for (const name in query) {
+    if (name !== "" && query[name] === "")
+      pipeline.warnOfIgnored(`${nameOf(request)} ignores the empty parameter ${name}`);
+  }
 }
 
 function decode(route: Route, request: FastifyRequest): Decoded<Record<string, unknown>, never> {

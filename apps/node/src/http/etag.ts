@@ -1,4 +1,4 @@
-import { type Precondition, invalid } from "@quorate/services/internal";
+import { type Precondition, ServiceError, invalid } from "@quorate/services/internal";
 
 /** The conditional headers of a request. */
 export interface ConditionalHeaders {
@@ -36,6 +36,23 @@ export function deleteConditionOf(headers: ConditionalHeaders): Precondition | u
   return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
+/**
+ * Evaluates the preconditions of a GET or HEAD in the order of RFC 9110, 13.2.2. Throws REVISION_MISMATCH if If-Match
+ * fails. A malformed If-None-Match matches nothing, because the full response is never wrong.
+ */
+export function isNotModified(headers: ConditionalHeaders, revision: string | undefined): boolean {
+  const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = headers;
+  const wanted = conditionOf({ "if-match": ifMatch });
+  if (wanted?.holds(revision) === false) {
+    if (revision === undefined)
+      throw new ServiceError("REVISION_MISMATCH", "If-Match does not match: nothing is stored");
+    const message = `If-Match does not match the current revision ${revision}${wanted.never ?? ""}`;
+    throw new ServiceError("REVISION_MISMATCH", message, { currentRevision: revision });
+  }
+  if (ifNoneMatch === undefined || malformedPart(ifNoneMatch) !== undefined) return false;
+  return names(parseTags("If-None-Match", ifNoneMatch), revision, "weak");
+}
+
 const weakNeverMatches = "; a weak tag never matches If-Match, so remove the W/ prefix, which a proxy may have added";
 
 interface Tag {
@@ -55,14 +72,20 @@ function names(tags: Tags, revision: string | undefined, comparison: "strong" | 
 const tag = /(W\/)?"([\u0021\u0023-\u007e\u0080-\u00ff]*)"/g;
 
 function parseTags(header: string, text: string): Tags {
+  const wrong = malformedPart(text);
+  if (wrong !== undefined) {
+    throw invalid(header, `${header} must be * or entity tags in double quotes, as in the ETag header, got ${wrong}`);
+  }
   if (text.trim() === "*") return "*";
+  return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));
+}
+
+/** Describes the first part of a conditional header that is not an entity tag. */
+function malformedPart(text: string): string | undefined {
+  if (text.trim() === "*") return undefined;
   // With each tag replaced by a marker, only markers, commas and empty elements may remain (RFC 9110, 5.6.1).
   const parts = text.replaceAll(tag, "\0").split(",");
   const wrong = parts.map((part) => part.trim()).find((part) => part !== "" && part !== "\0");
-  if (wrong !== undefined || !text.includes('"')) {
-    const shown = (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
-    const problem = `${header} must be * or entity tags in double quotes, as in the ETag header, got ${shown}`;
-    throw invalid(header, problem);
-  }
-  return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));
+  if (wrong === undefined && text.includes('"')) return undefined;
+  return (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
 }

@@ -36,12 +36,14 @@ describe("the OpenAPI document and the server agree on", () => {
       if (name === "ttlMs" && typeof value === "object") ranges.add(`${value.minimum} ${value.maximum}`);
       return value;
     });
-    expect([...ranges]).toEqual(["1000 86400000"]);
+    // A lock request ignores its TTL if it names a lease, so only the service checks that range.
+    expect([...ranges]).toEqual(["1000 86400000", `1 ${2 ** 31}`]);
     const statuses = [];
     for (const ttlMs of [999, 1_000, 86_400_000, 86_400_001]) {
       statuses.push((await ask("POST", "/v1/leases", { payload: JSON.stringify({ ttlMs }) })).status);
     }
     expect(statuses).toEqual([400, 201, 201, 400]);
+    expect((await ask("POST", "/v1/locks/a/acquire", { payload: '{"ttlMs":999}' })).status).toBe(400);
   });
 
   it("the ETag of a failed precondition", async () => {

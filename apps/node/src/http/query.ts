@@ -48,6 +48,15 @@ export function nonEmpty(description: string): Parameter<string | undefined> {
   return single(description, { type: "string", minLength: 1 }, checkNotEmpty);
 }
 
+/** Makes an empty value count as absent, as in `?ttl=` from a template. */
+export function orEmpty<Value>({ description, schema, read }: Parameter<Value>): Parameter<Value> {
+  return {
+    description: `${description} An empty value is ignored.`,
+    schema: { ...schema, minLength: undefined },
+    read: (values, name) => read(values.length === 1 && values[0] === "" ? [] : values, name),
+  };
+}
+
 /** A parameter that may be repeated. */
 export function texts(description: string): Parameter<readonly string[]> {
   return { description, schema: { type: "array", items: { type: "string" } }, read: (values) => values };

@@ -61,7 +61,11 @@ interface OperationRoute<Query, Content, Input, Output, Result> extends Descript
   readonly precheck?: AccessRule<unknown>;
   readonly input: (request: Decoded<Query, Content>) => NoInfer<Input>;
   /** Returns the response body; may set the status and headers. */
-  readonly output: (output: Output, reply: FastifyReply, request: Decoded<Query, Content>) => NoInfer<Result>;
+  readonly output: (
+    output: Output,
+    reply: FastifyReply,
+    request: Decoded<Query, Content>,
+  ) => NoInfer<Result> | undefined;
 }
 
 /** A route that writes its response itself, without a deadline and without counting as a request in flight. */

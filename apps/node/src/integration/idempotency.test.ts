@@ -1,6 +1,6 @@
 import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { exact, rest } from "../http/rest.test-support.ts";
 import { MemoryReplica, memoryNode, stableOf } from "@quorate/services/testing/memory-node.test-support";
 import { runStep, transactOnce } from "@quorate/services/idempotency/idempotency";
@@ -149,17 +149,23 @@ describe("Idempotency-Key over HTTP", () => {
     expect(await create("b", {})).toMatchObject(exact(400, "INVALID_ARGUMENT"));
   });
 
-  it.each([
-    ["POST", "/v1/leases", '{"ttlMs":5000}'],
-    ["POST", "/v1/leases/a/keep-alive", ""],
-    ["DELETE", "/v1/leases/a", ""],
-    ["POST", "/v1/locks/a/acquire", ""],
-    ["POST", "/v1/locks/a/release", '{"lease":"a"}'],
-  ] as const)("is rejected by %s %s", async (method, url, payload) => {
-    const { ask, replica } = rest();
-    const answer = await ask(method, url, { headers, payload });
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain("idempotency key");
-    expect(replica.registers.size).toBe(0);
+  it("is ignored by the routes of leases and locks, with one warning each", async () => {
+    const warn = vi.fn<() => void>();
+    const { ask } = rest({ log: { ...rest().node.log, warn } });
+    for (let round = 0; round < 2; round++) {
+      const granted = await ask("POST", "/v1/leases", { headers, payload: '{"ttlMs":5000}' });
+      const { lease } = JSON.parse(granted.text) as { lease: string };
+      const payload = JSON.stringify({ lease });
+      const responses = [
+        await ask("POST", `/v1/leases/${lease}/keep-alive`, { headers }),
+        await ask("POST", "/v1/locks/a/acquire", { headers, payload }),
+        await ask("POST", "/v1/locks/a/release", { headers, payload }),
+        await ask("DELETE", `/v1/leases/${lease}`, { headers }),
+      ];
+      expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 204]);
+    }
+    expect(warn.mock.calls).toEqual(
+      Array.from({ length: 5 }, () => [expect.stringContaining("ignores idempotency keys")]),
+    );
   });
 });

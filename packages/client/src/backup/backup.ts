@@ -7,7 +7,8 @@ import type { Answer } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { type QuorateError, cancelledError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOptions } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOptions, requireOptionsOf } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
@@ -58,11 +59,13 @@ export async function putState(
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
   { expected, pendingWork, ...options }: PutStateOptions = {},
 ): Promise<Written> {
-  requireOptions(options, "expected", "pendingWork");
+  requireOptionsOf([...significant.write, /^pending/], options, "expected", "pendingWork");
   if (![undefined, "restore", "discard"].includes(pendingWork)) {
     throw invalid(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
   }
-  if (expected !== undefined) requireExpected(expected);
+  // The state of an instance that is not stored has an undefined revision, which counts as absent.
+  if (expected !== undefined && !("revision" in Object(expected) && expected.revision === undefined))
+    requireExpected(expected);
   const [room, machine = "", ...id] = key.split("/");
   if (room !== "machine") throw invalid(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
   const wanted = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };

@@ -40,8 +40,7 @@ describe("advertised URLs", () => {
   });
 });
 
-it("rejects a discovery or serverName option of the wrong type", () => {
+it("rejects a serverName that is not a host name", () => {
   const endpoints = ["https://seed:1"];
-  expect(() => connect({ endpoints, discovery: "false" as never })).toThrow("must be true or false, got string");
   expect(() => connect({ endpoints, tls: { serverName: "10.0.0.1" } })).toThrow("serverName must be a host name");
 });

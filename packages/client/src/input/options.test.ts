@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Client, connect } from "../client.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 
@@ -7,15 +7,25 @@ const untyped = (value: unknown): never => value as never;
 const withExtra = <Result>(call: (...args: never[]) => Result, ...args: unknown[]): Result =>
   call(...args.map(untyped));
 
-const misspelt = untyped({ timeout: 5 });
 const key = untyped({ idempotencyKey: "a" });
 const entry = { key: "machine/m/1", value: Buffer.from("0"), tag: undefined };
 
-describe("an option that a call does not have is rejected by name, and nothing is sent", () => {
+function spyOnWarnings(): () => unknown[] {
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+  return () => spy.mock.calls.map(([message]) => message);
+}
+
+describe("R28: an option whose absence would give a wrong result is rejected by name, and nothing is sent", () => {
   it.each<[string, string, (client: Client, url: string) => unknown]>([
-    ["get", "timeout", (client) => client.get("k", misspelt)],
-    ["get with a signal for options", "AbortSignal", (client) => client.get("k", untyped(AbortSignal.abort()))],
     ["put with a number for options", "number", (client) => client.put("k", "v", untyped(5_000))],
+    ["put", "ttl", (client) => client.put("k", "v", untyped({ ttl: 5 }))],
+    ["put", "if_absent", (client) => client.put("k", "v", untyped({ if_absent: true }))],
+    ["put", "idempotencyID", (client) => client.put("k", "v", untyped({ idempotencyID: "a" }))],
+    ["delete with a revision for options", "string", (client) => client.delete("k", untyped("r1"))],
+    ["execute", "ttlMs", (client) => client.machine("m", "1").execute("t", 1, untyped({ ttlMs: 5_000 }))],
+    ["lock", "lease", (client) => client.lock("a", untyped({ lease: "id" }))],
+    ["list", "startsWith", (client) => client.list(untyped({ startsWith: "a" })).next()],
     [
       "compareAndSet",
       "ifAbsent",
@@ -28,10 +38,7 @@ describe("an option that a call does not have is rejected by name, and nothing i
       (client) => withExtra(client.list.bind(client), { prefix: "a" }, { limit: 1 }),
     ],
     ["watch", "key", (client) => client.watch(untyped({ machine: "m", key: "k" })).next()],
-    ["watch of a key", "id", (client) => client.watch(untyped({ key: "k", id: "1" })).next()],
-    ["machine", "timeout", (client) => withExtra(client.machine.bind(client), "m", "1", misspelt)],
-    ["machine.get", "timeout", (client) => client.machine("m", "1").get(misspelt)],
-    ["alarms", "timeout", (client) => client.alarms("m", "1", misspelt)],
+    ["watch of a prefix", "id", (client) => client.watch(untyped({ prefix: "k", id: "1" })).next()],
     ["transaction", "idempotencyKey", (client) => client.transaction(() => 1, key)],
     ["update", "idempotencyKey", (client) => client.update("k", () => ({}), key)],
     ["tx.put", "ifAbsent", (client) => client.transaction((tx) => tx.put("k", "v", untyped({ ifAbsent: true })))],
@@ -45,20 +52,11 @@ describe("an option that a call does not have is rejected by name, and nothing i
       "idempotencyKey",
       (client) => client.transaction((tx) => tx.machine("m", "1").execute(...(untyped(["t", 1, key]) as [string]))),
     ],
-    ["members", "timeout", (client) => client.members(misspelt)],
-    ["reconfigurationStatus", "timeout", (client) => client.reconfigurationStatus(misspelt)],
     ["abortReconfiguration", "dryRun", (client) => client.abortReconfiguration(untyped({ dryRun: true }))],
+    ["addMember", "witness", (client) => client.addMember("n2", "h:1", untyped({ witness: true }))],
     ["removeMember", "allowDegraded", (client) => client.removeMember("n2", untyped({ allowDegraded: "false" }))],
-    ["status", "timeout", (client, url) => client.status(url, misspelt)],
-    ["health", "timeout", (client, url) => client.health(url, misspelt)],
-    ["examine", "timeout", (client, url) => client.examine(url, misspelt)],
     ["inspect", "withValue", (client, url) => client.inspect(url, untyped({ key: "k", withValue: true }))],
-    ["backup", "since", (client) => client.backup(untyped({ since: "monday" }))],
     ["putState", "idempotencyKey", (client) => client.putState(entry, key)],
-    ["auth.isEnabled", "timeout", (client) => client.auth.isEnabled(misspelt)],
-    ["auth.whoAmI", "timeout", (client) => client.auth.whoAmI(misspelt)],
-    ["auth.list", "timeout", (client) => client.auth.list(misspelt)],
-    ["auth.change", "idempotencyKey", (client) => client.auth.change({ addToken: "ada" }, key)],
     ["a change", "roles", (client) => client.auth.change(untyped({ addUser: "ada", roles: ["admin"] }))],
     ["two changes", "addUser and addRole", (client) => client.auth.change(untyped({ addUser: "a", addRole: "r" }))],
   ])("%s: %s", async (_, name, call) => {
@@ -69,10 +67,42 @@ describe("an option that a call does not have is rejected by name, and nothing i
     expect(node.calls).toEqual([]);
   });
 
-  it.each([
-    [{ timeout: 5 }, "unknown option timeout"],
-    [{ tls: { caFile: "ca.pem" } }, "tls: unknown option caFile"],
-  ])("connect: %j", (options, message) => {
-    expect(() => connect(untyped({ endpoints: ["127.0.0.1:1"], ...options }))).toThrow(message);
+  it("connect: clusterID", () => {
+    expect(() => connect(untyped({ endpoints: ["127.0.0.1:1"], clusterID: "a" }))).toThrow("unknown option clusterID");
+  });
+});
+
+// test/released/harmless-input.long.test.ts runs the other calls against a node.
+describe("R28: any other unknown option is ignored", () => {
+  it("with one warning for each name", async () => {
+    const warnings = spyOnWarnings();
+    const [node] = await nodes(1);
+    const client = clientOf([node], untyped({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
+    const shared = untyped({ timeoutMs: 20_000, requestId: 7 });
+    await client.put("k", "v", shared);
+    expect(await client.get("k", shared)).toMatchObject({ version: 1 });
+    expect(await Promise.all(["k", "k"].map(untyped(client.get.bind(client))))).toMatchObject([
+      { version: 1 },
+      { version: 1 },
+    ]);
+    expect(await client.delete("k", untyped({ ttlMs: 5_000 }))).toEqual({ deleted: 1 });
+    expect(warnings()).toEqual(
+      [
+        "option region is ignored",
+        "option caFile is ignored",
+        "`discovery` must be true or false",
+        "option requestId is ignored",
+        "got number; the argument is ignored",
+        "option ttlMs is ignored",
+      ].map((text) => expect.stringContaining(text)),
+    );
+  });
+
+  it("with at most 100 warnings in all", async () => {
+    const warnings = spyOnWarnings();
+    vi.resetModules();
+    const { optionsProblem } = await import("./options.ts");
+    for (let index = 0; index < 200; index++) optionsProblem({ [`field${index}`]: 1 }, [], []);
+    expect(warnings()).toHaveLength(100);
   });
 });

@@ -1,6 +1,7 @@
 import { QuorateError } from "../error.ts";
 import { keyBytesMax, timeoutMsMax, valueBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
+import { type Significant, optionsProblem, significant } from "./options.ts";
 
 /** Validates a key, name or ID: a string of 1 to 1024 bytes of UTF-8. `what` names the argument in the error. */
 export function requireText(what: string, text: unknown): string {
@@ -54,11 +55,18 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
 }
 
 /**
- * Rejects options that a call does not have, because a misspelt condition or TTL would otherwise be ignored. Every call
- * has `timeoutMs` and `signal`; `names` are its other options.
+ * Checks the options of a call. Every call has `timeoutMs` and `signal`; `names` are its other options. If it has any, an
+ * unknown option could be a misspelling and is rejected. Otherwise it is ignored with a warning.
  */
 export function requireOptions(options: unknown, ...names: readonly string[]): void {
-  if (!isEmptyObject(options)) requireOnly(options, [...names, "timeoutMs", "signal"]);
+  requireOptionsOf(names.length === 0 ? [] : significant.all, options, ...names);
+}
+
+/** Like {@link requireOptions}, but rejects exactly the unknown options that `rejected` matches. */
+export function requireOptionsOf(rejected: Significant, options: unknown, ...names: readonly string[]): void {
+  if (isEmptyObject(options)) return;
+  if (options === null) throw invalid("options must be an object, got null");
+  requireOnly(options, [...names, "timeoutMs", "signal"], rejected);
 }
 
 /** Most calls have no options, and need no list of names. */
@@ -69,25 +77,15 @@ function isEmptyObject(options: unknown): boolean {
   return true;
 }
 
-/** Rejects an options object that has anything but `names`, for calls that take neither a timeout nor a signal. */
-export function requireOnly(options: unknown, names: readonly string[]): void {
-  const problem = optionsProblem(options, names);
+/** Checks an object that has only `names`, and neither a timeout nor a signal. By default, rejects any other property. */
+export function requireOnly(options: unknown, names: readonly string[], rejected: Significant = significant.all): void {
+  const problem = optionsProblem(options, names, rejected);
   if (problem !== undefined) throw invalid(problem);
 }
 
-/**
- * Returns an error message unless `options` is an object with only these properties. Undefined properties are ignored.
- */
-export function optionsProblem(options: unknown, names: readonly string[]): string | undefined {
-  // A signal or a promise passed in place of the options has no enumerable names, and would pass for an empty object.
-  if (Object.prototype.toString.call(options) !== "[object Object]") {
-    return `options must be an object, got ${typeName(options)}`;
-  }
-  for (const name in options as object) {
-    if (names.includes(name) || (options as Readonly<Record<string, unknown>>)[name] === undefined) continue;
-    return `unknown option ${name}; ${names.length === 0 ? "this call takes no options" : `valid options are ${names.join(", ")}`}`;
-  }
-  return undefined;
+/** Rejects a number in place of the options, for calls where it can only be meant as a TTL. */
+export function rejectBareTtl(options: unknown): void {
+  if (typeof options === "number") throw invalid("options must be an object such as { ttlMs: 10000 }, got a number");
 }
 
 /** Rejects options that are not booleans: the string "false" would count as true. */

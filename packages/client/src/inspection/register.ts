@@ -2,7 +2,7 @@ import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
-import { requireOnly, requireOptions, requireText } from "../input/validate.ts";
+import { requireOnly, requireOptionsOf, requireText } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
 import { type Nodes, responderOf } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
@@ -77,8 +77,8 @@ export async function inspect(
   subject: Inspectable,
   given: InspectOptions = {},
 ): Promise<Inspected> {
-  requireOptions(given, "withValue");
-  requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"]);
+  requireOptionsOf([/^withval/], given, "withValue");
+  requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"], [/^withval/]);
   const { withValue = false, ...options } = given;
   const named =
     "key" in subject

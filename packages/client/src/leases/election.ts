@@ -1,4 +1,5 @@
-import { invalid, requireOptions } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOptionsOf } from "../input/validate.ts";
 import { type Holder, type Lock, type LockOptions, type Locks, holderOf, holders } from "./lock.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
@@ -37,7 +38,7 @@ export function electionOf(runner: Runner, locks: Locks, name: string): Election
   return {
     name,
     async campaign(proposal, options = {}) {
-      requireOptions(options, "ttlMs");
+      requireOptionsOf(significant.expiry, options, "ttlMs");
       if (proposal !== undefined && typeof proposal !== "string") {
         throw invalid(`\`proposal\` must be a string, got ${typeof proposal}`);
       }

@@ -1,7 +1,8 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { describeValue, invalid, requireOptions } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { describeValue, invalid, rejectBareTtl, requireOptionsOf } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
 import { status } from "../status.ts";
@@ -55,7 +56,8 @@ function elapsedMs(platform: Platform, { steadyMs, wallMs }: Moment): number {
 
 /** Creates a lease and starts renewing it. */
 export async function beginLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
-  requireOptions(given, "ttlMs");
+  rejectBareTtl(given);
+  requireOptionsOf(significant.expiry, given, "ttlMs");
   const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = moment(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.

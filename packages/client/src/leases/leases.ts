@@ -1,6 +1,6 @@
 import { type TxnStep, services } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOptions, requireText } from "../input/validate.ts";
+import { invalid, requireOptions, requireOptionsOf, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { requireTtl } from "./lease.ts";
 
@@ -71,7 +71,7 @@ export function leasesOf(runner: Runner): Leases {
       return { ttlMs: integer(ttlMs), remainingMs: integer(remainingMs), keys };
     },
     async *list(options = {}) {
-      requireOptions(options);
+      requireOptionsOf([/^prefix$/], options);
       for (let after = ""; ; ) {
         const request = { after };
         const { ids, next } = await runner.unary({ name: "leases", kind: "read", method: List, request }, options);

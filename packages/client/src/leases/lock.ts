@@ -1,7 +1,8 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError, isTransient } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOnly, requireOptions, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import type { Platform } from "../platform.ts";
@@ -67,7 +68,7 @@ export class Locks {
    * outages. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
    */
   async acquire(name: string, options: LockOptions = {}, waitsForCluster = false): Promise<Lock> {
-    requireOptions(options, "ttlMs", "value");
+    requireOptionsOf(significant.expiry, options, "ttlMs", "value");
     const { ttlMs = ttlMsDefault, value = "", timeoutMs = Number.POSITIVE_INFINITY, signal } = options;
     requireText("name", name);
     requireTtl(ttlMs);
@@ -200,7 +201,7 @@ export async function* holders(
   name: string,
   options: Pick<CallOptions, "signal"> = {},
 ): AsyncGenerator<Holder | undefined, void, void> {
-  requireOnly(options, ["signal"]);
+  requireOnly(options, ["signal"], []);
   const { signal } = options;
   const request = { name: requireText("name", name) };
   for (let last: string | undefined; ; ) {

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { QuorateError, deadlineError } from "../error.ts";
-import { invalid, requireOptions } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOptionsOf } from "../input/validate.ts";
 import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { pause, within } from "../wait.ts";
@@ -42,7 +43,7 @@ export async function repeat<Result>(
       `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
     );
   }
-  requireOptions(options);
+  requireOptionsOf(significant.write, options);
   const outer = around.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
     throw invalid(

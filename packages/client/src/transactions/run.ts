@@ -2,7 +2,8 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
 import { QuorateError, badResponseError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { invalid, requireOnly, requireText, requireValue } from "../input/validate.ts";
+import { type Significant, significant } from "../input/options.ts";
+import { invalid, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import { type Life, requireExpiry } from "../leases/leases.ts";
 import type { Executed, MachineState } from "../machines.ts";
@@ -137,7 +138,7 @@ export class Run implements Transaction {
   }
 
   get(key: string, options?: unknown): Promise<Entry | undefined> {
-    return this.act(options, async () => {
+    return this.act(options, [], async () => {
       const subject = this.keyed(key);
       const last = subject.steps.at(-1);
       if (last !== undefined)
@@ -149,15 +150,22 @@ export class Run implements Transaction {
   }
 
   put(key: string, value: string | Uint8Array, options: Life = {}): Promise<void> {
-    return this.act(undefined, async () => {
-      requireOnly(options, ["ttlMs", "lease"]);
-      const [subject, put, expiry] = [this.keyed(key), { key, value: requireValue(value) }, requireExpiry(options)];
+    return this.act(undefined, [], async () => {
+      rejectBareTtl(options);
+      requireOnly(options, ["ttlMs", "lease"], significant.write);
+      const [subject, put, expiry] = [
+        this.keyed(key),
+        { key, value: requireValue(value) },
+        requireExpiry(options ?? {}),
+      ];
       this.add(subject, expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry });
     });
   }
 
   delete(key: string, options?: unknown): Promise<void> {
-    return this.act(options, async () => this.add(this.keyed(key), { kind: "delete", key, ifRevision: undefined }));
+    return this.act(options, significant.delete, async () =>
+      this.add(this.keyed(key), { kind: "delete", key, ifRevision: undefined }),
+    );
   }
 
   machine<Machine extends AnyMachine>(definition: Machine, id: string): TransactionMachine<Machine>;
@@ -166,10 +174,10 @@ export class Run implements Transaction {
     const name = typeof machine === "string" ? machine : machine.name;
     return {
       execute: (transition: string, input?: unknown, options?: unknown) =>
-        this.act(options, () => this.execute(name, id, transition, input)),
-      get: (options?: unknown) => this.act(options, () => this.state(name, id)),
+        this.act(options, significant.write, () => this.execute(name, id, transition, input)),
+      get: (options?: unknown) => this.act(options, [], () => this.state(name, id)),
       delete: (options?: unknown) =>
-        this.act(options, async () =>
+        this.act(options, significant.delete, async () =>
           this.add(this.instance(name, id), { kind: "deleteState", machine: name, id, ifRevision: undefined }),
         ),
     };
@@ -252,13 +260,13 @@ export class Run implements Transaction {
   }
 
   /**
-   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. Any `options` are
-   * rejected, so that one that applies only outside a transaction, such as `ifRevision`, is not ignored.
+   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. It takes no
+   * options; `rejected` matches those that must not be ignored, such as `ifRevision`.
    */
-  private act<Result>(options: unknown, act: () => Promise<Result>): Promise<Result> {
+  private act<Result>(options: unknown, rejected: Significant, act: () => Promise<Result>): Promise<Result> {
     if (this.isOver) return Promise.reject(tooLate());
     const result = this.guard(() => {
-      if (options !== undefined) requireOnly(options, []);
+      requireOnly(options, [], rejected);
       return act();
     });
     this.pending.add(result);

@@ -3,7 +3,8 @@ import { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "@quorat
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import type { Kind } from "../failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { invalid, requireOptions, requireSize } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOptionsOf, requireSize } from "../input/validate.ts";
 import type { CallOptions, Operator } from "../operations/runner.ts";
 import { type OnceOptions, withIdempotencyKey } from "../operations/idempotency.ts";
 
@@ -89,7 +90,7 @@ export async function transact(
   request: TxnRequest,
   options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
-  requireOptions(options, "idempotencyKey");
+  requireOptionsOf(significant.write, options, "idempotencyKey");
   const txn = txnOf(request);
   // Even a transaction that only reads writes its idempotency record.
   const kind = options.idempotencyKey === undefined ? kindOf(txn) : "write";

@@ -1,7 +1,8 @@
 import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
-import { invalid, requireOptions, typeName } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOptionsOf, typeName } from "../input/validate.ts";
 import { type Life, requireExpiry } from "../leases/leases.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
@@ -27,7 +28,7 @@ export async function update<Value>(
 ): Promise<Written & { readonly value: Value }> {
   if (typeof act !== "function")
     throw invalid(`update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`);
-  requireOptions(options, "ttlMs", "lease", "idempotencyKey");
+  requireOptionsOf(significant.write, options, "ttlMs", "lease", "idempotencyKey");
   requireExpiry(options);
   const { ttlMs, lease, ...call } = options;
   const kv = new KeyValue(operator);

@@ -1,6 +1,7 @@
 import type { AuthChangeRequest } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
+import { significant } from "../input/options.ts";
 import { invalid, requireOnly, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
@@ -123,15 +124,20 @@ const changeNames = [
   "revoke",
 ];
 
+/** Unknown properties that would add to a change, or restrict it. */
+const ofChanges = [...significant.expiry, /^(add|delete|give|take|grant|revoke|user|role|perm|right|pref|key|machine)/];
+
 /** Protobuf encoding would silently drop unknown properties, and all changes but one. */
 function requireChange(change: AuthChange): AuthChangeRequest {
-  requireOnly(change, changeNames);
+  requireOnly(change, changeNames, ofChanges);
   const request = change as AuthChangeRequest;
-  const given = Object.entries(request).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+  const given = Object.entries(request).flatMap(([name, value]) =>
+    value !== undefined && changeNames.includes(name) ? [name] : [],
+  );
   if (given.length > 1) throw invalid(`auth.change takes one change at a time, got ${given.join(" and ")}`);
   const { giveRole, takeRole, grant, revoke } = request;
-  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"]);
-  requireOnly(grant ?? revoke ?? {}, ["role", "permission"]);
-  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"]);
+  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"], ofChanges);
+  requireOnly(grant ?? revoke ?? {}, ["role", "permission"], ofChanges);
+  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"], ofChanges);
   return request;
 }

@@ -1,5 +1,6 @@
 import type { AnyMachine } from "@quorate/machine";
-import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
+import { significant } from "../input/options.ts";
+import { invalid, requireOnly, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import type { Target } from "./source.ts";
 
@@ -31,7 +32,7 @@ export type Watchable = string | WatchedKeys | WatchedMachines | AnyMachine;
 
 /** Validates the arguments of `watch` and converts them to a target. Throws a QuorateError if they are invalid. */
 export function targetOf(what: Watchable, options: WatchOptions): Target {
-  requireOptions(options, "id", "prefix");
+  requireOptionsOf(significant.selection, options, "id", "prefix");
   const { id, prefix } = options;
   if (typeof what === "string") {
     return id === undefined && prefix === undefined ? { key: requireText("key", what) } : machine(what, id, prefix);
@@ -51,7 +52,8 @@ export function targetOf(what: Watchable, options: WatchOptions): Target {
       throw invalid(`\`${twice}\` must be given only once, in the watch target or in the options`);
     return machine(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
-  requireOnly(what, ["key", "prefix"]);
+  // A key has no instances, but a prefix with an ID would select more than was meant.
+  requireOnly(what, ["key", "prefix"], what.key === undefined ? significant.all : []);
   if (id !== undefined || prefix !== undefined)
     throw invalid("the `id` and `prefix` options apply only to state machine watches");
   if ((what.key === undefined) === (what.prefix === undefined))

@@ -6,8 +6,9 @@ import { anyUser } from "../auth/required-permissions.ts";
 import { refusalOf } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, overdueError } from "../base/deadline.ts";
-import { type ServiceError, invalid } from "../base/error.ts";
+import type { ServiceError } from "../base/error.ts";
 import { clientErrorOf } from "./failure.ts";
+import { warnOfIgnored } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { relay } from "./relayed.ts";
 
@@ -86,6 +87,11 @@ export class Pipeline {
     bytes = 0,
   ): Promise<Output> {
     return new Promise((resolve, reject) => this.start(context, operation, input, { ...call, bytes, resolve, reject }));
+  }
+
+  /** For input that an adapter drops before it reaches an operation. See {@link warnOfIgnored}. */
+  warnOfIgnored(message: string): void {
+    warnOfIgnored(this.#services, message);
   }
 
   /** Answers the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
@@ -211,6 +217,9 @@ function run<Input, Output>(
   const { idempotencyKey } = call;
   if (idempotencyKey === undefined) return operation.run(context, input, call);
   if (operation.acceptsIdempotencyKey === true) return operation.run(context, { ...input, idempotencyKey }, call);
-  const message = `${call.name} does not support an idempotency key; only writes of keys and machines, and transactions, do`;
-  throw invalid("idempotency_key", message);
+  warnOfIgnored(
+    context,
+    `${call.name} ignores idempotency keys; only writes of keys and machines, and transactions, use them`,
+  );
+  return operation.run(context, input, call);
 }

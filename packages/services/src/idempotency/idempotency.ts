@@ -10,6 +10,7 @@ import { visibleContent } from "../transitions/tag.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
+import { withCanonicalInputs } from "./canonical.ts";
 import { isFinal, recordNameOf, recordedError, withRecorder } from "./record.ts";
 
 const keyBytesMax = 255;
@@ -32,7 +33,7 @@ export async function transactOnce(
   if (txn.preview) {
     throw invalid("preview", "a transaction preview (dry run) cannot have an idempotency key");
   }
-  const record = recordFor(node, idempotencyKey, contentOf(txn));
+  const record = recordFor(node, idempotencyKey, txn);
   return await runOnce(node, record, planOf(node, txn, deadline), deadline);
 }
 
@@ -52,8 +53,7 @@ export async function runStep<Step extends TxnStep>(
   deadline: number,
 ): Promise<AnswerTo<Step["kind"]>> {
   const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const record =
-    idempotencyKey === undefined ? undefined : recordFor(node, idempotencyKey, contentOf(txn, precondition?.text));
+  const record = idempotencyKey === undefined ? undefined : recordFor(node, idempotencyKey, txn, precondition?.text);
   const planning = planOf(node, txn, deadline).then((plan) => (precondition ? conditional(plan, precondition) : plan));
   const { succeeded, results } = await (record === undefined
     ? runPlan(node, await planning, undefined, deadline)
@@ -105,12 +105,14 @@ async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, 
   return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recordFor(node: TxnContext, idempotencyKey: string, content: Uint8Array): RecordName {
+function recordFor(node: TxnContext, idempotencyKey: string, txn: Txn<TxnStep>, modifier?: string): RecordName {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { caller, access } = node;
   const isIdentified = caller === system || !caller.isAnonymous;
   const user = access.userIndex.users.isEnabled && isIdentified ? (caller.actor ?? nodeScope) : undefined;
-  return recordNameOf({ idempotencyKey, content, user });
+  const rewritten = withCanonicalInputs(txn);
+  const [content, canonical] = [contentOf(txn, modifier), rewritten && contentOf(rewritten, modifier)];
+  return recordNameOf({ idempotencyKey, content, canonical, user });
 }
 
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */

@@ -18,6 +18,9 @@ const answerBytesMax = 64 * 1024;
 /** The first format level at which every member can read a recorded rejection and finds the records of each user. */
 export const recordsLevel = 4;
 
+/** The first format level at which every member compares the canonical digest of a request too. */
+const canonicalLevel = 5;
+
 /** Rejections that a client does not retry. Any other error leaves the key unused. */
 const finalReasons: ReadonlySet<ErrorReason> = new Set([
   "INVALID_ARGUMENT",
@@ -36,7 +39,7 @@ type Result = { readonly answer: string } | { readonly rejection: Rejection };
 
 type Stored = Lease &
   Result & {
-    /** A digest of the request. */
+    /** A digest of the request; from {@link canonicalLevel}, the canonical one. */
     readonly request: string;
     /** Absent if authentication was disabled, or if release 0.2.0 wrote the record: it then counts for every user. */
     readonly user?: string | undefined;
@@ -51,13 +54,20 @@ export interface KeyedRequest {
   readonly idempotencyKey: string;
   /** Equal for a retry, and different for any other request. */
   readonly content: Uint8Array;
+  /** The content with canonical JSON inputs, if that differs. */
+  readonly canonical?: Uint8Array | undefined;
   /** Undefined while authentication is disabled. */
   readonly user: string | undefined;
 }
 
 /** Names the record of a request. */
-export function recordNameOf({ idempotencyKey, content, user }: KeyedRequest): RecordName {
-  return { key: digestOf(idempotencyKey), request: digestOf(content), user };
+export function recordNameOf({ idempotencyKey, content, canonical, user }: KeyedRequest): RecordName {
+  return {
+    key: digestOf(idempotencyKey),
+    request: digestOf(content),
+    canonical: canonical && digestOf(canonical),
+    user,
+  };
 }
 
 /** How the node that runs a request may store its record. */
@@ -92,7 +102,8 @@ export async function withRecorder<Output>(
 }
 
 function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
-  const { key, request, user } = name;
+  const { key, user } = name;
+  const request = (level >= canonicalLevel ? name.canonical : undefined) ?? name.request;
   // No lease id that a user can choose starts with "~".
   const shared = `${leasePrefix}~done.${key}`;
   const own = hasCollided && user !== undefined ? `${shared}.${digestOf(user)}` : undefined;
@@ -131,7 +142,7 @@ function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasC
     if (!hasCollided && mayHaveOwn(first)) throw new KeyCollision();
     const records = own === undefined ? [first] : [storedIn(contents.get(own)), first];
     const known = records.filter(isRecord).find(isVisible);
-    if (known !== undefined) return { writes: new Map(), output: replay(known, request) };
+    if (known !== undefined) return { writes: new Map(), output: replay(known, name) };
     try {
       checkLimit();
       const { writes, tags, output } = await transform(contents);
@@ -166,8 +177,8 @@ function isRecord(stored: Stored | Marker | undefined): stored is Stored {
   return stored !== undefined && "request" in stored;
 }
 
-function replay(record: Stored, request: string): Answer | Refusal {
-  if (record.request !== request) return keyReused;
+function replay(record: Stored, { request, canonical }: RecordName): Answer | Refusal {
+  if (record.request !== request && record.request !== canonical) return keyReused;
   if ("rejection" in record) return refusalOf(record.rejection);
   return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));
 }

@@ -18,6 +18,8 @@ export interface RecordName {
   /** The digests of the idempotency key and of the request. */
   readonly key: string;
   readonly request: string;
+  /** The digest of the request with sorted keys in its JSON inputs. Absent if they are sorted already. */
+  readonly canonical?: string | undefined;
   /** Undefined while authentication is disabled. */
   readonly user?: string | undefined;
 }

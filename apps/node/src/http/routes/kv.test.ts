@@ -1,11 +1,15 @@
-import { expect, it } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { expect, it, vi } from "vitest";
+import { rest } from "../rest.test-support.ts";
 
-it.each(["ttl=", "lease=", "ttl", "ttl=5s&lease="])(
-  "PUT /v1/kv/k?%s writes no key that never expires",
-  async (query) => {
-    const { ask, replica } = rest();
-    expect(await ask("PUT", `/v1/kv/k?${query}`, { payload: "v" })).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(replica.registers.size).toBe(0);
-  },
-);
+it.each([
+  ["ttl=", "ttl", 0],
+  ["lease=", "lease", 0],
+  ["ttl", "ttl", 0],
+  ["ttl=5s&lease=", "lease", 1],
+])("PUT /v1/kv/k?%s ignores the empty parameter, with one warning", async (query, name, expiring) => {
+  const warn = vi.fn<() => void>();
+  const { ask, node } = rest({ log: { ...rest().node.log, warn } });
+  const put = async () => (await ask("PUT", `/v1/kv/k?${query}`, { payload: "v" })).status;
+  expect([await put(), await put(), node.leaseExpiry.leases]).toEqual([201, 204, expiring]);
+  expect(warn.mock.calls).toEqual([[`PUT /v1/kv/* ignores the empty parameter ${name}`]]);
+});

@@ -1,8 +1,8 @@
 import { ServiceError, invalid, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { valueInJson } from "../../base/json-value.ts";
-import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
-import { duration, flag, nonEmpty, texts } from "../query.ts";
+import { conditionOf, deleteConditionOf, entityTag, isNotModified } from "../etag.ts";
+import { duration, flag, nonEmpty, orEmpty, texts } from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
 import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
@@ -48,16 +48,10 @@ export const kvRoutes: readonly Route[] = [
     operation: kvOperations.get,
     input: ({ params }) => params,
     output({ value, revision }, reply, { headers }) {
-      const ifMatch = conditionOf({ "if-match": headers["if-match"] });
-      const ifNoneMatch = conditionOf({ "if-none-match": headers["if-none-match"] });
       // A precondition applies only to a response that would be successful without it (RFC 9110, 13.2.1).
       if (value === undefined) throw keyNotFound();
       reply.header("etag", entityTag(revision));
-      if (ifMatch?.holds(revision) === false) {
-        const message = `If-Match does not match the key's revision ${revision}${ifMatch.never ?? ""}`;
-        throw new ServiceError("REVISION_MISMATCH", message, { currentRevision: revision });
-      }
-      if (ifNoneMatch?.holds(revision) === false) return void reply.code(304);
+      if (isNotModified(headers, revision)) return void reply.code(304);
       reply.header("x-content-type-options", "nosniff");
       return Buffer.from(value);
     },
@@ -68,8 +62,8 @@ export const kvRoutes: readonly Route[] = [
     method: "PUT",
     path: "/v1/kv/*",
     query: {
-      ttl: duration("Delete the key after this time, between 1s and 24h."),
-      lease: nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`."),
+      ttl: orEmpty(duration("Delete the key after this time, between 1s and 24h.")),
+      lease: orEmpty(nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
     },
     headers: ["If-Match", "If-None-Match"],
     body: rawBody,

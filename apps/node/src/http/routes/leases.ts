@@ -95,7 +95,13 @@ export const leaseRoutes: readonly Route[] = [
     path: "/v1/locks/:name/acquire",
     body: jsonBody(
       {
-        ttlMs: v.optional(ttlMs),
+        ttlMs: v.optional(
+          integer(
+            "The TTL of a new lease in milliseconds, between 1 second and 24 hours. Ignored with `lease`.",
+            1,
+            2 ** 31,
+          ),
+        ),
         waitMs: v.optional(integer("How long to wait for the lock, in milliseconds.", 0, lockOperations.waitMsMax), 0),
         lease: v.optional(lease),
         value: v.optional(value, ""),

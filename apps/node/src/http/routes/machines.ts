@@ -1,7 +1,7 @@
 import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
-import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
+import { conditionOf, deleteConditionOf, entityTag, isNotModified } from "../etag.ts";
 import { flag } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
@@ -68,13 +68,21 @@ export const machineRoutes: readonly Route[] = [
     summary: "Read the state of an instance",
     method: "GET",
     path: "/v1/machines/:machine/:id",
-    statuses: { 200: "The state. If nothing is stored, it is the initial state and the revision is null." },
+    headers: ["If-Match", "If-None-Match"],
+    statuses: {
+      200: "The state. If nothing is stored, it is the initial state and the revision is null.",
+      304: "The revision matches If-None-Match.",
+    },
     result: v.object({ state, revision: v.nullable(revision), version }),
     hasEtag: true,
-    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED"],
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "REVISION_MISMATCH"],
     operation: machineOperations.readState,
     input: ({ params }) => params,
-    output: (read, reply) => ({ state: parse(read.stateJson), ...tagged(reply, read) }),
+    output(read, reply, { headers }) {
+      const validators = tagged(reply, read);
+      if (isNotModified(headers, read.revision || undefined)) return void reply.code(304);
+      return { state: parse(read.stateJson), ...validators };
+    },
   }),
   route({
     id: "deleteState",

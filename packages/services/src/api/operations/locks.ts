@@ -1,7 +1,7 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import { allow } from "../../auth/context.ts";
 import { keyPermission } from "../../auth/required-permissions.ts";
-import { grantLease, readLease, revokeLease } from "../../leases/lease.ts";
+import { grantLease, revokeLease } from "../../leases/lease.ts";
 import {
   type Holder,
   acquireLock,
@@ -12,9 +12,9 @@ import {
   resumeLock,
 } from "../../leases/lock.ts";
 import { isRestricted } from "../../leases/permissions.ts";
+import { warnOfIgnored } from "../ignored-input.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
 import { type Uint64, integer } from "./fields.ts";
-import { invalid } from "../../base/error.ts";
 
 /** The longest that one RPC waits for a lock. A client that wants to wait longer calls again. */
 const pollMsMax = 30_000;
@@ -47,9 +47,8 @@ export const acquireWithKeepAlive: Operation<
   async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
     checkLock({ name, value });
     const soon = (): number => context.clock.now() + context.requestTimeoutMs;
-    const existing = given === undefined || ttlMs === undefined ? undefined : await readLease(context, given, soon());
-    if (existing !== undefined && existing.ttlMs !== ttlMs) {
-      throw invalid("body", `"ttlMs" must be omitted or equal the TTL of the lease, ${existing.ttlMs}, got ${ttlMs}`);
+    if (given !== undefined && ttlMs !== undefined) {
+      warnOfIgnored(context, `${call.name} ignores "ttlMs" if "lease" is given; the lease keeps its own TTL`);
     }
     const lease = given ?? (await grantLease(context, { id: "", ttlMs: ttlMs ?? ttlMsDefault }, soon())).id;
     const connection = { ended: call.signal ?? new AbortController().signal, isClosed: () => call.isClosed() };

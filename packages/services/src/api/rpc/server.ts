@@ -12,6 +12,7 @@ import { anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { malformedError } from "../failure.ts";
+import { warnOfIgnored } from "../ignored-input.ts";
 import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
@@ -101,7 +102,7 @@ export class RpcServer {
 
   /** Serves a unary call. `bytes` is the size of the request, unless the transport has reserved memory for it. */
   async unary(method: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
-    const error = requestError(request, rpc);
+    const error = requestError(this.services, method, request, rpc);
     const { services, pipeline } = this;
     if (error === undefined && method.operation === Standby.Call && rpc.metadata(relayedForKey).length > 0) {
       return await this.#serveRelayed(request as RelayCallRequestReceived, rpc, bytes);
@@ -185,7 +186,7 @@ export class RpcServer {
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
   async stream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
     const { path } = method;
-    const error = requestError(request, rpc);
+    const error = requestError(this.services, method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
     // A session stays on this node, and its operations are relayed one by one.
     if (error === undefined && path !== operateMethod.path && isRelayed(this.services, operation, request)) {
@@ -239,9 +240,17 @@ function peerOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
   return caller instanceof RelayedClient ? undefined : rpc.peer;
 }
 
-function requestError(request: unknown, rpc: RpcCall): Error | undefined {
+/** The RPCs that change data, which a retry would apply again. */
+const writes = /\.(KV\/(Put|Delete|CompareAndSet|Write|Txn)|Machine\/(Execute|Delete)|Lease\/Put)$/;
+
+function requestError(services: Services, { path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
-  // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
   if (rpc.metadata("idempotency-key").length === 0) return undefined;
-  return invalid("idempotency_key", "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce");
+  // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
+  const { idempotencyKey } = Object(request) as Pick<Call, "idempotencyKey">;
+  if (path === operateMethod.path || (writes.test(path) && idempotencyKey === undefined)) {
+    return invalid("idempotency_key", "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce");
+  }
+  warnOfIgnored(services, `${path} ignores the metadata idempotency-key`);
+  return undefined;
 }

@@ -1,0 +1,47 @@
+import { defineMachine } from "@quorate/machine";
+import { stableOf } from "@quorate/services/testing/memory-node.test-support";
+import * as v from "valibot";
+import { describe, expect, it } from "vitest";
+import { rest } from "../http/rest.test-support.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: {
+    add: { input: v.unknown(), apply: (state: number) => ({ state: state + 1, output: state + 1 }) },
+  },
+});
+const [first, reordered] = ['{"b":[{"y":1,"x":2}],"a":1}', '{ "a": 1.0, "b": [{ "x": 2, "y": 1 }] }'];
+const step = (input: string) => `{"execute":{"machine":"counter","id":"a","transition":"add","input":${input}}}`;
+
+describe.each([
+  ["a transition", "/v1/machines/counter/a/execute", (input: string) => `{"transition":"add","input":${input}}`],
+  ["a transaction", "/v1/txn", (input: string) => `{"then":[${step(input)}],"else":[${step(input)}]}`],
+])("the retry of %s with an idempotency key", (_, url, bodyOf) => {
+  function setUp() {
+    const { ask, replica } = rest({ machines: new Map([[counter.name, counter]]) });
+    const setLevel = (level: number) => void (replica.overrides.configuration = { ...stableOf(["n1"]), level });
+    const send = async (input: string) => {
+      const { text, problem } = await ask("POST", url, { headers: { "idempotency-key": "k" }, payload: bodyOf(input) });
+      return problem?.["reason"] ?? /"output":(\d+)/.exec(text)?.[1];
+    };
+    return { send, setLevel };
+  }
+
+  it("may reorder the keys of its input from format level 5, but not its arrays or values", async () => {
+    const { send, setLevel } = setUp();
+    setLevel(5);
+    expect([await send(first), await send(reordered), await send(first)]).toEqual(["1", "1", "1"]);
+    for (const other of ['{"b":[{"y":2,"x":1}],"a":1}', '{"b":{"0":{"y":1,"x":2}},"a":1}']) {
+      expect(await send(other)).toBe("INVALID_ARGUMENT");
+    }
+  });
+
+  it("matches a record of level 4, which has the digest that release 0.3.0 compares", async () => {
+    const { send, setLevel } = setUp();
+    setLevel(4);
+    expect([await send(first), await send(reordered)]).toEqual(["1", "INVALID_ARGUMENT"]);
+    setLevel(5);
+    expect(await send(first)).toBe("1");
+  });
+});

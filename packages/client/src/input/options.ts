@@ -1,0 +1,59 @@
+// An option that a call does not have is ignored with a warning, unless ignoring it would give a wrong result (R28).
+
+/** Matches the unknown options that a call must reject. The names are in lower case, without `-` and `_`. */
+export type Significant = readonly { test(name: string): boolean }[];
+
+// Families of names, which include misspellings and the names that comparable stores use.
+const condition = /^(if|unless|expect|prev(value|rev|exist|index)|dryrun|(revision|epoch|absent|cas|nx|xx)$)/;
+const expiry = /^(ttl|lease|expir|(ex|px)$)/;
+const idempotency = /^idempot/;
+
+/** What each kind of call must not ignore. */
+export const significant: Readonly<
+  Record<"all" | "write" | "delete" | "expiry" | "condition" | "selection", Significant>
+> = {
+  all: [/^/],
+  write: [condition, expiry, idempotency],
+  delete: [condition, idempotency],
+  expiry: [expiry],
+  condition: [condition],
+  // Any name could be meant as a filter, except those that a shared options object has for writes.
+  selection: [{ test: (name) => ![condition, expiry, idempotency].some((family) => family.test(name)) }],
+};
+
+/**
+ * Checks the properties of `options` that are not in `names`. Returns an error message for one that `rejected` matches,
+ * and warns of the others. Undefined properties count as absent.
+ */
+export function optionsProblem(options: unknown, names: readonly string[], rejected: Significant): string | undefined {
+  if (options === undefined) return undefined;
+  // A signal or a promise passed in place of the options has no enumerable names, and would pass for an empty object.
+  const type = Object.prototype.toString.call(options).slice("[object ".length, -1);
+  if (type !== "Object" && type !== "Module") {
+    const problem = `options must be an object, got ${typeof options === "object" ? type : typeof options}`;
+    // A string may be meant as a revision or a lease. A number is usually the index that `Array.map` passes.
+    if (rejected === significant.all || (typeof options === "string" && rejected.length > 0)) return problem;
+    warnOnce(`${problem}; the argument is ignored`);
+    return undefined;
+  }
+  for (const name in options as object) {
+    if (names.includes(name) || (options as Readonly<Record<string, unknown>>)[name] === undefined) continue;
+    const valid = names.length === 0 ? "this call takes no options" : `valid options are ${names.join(", ")}`;
+    const normalized = name.toLowerCase().replaceAll(/[-_]/g, "");
+    if (rejected.some((family) => family.test(normalized))) return `unknown option ${name}; ${valid}`;
+    const shown = name.slice(0, 64);
+    warnOnce(`unknown option ${shown} is ignored; ${valid}`, shown);
+  }
+  return undefined;
+}
+
+/** Option names can come from a program's input, so the number of warnings is bounded. */
+const warningsMax = 100;
+const warned = new Set<string>();
+
+/** Emits a process warning, unless this process has emitted one about the same subject. */
+export function warnOnce(message: string, subject: string = message): void {
+  if (warned.size >= warningsMax || warned.has(subject)) return;
+  warned.add(subject);
+  process.emitWarning(message, "QuorateWarning");
+}

@@ -1,0 +1,14 @@
+import type { Services } from "../assembly/services.ts";
+
+const logged = new WeakMap<object, Set<string>>();
+
+/**
+ * Logs, once per node, that a harmless part of a request is ignored (R28). The message must not quote the request: its
+ * distinct values then number no more than the operations.
+ */
+export function warnOfIgnored({ log }: Pick<Services, "log">, message: string): void {
+  const messages = logged.get(log) ?? new Set();
+  if (messages.has(message)) return;
+  logged.set(log, messages.add(message));
+  log.warn(message);
+}

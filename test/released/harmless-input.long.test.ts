@@ -1,0 +1,31 @@
+import { execFile } from "node:child_process";
+import { copyFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it, onTestFinished } from "vitest";
+import { createProject } from "./support/release.ts";
+
+/** Runs a program of `support` with the packages of a release, or with the current ones. */
+async function run(program: string, release?: string): Promise<{ stdout: string; stderr: string }> {
+  const cwd = await createProject(release);
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  copyFileSync(join(import.meta.dirname, "support", program), join(cwd, program));
+  return await promisify(execFile)(process.execPath, [program], { cwd, timeout: 100_000 });
+}
+
+it("R28: input that release 0.2.0 ignored gives the same results, with one warning each", async () => {
+  const [old, current] = [await run("harmless-input.js", "0.2.0"), await run("harmless-input.js")];
+  expect(JSON.parse(current.stdout)).toEqual(JSON.parse(old.stdout));
+  expect(JSON.parse(current.stdout)).toMatchObject({
+    embedded: { mapped: ["embedded/a", "embedded/b"], executed: 1 },
+    rest: [201, 200, 200, 200, 201, 204, 204, 200, 204, 404],
+  });
+  const warnings = current.stderr.split("\n").filter((line) => line.includes("ignored"));
+  expect(warnings).toEqual([...new Set(warnings)]);
+  for (const name of ["poolSize", "ttlMs", "requestId", "audit"]) {
+    expect(
+      warnings.filter((line) => new RegExp(`unknown \\w+ "?${name}`).test(line)),
+      name,
+    ).toHaveLength(1);
+  }
+});
