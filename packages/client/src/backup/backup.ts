@@ -10,6 +10,8 @@ import { integer } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import { invalid, requireOptions, requireOptionsOf } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
+import { pauseMsMax } from "../limits.ts";
+import { rest } from "../operations/operation.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 
@@ -92,37 +94,18 @@ const waitingMax = 4;
 /** The idle timeout of the stream. Taking the snapshot can take seconds when a member is down. */
 const silenceMs = 90_000;
 
+/** Besides the usual ones, the errors with which a node ends its own wait for a snapshot. */
+const transientReasons: ReadonlySet<string> = new Set(["MEMBER_UNREACHABLE", "RECONFIG_IN_PROGRESS"]);
+
 /**
- * Starts a backup. `timeoutMs` limits only the time to find a node. `signal` can cancel the backup until it has been
- * read completely.
+ * Starts a backup. `timeoutMs` limits only the time to find a node, and to move to another one if it cannot take the
+ * snapshot. `signal` can cancel the backup until it has been read completely.
  */
 export async function backup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
   requireOptions(options);
-  let opened: Stream | undefined;
-  const open: typeof Stream.open = async (...where) => {
-    const answer = await Stream.open(...where);
-    if (answer.kind === "answered") opened = answer.response;
-    return answer;
-  };
-  const stream = await runner.open("backup", options, open).catch((error: unknown) => {
-    // The stream of a different cluster was open when its header was rejected.
-    opened?.leave();
-    throw error;
-  });
-  stream.heed(options.signal);
-  const fail = ({ message, ...rest }: SessionFailure): QuorateError =>
-    runner.judge(stream.endpoint, { ...rest, message }).error;
-  const begin = async (): Promise<NonNullable<BackupPartReceived["begin"]>> => {
-    for (;;) {
-      const part = await stream.next();
-      if ("kind" in part) {
-        stream.leave();
-        throw fail(part);
-      }
-      if (part.begin !== null) return part.begin;
-    }
-  };
-  const { takenAtMs, epoch, members, registers, level } = await begin();
+  const { stream, begin } = await start(runner, options);
+  const { takenAtMs, epoch, members, registers, level } = begin;
+  const fail = (failure: SessionFailure): QuorateError => runner.judge(stream.endpoint, failure).error;
   const entries = entriesOf(stream, fail);
   const end = entries.return.bind(entries);
   // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
@@ -139,6 +122,50 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
     ...(level === 0 ? {} : { level }),
     entries,
   };
+}
+
+/**
+ * A node accepts the request before it takes the snapshot, and may meanwhile be suspended, stop or lose the voter that
+ * it relays to. Nothing has been delivered by then, so the request can be repeated.
+ */
+async function start(
+  runner: Runner,
+  options: CallOptions,
+): Promise<{ readonly stream: Stream; readonly begin: NonNullable<BackupPartReceived["begin"]> }> {
+  const { platform } = runner;
+  const { timeoutMs, signal } = runner.asked("backup", options);
+  const endBy = platform.now() + timeoutMs;
+  for (let round = 0, leftMs = timeoutMs; ; round++) {
+    const stream = await open(runner, { timeoutMs: leftMs, signal });
+    let part = await stream.next();
+    while (!("kind" in part)) {
+      if (part.begin !== null) return { stream, begin: part.begin };
+      part = await stream.next();
+    }
+    stream.leave();
+    const { error, again } = runner.judge(stream.endpoint, part);
+    if (!again && !transientReasons.has(error.reason)) throw error;
+    await runner.stoppable("backup", { signal }, (_, stop) => rest(platform, round, endBy, stop));
+    leftMs = endBy - platform.now();
+    // A last attempt without time to connect would replace this error with a timeout.
+    if (leftMs < pauseMsMax) throw error;
+  }
+}
+
+async function open(runner: Runner, options: CallOptions): Promise<Stream> {
+  let opened: Stream | undefined;
+  const attempt: typeof Stream.open = async (...where) => {
+    const answer = await Stream.open(...where);
+    if (answer.kind === "answered") opened = answer.response;
+    return answer;
+  };
+  const stream = await runner.open("backup", options, attempt).catch((error: unknown) => {
+    // The stream of a different cluster was open when its header was rejected.
+    opened?.leave();
+    throw error;
+  });
+  stream.heed(options.signal);
+  return stream;
 }
 
 async function* entriesOf(
