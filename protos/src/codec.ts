@@ -15,6 +15,8 @@ export interface Codec<Sent = object, Received = object> {
 
 /** Encodes and decodes the values of one field type. */
 interface Kind {
+  /** The encoding of the elements of a packed repeated field. Absent for types that cannot be packed. */
+  readonly packedAs?: "varint" | "double";
   write(writer: WireWriter, field: number, value: unknown): void;
   /** A message is merged into `previous`, the value of an earlier occurrence of the same field. */
   read(reader: WireReader, previous?: unknown): unknown;
@@ -63,22 +65,26 @@ const bytes: Kind = {
   absent: () => Buffer.alloc(0),
 };
 const bool: Kind = {
+  packedAs: "varint",
   write: (writer, field, value) => writer.bool(field, value === true),
   read: (reader) => reader.bool(),
   absent: () => false,
 };
 const number: Kind = {
+  packedAs: "varint",
   write: (writer, field, value) => writer.varint(field, Number(value)),
   read: (reader) => reader.varint(),
   absent: () => 0,
 };
 const uint32: Kind = { ...number, read: (reader) => reader.uint32() };
 const uint64: Kind = {
+  packedAs: "varint",
   write: (writer, field, value) => writer.uint64(field, typeof value === "number" ? value : String(value)),
   read: (reader) => reader.uint64(),
   absent: () => "0",
 };
 const double: Kind = {
+  packedAs: "double",
   write: (writer, field, value) => writer.double(field, Number(value)),
   read: (reader) => reader.double(),
   absent: () => 0,
@@ -98,6 +104,7 @@ const scalars: ReadonlyMap<string, Kind> = new Map([
 function enumOf(values: Readonly<Record<string, number>>): Kind {
   const names = new Map(Object.entries(values).map(([name, value]) => [value, name]));
   return {
+    packedAs: "varint",
     write: (writer, field, value) =>
       writer.varint(field, typeof value === "number" ? value : (values[String(value)] ?? 0)),
     // An unknown enum value is returned as its number.
@@ -170,7 +177,7 @@ function readMessage(
 
 function readField(reader: WireReader, { name, kind, shape, choice }: Field, message: Record<string, unknown>): void {
   reader.nameField(name);
-  if (shape === "many") (message[name] as unknown[]).push(kind.read(reader));
+  if (shape === "many") readElements(reader, kind, message[name] as unknown[]);
   else if (shape === "map") readEntry(reader, kind, message[name] as Record<string, unknown>);
   else {
     // The last member of a oneof replaces any other.
@@ -179,6 +186,12 @@ function readField(reader: WireReader, { name, kind, shape, choice }: Field, mes
     message[name] = kind.read(reader, message[name]);
     if (choice !== undefined) message[choice] = name;
   }
+}
+
+/** Accepts packed and unpacked numbers. They are always written unpacked, which earlier releases require. */
+function readElements(reader: WireReader, kind: Kind, list: unknown[]): void {
+  if (kind.packedAs === undefined) list.push(kind.read(reader));
+  else reader.repeated(kind.packedAs, () => list.push(kind.read(reader)));
 }
 
 function readEntry(reader: WireReader, kind: Kind, map: Record<string, unknown>): void {

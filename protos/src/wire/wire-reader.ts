@@ -17,6 +17,9 @@ export class DecodeError extends Error {
 
 const fieldNumberMax = 2 ** 29 - 1;
 const nestingMax = 32;
+/** No message here has a group, but a parser must be able to skip one as an unknown field. */
+const startGroupType = 3;
+const endGroupType = 4;
 
 /**
  * Reads the protobuf wire format field by field. Call `next` until it returns 0, and after each call use the method for
@@ -146,6 +149,18 @@ export class WireReader {
     this.#depth--;
   }
 
+  /**
+   * Reads the current field of a repeated number, whether it is packed or not, by calling `read` once for each element.
+   * `read` must use the method for `type`: `double`, or any of those for varints.
+   */
+  repeated(type: "varint" | "double", read: () => void): void {
+    if (this.#wireType !== bytesType) return read();
+    const outer = this.enter();
+    this.#wireType = type === "double" ? doubleType : varintType;
+    while (this.#position < this.#end) read();
+    this.leave(outer);
+  }
+
   /** Skips the current field, checking only that it is complete. */
   skip(): void {
     switch (this.#wireType) {
@@ -161,6 +176,10 @@ export class WireReader {
       case 2:
         this.#advance(this.#varint());
         return;
+      case startGroupType:
+        return this.#skipGroup();
+      case endGroupType:
+        throw this.#wrong("ends a group that was not started");
       case 5:
         this.#advance(4);
         return;
@@ -174,6 +193,17 @@ export class WireReader {
     const start = this.#fieldStart;
     this.skip();
     return this.#buffer.subarray(start, this.#position);
+  }
+
+  #skipGroup(): void {
+    const group = this.#field;
+    if (++this.#depth > nestingMax) throw this.#wrong(`is nested deeper than ${nestingMax} levels`);
+    while (this.next() !== 0) {
+      if (this.#wireType === endGroupType && this.#field === group) return void this.#depth--;
+      this.skip();
+    }
+    this.#field = group;
+    throw this.#wrong("is an unterminated group");
   }
 
   #expect(wireType: number): void {
