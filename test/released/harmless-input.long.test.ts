@@ -22,7 +22,7 @@ it("R28: input that release 0.2.0 ignored gives the same results, with one warni
   });
   const warnings = current.stderr.split("\n").filter((line) => line.includes("ignored"));
   expect(warnings).toEqual([...new Set(warnings)]);
-  for (const name of ["poolSize", "ttlMs", "requestId", "audit"]) {
+  for (const name of ["poolSize", "ttlMs", "retries", "audit"]) {
     expect(
       warnings.filter((line) => new RegExp(`unknown \\w+ "?${name}`).test(line)),
       name,

@@ -1,6 +1,6 @@
 import type { CallOptions } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { type LogMachineOptions, logMachine, openLog, writeOnce } from "./index.ts";
 import { Memory } from "./memory.test-support.ts";
 
@@ -32,4 +32,25 @@ it("R28: rejects an option whose absence would give a wrong result, before any c
     });
   }
   expect(memory.calls).toEqual([]);
+});
+
+it("R28: ignores any other option, as release 0.2.0 did, with one warning", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const client = new Memory().client();
+  const options = { requestId: 7 } as CallOptions & LogMachineOptions;
+  const [log, machine, once] = [
+    openLog(client, "l"),
+    logMachine(client, counter, "a", options),
+    writeOnce(client, "k"),
+  ];
+  const { position } = await log.append([1], options);
+  expect(await log.read(options).next()).toMatchObject({ value: { position, event: 1 } });
+  expect(await log.trim((await log.bounds(options)).begin, options)).toEqual({ begin: position });
+  await machine.execute("add", undefined, options);
+  await machine.snapshot(options);
+  expect(await machine.get(options)).toMatchObject({ state: 1 });
+  await once.write("v", options);
+  expect(await once.read(options)).toBeDefined();
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining("requestId is ignored")]);
 });

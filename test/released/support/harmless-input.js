@@ -2,7 +2,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { connect } from "@quorate/client";
-import { logMachine, openLog, writeOnce } from "@quorate/log";
 import { defineMachine } from "@quorate/machine";
 import { open } from "@quorate/node";
 
@@ -47,22 +46,6 @@ async function calls(name, api) {
   return results;
 }
 
-async function logs() {
-  const options = { timeoutMs: 30_000, requestId: 7 };
-  const [log, once] = [openLog(client, "log"), writeOnce(client, "once")];
-  const machine = logMachine(client, counter, "logged", options);
-  await Promise.all([["a"]].map(log.append.bind(log)));
-  await log.append(["b"], options);
-  await once.write("v", { ...options, idempotencyKey: "a" });
-  return {
-    events: (await Array.fromAsync(log.read(options))).length,
-    trimmed: await log.trim((await log.bounds(shared)).begin, options),
-    output: (await machine.execute("add", undefined, options)).output,
-    state: (await machine.get(shared)).state,
-    isWritten: (await once.read(shared)) !== undefined,
-  };
-}
-
 async function rest() {
   const statuses = [];
   const send = async (method, path, body, headers = { "idempotency-key": "a" }) => {
@@ -90,6 +73,6 @@ const results = { client: await calls("client", client), embedded: await calls("
 await cli("put", "cli", "v", "--lease", "");
 const { value } = JSON.parse(await cli("get", "cli", "--print-value-only", "-w", "json"));
 const limited = await cli("get", "--prefix", "client/", "--keys-only", "--limit", "2", "--limit", "1");
-console.log(JSON.stringify({ ...results, logs: await logs(), rest: await rest(), cli: [value, limited] }));
+console.log(JSON.stringify({ ...results, rest: await rest(), cli: [value, limited] }));
 client.close();
 await node.close();
