@@ -3,7 +3,7 @@ import type { ProposerId, StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
 import { type Batch, type BatchOperation, batchMax } from "./operations/batch.ts";
-import { type Bounded, type Bounds, boundChange } from "./operations/bounded-change.ts";
+import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
 import type { Clock } from "./api/ports.ts";
@@ -100,22 +100,23 @@ export class ForwardReceiver {
   #batchOf(
     { configuration }: FrameHeader,
     origin: ProposerId,
-    { birth, operations }: ForwardBody,
+    { key, birth, operations }: ForwardBody,
     reply: (reply: ForwardReply) => void,
   ): Batch | undefined {
     const made: BatchOperation[] = [];
     for (const { number, command } of operations) {
-      const change = command === undefined ? undefined : this.#changeOf(command);
+      const change = command === undefined ? undefined : this.#changeOf(key, command);
       if (command !== undefined && change === undefined) return undefined;
       made.push({ number, change });
     }
     return { origin, birth, operations: made, configuration: configuration as ConfigurationId, reply };
   }
 
-  #changeOf(command: Uint8Array): Change<Bounded<Uint8Array>> | undefined {
+  #changeOf(key: string, command: Uint8Array): Change<Bounded<Uint8Array>> | undefined {
     try {
       const change = this.#options.commands?.(command);
-      return change && boundChange(change, this.#options.bounds);
+      const { bounds } = this.#options;
+      return change && boundChange(change, bounds, valueLimitOf(bounds, key));
     } catch {
       return undefined;
     }

@@ -15,10 +15,17 @@ export type Bounded<Output> =
 /** The limits of a change. */
 export interface Bounds {
   readonly payloadBytesMax: number;
+  /** A lower limit for some keys. */
+  readonly payloadBytesMaxOf?: ((key: string) => number) | undefined;
   /** Whether a quorum has disk space for the write. */
   readonly hasRoom: () => boolean;
   /** Whether all members read what has a tag beside the payload (R26). */
   readonly mayTag: () => boolean;
+}
+
+/** The size limit of a key's value. */
+export function valueLimitOf({ payloadBytesMax, payloadBytesMaxOf }: Bounds, key: string): number {
+  return Math.min(payloadBytesMax, payloadBytesMaxOf?.(key) ?? payloadBytesMax);
 }
 
 /**
@@ -28,8 +35,10 @@ export interface Bounds {
  */
 export function boundChange<Output>(
   change: Change<Output>,
-  { payloadBytesMax, hasRoom, mayTag }: Bounds,
+  bounds: Bounds,
+  payloadBytesMax: number = bounds.payloadBytesMax,
 ): Change<Bounded<Output>> {
+  const { hasRoom, mayTag } = bounds;
   return (current) => {
     try {
       const decision = change(current instanceof Unready ? current : current && new Shown(current));

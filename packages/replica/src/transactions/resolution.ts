@@ -1,7 +1,7 @@
 import { OperationError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
 import { textBytes } from "../content/text.ts";
-import { type Bounds, checkPayload } from "../operations/bounded-change.ts";
+import { type Bounds, checkPayload, valueLimitOf } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
   readonly bounds: Bounds;
@@ -44,7 +44,7 @@ export function checked<Output>(
     const isPrimary = key === keys[0];
     if (payload !== undefined) {
       checkPayload(payload);
-      const lengthMax = (isPrimary ? primaryBytesMax : undefined) ?? bounds.payloadBytesMax;
+      const lengthMax = (isPrimary ? primaryBytesMax : undefined) ?? valueLimitOf(bounds, key);
       if (payload.length > lengthMax) throw tooLarge("each value in a transaction", payload.length, lengthMax);
     }
     const bytes = writeBytesOf(payload, tags?.get(key));
