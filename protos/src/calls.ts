@@ -11,6 +11,8 @@ export {
   type ListPart,
   type SessionOperation,
   type TxnStep,
+  elementsMax,
+  elementsOf,
   hasWriteOptions,
   writeRequest,
 } from "./session/request.ts";

@@ -75,6 +75,9 @@ export const operationBytesMax = 268_435_456;
  */
 export const sessionMessageBytesMax = 1_048_576;
 
+/** The size limit of a message that a node receives. */
+export const requestBytesMax = 4_259_840;
+
 /**
  * The size limit of a session stream through a proxy, which counts the whole stream as one request body. This is the
  * default of nginx's `client_max_body_size`.

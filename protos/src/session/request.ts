@@ -42,11 +42,18 @@ export interface ReceivedRequest {
   readonly tracestate?: string;
 }
 
-/** The field number of `SessionRequests.requests`. */
+/** The field numbers of `SessionRequests.requests` and `SessionRequest.id`. */
 const requestsField = 1;
+const idField = 1;
 
 /** The limit on the requests and transaction elements in one message. A two-byte request decodes to a much larger object. */
-const requestsMax = 65_536;
+export const elementsMax = 65_536;
+
+/** How much a request counts towards {@link elementsMax}. */
+export function elementsOf(operation: SessionOperation | undefined): number {
+  if (operation?.kind !== "txn") return 1;
+  return 1 + operation.compare.length + operation.success.length + operation.failure.length;
+}
 
 /** The size of the last request, which predicts the width of the next length prefix. */
 let lastBytes = 0;
@@ -92,8 +99,33 @@ function fromWire(wire: WireOperation): SessionOperation | undefined {
   return { kind: "put", key, value, condition: expected, expiry, idempotencyKey };
 }
 
-/** Decodes a `SessionRequests` message. Throws a DecodeError if any part of it is malformed. */
-export function readRequests(message: Buffer): readonly ReceivedRequest[] {
+/**
+ * Decodes a `SessionRequests` message. Throws a DecodeError if any part of it is malformed, except that a malformed
+ * request with a readable id is passed to `onMalformed`, if that is given. An id above 2^53 - 1 is a decimal string.
+ */
+export function readRequests(
+  message: Buffer,
+  onMalformed?: (id: number | string, error: DecodeError) => void,
+): readonly ReceivedRequest[] {
+  try {
+    return collect(message, codec.readSessionRequest);
+  } catch (error) {
+    if (onMalformed === undefined || !(error instanceof DecodeError)) throw error;
+  }
+  // A reader for each request is slower, but an error leaves the others readable.
+  return collect(message, (reader) => {
+    const bytes = reader.bytes();
+    try {
+      return codec.readSessionRequest(new WireReader(bytes), undefined, false);
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      onMalformed(idOf(bytes), error);
+      return undefined;
+    }
+  });
+}
+
+function collect(message: Buffer, read: (reader: WireReader) => codec.SessionRequest | undefined): ReceivedRequest[] {
   const reader = new WireReader(message);
   const requests: ReceivedRequest[] = [];
   let count = 0;
@@ -102,15 +134,34 @@ export function readRequests(message: Buffer): readonly ReceivedRequest[] {
       reader.skip();
       continue;
     }
-    const wire = codec.readSessionRequest(reader);
-    const { id, timeoutMs, traceparent, tracestate } = wire;
-    const operation = fromWire(wire.operation);
-    const request = (operation === wire.operation ? wire : { ...wire, operation }) as ReceivedRequest;
-    requests.push(traceparent === undefined && tracestate !== undefined ? { id, timeoutMs, operation } : request);
-    count++;
-    if (operation?.kind === "txn")
-      count += operation.compare.length + operation.success.length + operation.failure.length;
-    if (count > requestsMax) throw new DecodeError(`a session message must have at most ${requestsMax} requests`);
+    const wire = read(reader);
+    const request = wire && received(wire);
+    if (request !== undefined) requests.push(request);
+    count += elementsOf(request?.operation);
+    if (count > elementsMax) throw new DecodeError(`a session message must have at most ${elementsMax} requests`);
   }
   return requests;
+}
+
+function received(wire: codec.SessionRequest): ReceivedRequest {
+  const { id, timeoutMs, traceparent, tracestate } = wire;
+  const operation = fromWire(wire.operation);
+  if (traceparent === undefined && tracestate !== undefined) return { id, timeoutMs, operation };
+  return (operation === wire.operation ? wire : { ...wire, operation }) as ReceivedRequest;
+}
+
+/** The id of a malformed request. Throws a DecodeError if the request is unreadable before its id. */
+function idOf(request: Buffer): number | string {
+  const reader = new WireReader(request);
+  let id: string | undefined;
+  try {
+    for (let field = reader.next(); field !== 0; field = reader.next()) {
+      if (field === idField) id = reader.uint64();
+      else reader.skip();
+    }
+  } catch (error) {
+    // A response with a guessed id would report another operation as not applied.
+    if (id === undefined) throw error;
+  }
+  return id === undefined || Number.isSafeInteger(Number(id)) ? Number(id ?? 0) : id;
 }

@@ -45,6 +45,9 @@ const empty: codec.SessionResponses = { header: undefined, responses: [], draini
 /** The field number of `SessionResponses.responses`. */
 const responsesField = 2;
 
+/** The field number of `SessionResponse.id`. */
+const idField = 1;
+
 /** The size of the last response, which predicts the width of the next length prefix. */
 let lastBytes = 0;
 
@@ -63,10 +66,11 @@ export function writeOwnerUrl(writer: WireWriter, ownerUrl: string): void {
   codec.writeSessionResponses(writer, { ...empty, ownerUrl });
 }
 
-/** Appends one response to the `SessionResponses` message in `writer`. */
-export function writeResponse(writer: WireWriter, id: number, result: SessionResult): void {
+/** Appends one response to the `SessionResponses` message in `writer`. An id above 2^53 - 1 is a decimal string. */
+export function writeResponse(writer: WireWriter, id: number | string, result: SessionResult): void {
   writer.begin(responsesField, lastBytes);
-  codec.writeSessionResponse(writer, { id, result });
+  if (typeof id === "string") writer.uint64(idField, id);
+  codec.writeSessionResponse(writer, { id: typeof id === "string" ? 0 : id, result });
   lastBytes = writer.end();
 }
 

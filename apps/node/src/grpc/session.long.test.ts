@@ -186,6 +186,25 @@ describe("a session", () => {
     expect(last?.error).toMatchObject({ reason: "OUTCOME_UNKNOWN", code: status.UNKNOWN, outcome: "unknown" });
   });
 
+  it("fails only the request that cannot be decoded, and echoes its id", async () => {
+    const { caller } = await serve(memoryNode(new MemoryReplica()));
+    const huge = "18446744073709551615";
+    const get = { key: "k" };
+    caller.send(
+      put(1),
+      { id: 2, txn: { compare: [{ key: "k", version: huge }] } },
+      { id: 3, write: { key: "k", ttlMs: huge } },
+      { id: 4, txn: { success: Array.from({ length: 5_000 }, () => ({ get })) } },
+      { id: huge, get },
+      put(5),
+    );
+    caller.send(put(6));
+    const answers = await caller.answers(7);
+    const error = { reason: "INVALID_ARGUMENT", outcome: "not-applied" };
+    for (const id of ["2", "3", "4", huge]) expect(answers.get(id)).toMatchObject({ error });
+    for (const id of ["1", "5", "6"]) expect(answers.get(id)).toMatchObject({ put: { created: true } });
+  });
+
   it("answers what came before a malformed message, runs nothing of it, and refuses it with a reason", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);

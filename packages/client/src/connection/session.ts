@@ -1,5 +1,13 @@
-import { WireWriter, hasWriteOptions, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
-import type { ReceivedResponse, SessionAnswer, SessionHeader } from "@quorate/protos/contract";
+import {
+  WireWriter,
+  elementsMax,
+  elementsOf,
+  hasWriteOptions,
+  operatePath,
+  readResponses,
+  writeRequest,
+} from "@quorate/protos/calls";
+import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
 import { failure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
@@ -9,13 +17,14 @@ import {
   answerReserveMs,
   doubtMs,
   proxiedStreamBytesMax,
+  requestBytesMax,
   sessionIdleMs,
   sessionMessageBytesMax,
   silenceMs,
   sweepMs,
   timeoutMsMax,
 } from "../limits.ts";
-import { SessionCall, sizeOf } from "./session-call.ts";
+import { SessionCall } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceHeadersOf } from "./tracing.ts";
 
@@ -60,6 +69,8 @@ export class Session {
   private renewedAtId = 0;
   /** The calls that have not been written to the stream, including cancelled ones. */
   private queue: SessionCall[] = [];
+  /** The number of requests and transaction elements in `writer`. */
+  private elements = 0;
   private nextId = 1;
   /** An upper bound of the stream's size once the queue is written. */
   private streamBytes = 0;
@@ -186,20 +197,39 @@ export class Session {
       const call = queue[taken++];
       if (call === undefined || call.over) continue;
       const { operation } = call;
-      // An operation above the message size limit is sent in its own message.
-      if (writer.length > 0 && writer.length + sizeOf(operation) > sessionMessageBytesMax) this.write();
+      const [start, elements] = [writer.length, elementsOf(operation)];
       const left = call.deadline - time;
       const nodeMs = Math.max(1, Math.floor(left - Math.min(answerReserveMs, left / 4)));
       const trace = traceHeadersOf(operation);
       writeRequest(writer, call.id, nodeMs, operation, trace?.traceparent, trace?.tracestate);
-      call.sent = true;
+      this.elements += elements;
+      const isFull = writer.length > sessionMessageBytesMax || this.elements > elementsMax;
+      if (isFull) this.split(call, start, elements);
+      else call.sent = true;
     }
     this.queue = taken === queue.length ? [] : queue.slice(taken);
     this.write();
     if (this.state === "closed" && this.queue.length === 0) this.stream.end();
   }
 
+  /** Sends the requests before `start`, and begins the next message with the call, which was encoded after them. */
+  private split(call: SessionCall, start: number, elements: number): void {
+    const message = this.writer.finish();
+    if (start > 0) this.blocked = !this.stream.write(message.subarray(0, start));
+    const bytes = message.length - start;
+    // The node would end the stream, which leaves the outcomes of all its operations unknown.
+    if (bytes > requestBytesMax || elements > elementsMax) {
+      this.elements = 0;
+      if (this.drop(call)) call.failed({ kind: "refused", error: tooLarge(bytes, elements) });
+      return;
+    }
+    this.writer.fields(message.subarray(start));
+    this.elements = elements;
+    call.sent = true;
+  }
+
   private write(): void {
+    this.elements = 0;
     if (this.writer.length > 0) this.blocked = !this.stream.write(this.writer.finish());
   }
 
@@ -298,6 +328,16 @@ export class Session {
     if (this.calls.size === 0 && this.usedAt + sessionIdleMs <= time) this.close();
     else if (this.state !== "ended") this.wake(Math.max(next, time + sweepMs));
   }
+}
+
+function tooLarge(bytes: number, elements: number): SessionFailure {
+  const [reason, unit, limit, actual] =
+    bytes > requestBytesMax
+      ? ["VALUE_TOO_LARGE", "bytes", requestBytesMax, bytes]
+      : ["INVALID_ARGUMENT", "comparisons and operations", elementsMax - 1, elements - 1];
+  const message = `a request must have at most ${limit} ${unit}, got ${actual}`;
+  const metadata = { limit: String(limit), actual: String(actual) };
+  return { ...failure(status.INVALID_ARGUMENT, message), reason, outcome: "not-applied", metadata };
 }
 
 /** The duplicate of a pending read. Its failure is ignored, because the original call has its own timeout. */

@@ -44,7 +44,7 @@ export class SessionResponses {
     return this.#unread + this.#writer.length;
   }
 
-  add(id: number, result: SessionResult): void {
+  add(id: number | string, result: SessionResult): void {
     if (this.#isEnded) return;
     const bytes = sizeOf(result);
     const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;

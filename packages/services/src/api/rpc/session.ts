@@ -20,10 +20,17 @@ export const operationsMax = 4_096;
 /** The session also stops reading while the client leaves this many bytes of responses unread. */
 const unreadBytesMax = 4 * 1024 * 1024;
 
+interface Request extends Omit<ReceivedRequest, "id"> {
+  readonly id: number | string;
+  readonly malformed?: Error;
+}
+
 /** One request of a session. */
 class SessionCall implements PendingCall<SessionAnswer> {
   readonly session: Session;
-  readonly id: number;
+  readonly id: number | string;
+  /** Why the request could not be decoded. */
+  readonly malformed: Error | undefined;
   /** Undefined if this node does not know the operation. Cleared at the start, so that a stale reference retains no value. */
   operation: SessionOperation | undefined;
   readonly name: string;
@@ -32,9 +39,10 @@ class SessionCall implements PendingCall<SessionAnswer> {
   readonly traceparent: string | undefined;
   readonly tracestate: string | undefined;
 
-  constructor(session: Session, { id, operation, traceparent, tracestate }: ReceivedRequest, deadline: number) {
+  constructor(session: Session, { id, malformed, operation, traceparent, tracestate }: Request, deadline: number) {
     this.session = session;
     this.id = id;
+    this.malformed = malformed;
     this.operation = operation;
     this.name = operation?.kind ?? "unknown";
     this.bytes = operation === undefined ? 0 : bytesOf(operation);
@@ -63,7 +71,7 @@ class SessionCall implements PendingCall<SessionAnswer> {
 /** The server's end of one `Session.Operate` stream. It runs requests concurrently and answers every request that it starts. */
 export class Session {
   readonly context: RequestContext;
-  /** Settles when the stream must end. Rejects if the client sent a malformed message. */
+  /** Settles when the stream must end. Rejects if a message cannot be split into requests with ids. */
   readonly ended: Promise<void>;
   isEnded = false;
   readonly #pipeline: Pipeline;
@@ -113,7 +121,7 @@ export class Session {
     this.#end();
   }
 
-  respond(id: number, result: SessionResult): void {
+  respond(id: number | string, result: SessionResult): void {
     this.#running--;
     this.#responses.add(id, result);
     if (this.#isPaused || this.#input !== "open") this.#advance();
@@ -133,7 +141,11 @@ export class Session {
     const { clock, requestTimeoutMs } = this.context;
     const now = clock.now();
     try {
-      const calls = readRequests(message).map((request) => {
+      const rejected: Request[] = [];
+      const requests: readonly Request[] = readRequests(message, (id, malformed) => {
+        rejected.push({ id, malformed, timeoutMs: 0, operation: undefined });
+      });
+      const calls = (rejected.length === 0 ? requests : [...requests, ...rejected]).map((request) => {
         const clientMs = request.timeoutMs === 0 ? Number.POSITIVE_INFINITY : request.timeoutMs;
         return new SessionCall(this, request, now + timeoutOf(requestTimeoutMs, clientMs));
       });
@@ -168,7 +180,10 @@ export class Session {
     call.operation = undefined;
     this.#running++;
     if (operation !== undefined) return this.#pipeline.start(this.context, operationFor(operation), operation, call);
-    const error = new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports");
+    const error =
+      call.malformed === undefined
+        ? new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports")
+        : malformedError(call.malformed);
     this.#pipeline.start(this.context, rejection, error, call);
   }
 
