@@ -120,6 +120,7 @@ const libraries: readonly Folder[] = [
       "watch",
       "idempotency",
       "writes",
+      "autopilot",
       "cluster",
       "assembly",
       "api",

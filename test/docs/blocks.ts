@@ -11,6 +11,8 @@ export interface Block {
   /** The name given by `file=NAME` after the language: the reader saves the block instead of running it. */
   readonly file: string | undefined;
   readonly code: string;
+  /** The stated output: the content of a `text` block that follows without any prose in between. */
+  readonly output: string | undefined;
 }
 
 /** The code blocks of every hand-written page of the manual and of every README, by path. */
@@ -36,6 +38,8 @@ export function parseBlocks(path: string, text: string): readonly Block[] {
       language: info.split(" ")[0] ?? "",
       file: / file=(\S+)/.exec(info)?.[1],
       code: body.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
+      output:
+        info === "text" ? undefined : /^\n+```text\n([^]*?)```/.exec(text.slice(match.index + match[0].length))?.[1],
     };
   });
 }

@@ -22,6 +22,17 @@ it("finds fenced, nested and indented blocks", () => {
   ]);
 });
 
+it("takes a text block that follows an example directly for its output", () => {
+  const text = "```sh\none\n```\n\n```text\n1\n```\n\n```sh\ntwo\n```\n\nA diagram:\n\n```text\n2\n```\n";
+  expect(parseBlocks("a.md", text).map(({ output }) => output)).toEqual(["1\n", undefined, undefined, undefined]);
+});
+
+it("no README states the output of a block in prose, where nothing checks it", () => {
+  const claim = /^```\n\n(It|This|The (example|program)) prints\b/m;
+  const readmes = [...pages.keys()].filter((page) => page.endsWith("README.md"));
+  expect(readmes.filter((page) => claim.test(readFileSync(join(root, page), "utf8")))).toEqual([]);
+});
+
 describe("every code block", () => {
   it("is run, is `text`, or has a reason in contexts.ts", () => {
     expect(placesOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);

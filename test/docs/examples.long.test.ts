@@ -73,9 +73,10 @@ for (const { page, steps } of pages) {
       const { stdout, output } = await run("env", [...launcher, "bash", script], { cwd, env, deadlineMs });
       // Not the exit code, which an example's EXIT trap can change.
       test.expect(stdout.includes(marker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
-      for (const { place, prints } of selected) {
+      for (const { place, prints, output: stated } of selected) {
         const printed = stdout.split(marker(place))[1]?.split("\n### ")[0];
         if (prints !== undefined) test.expect(printed, place).toMatch(prints);
+        else if (stated !== undefined) test.expect(printed?.trim(), place).toBe(stated.trim());
       }
     }
 

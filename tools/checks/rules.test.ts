@@ -9,6 +9,15 @@ describe("the rules", () => {
     expect(ruleProblems(texts, rules)).toEqual([]);
   });
 
+  it("include those of standbys, and have no lettered parts", () => {
+    const part = ["R1", "a"].join("");
+    expect(ruleProblems(new Map([["a.ts", `// R1, R2, ${part} and G2.`]]), `${rules}\n### G1 Standbys`)).toEqual([
+      `a.ts: cites ${part}, which is not defined in docs/internals/rules.md`,
+      "a.ts: cites G2, which is not defined in docs/internals/rules.md",
+      "docs/internals/rules.md: nothing cites G1",
+    ]);
+  });
+
   it("miss one that is cited, and have none that nobody cites", () => {
     const texts = new Map([
       ["a.ts", "// As R1 and R17 say."],

@@ -3,9 +3,9 @@
 /** The page that defines the rules. */
 export const rulesFile = "docs/internals/rules.md";
 
-/** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. */
-const citation = /\b(?:R[1-9]\d?|[TW][1-9])\b/g;
-const heading = /^#+ ([RTW]\d+) /gm;
+/** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. A suffix makes a citation undefined. */
+const citation = /\b(?:R[1-9]\d?|[GTW][1-9])[a-z]?\b/g;
+const heading = /^#+ ([GRTW]\d+) /gm;
 
 /** Finds rules that are cited but not defined, or defined but never cited. `texts` are the sources by path. */
 export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string): readonly string[] {

@@ -79,7 +79,7 @@ describe("R14: collecting a deleted key", () => {
   });
 });
 
-describe("R14a: a member that does not answer", () => {
+describe("R14: a member that does not answer", () => {
   it("keeps everything where it is: a majority is not enough to promise", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));

@@ -6,7 +6,7 @@ import type { ConfigurationInForce } from "../membership/configuration-in-force.
 import type { Electorate, PhaseOptions } from "../rounds/phase.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 
-/** A tombstone that every member of a stable configuration accepted at one ballot (R14a). */
+/** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
 export interface Settled {
   readonly kind: "settled";
   readonly ballot: Ballot;
