@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { services } from "./calls.ts";
 import { codecOf } from "./codec.ts";
 import { packageDefinition } from "./index.ts";
 import { WireReader } from "./wire/wire-reader.ts";
@@ -35,7 +34,7 @@ describe("an unknown group", () => {
   const group = [start, 0x0a, 1, end, 0x73, 0x08, 1, 0x74, start, end, end];
 
   it("is skipped with everything in it", () => {
-    expect(services.KV.Get.requestDeserialize(Buffer.of(...key, ...group))).toMatchObject({ key: "k" });
+    expect(codecOf("quorate.v1.GetRequest").deserialize(Buffer.of(...key, ...group))).toMatchObject({ key: "k" });
     const reader = new WireReader(Buffer.of(...group, ...key));
     reader.next();
     expect([[...reader.whole()], reader.next(), reader.text()]).toEqual([group, 1, "k"]);
@@ -47,6 +46,6 @@ describe("an unknown group", () => {
     [[end], "field 15 ends a group that was not started"],
     [Array.from({ length: 100_000 }, () => start), "nested deeper than 32 levels"],
   ])("is rejected if it is malformed (%#)", (bytes, problem) => {
-    expect(() => services.KV.Get.requestDeserialize(Buffer.from(bytes))).toThrow(problem);
+    expect(() => codecOf("quorate.v1.GetRequest").deserialize(Buffer.from(bytes))).toThrow(problem);
   });
 });

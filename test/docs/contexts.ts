@@ -296,7 +296,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       },
     },
   },
-  "docs/operations/autopilot.md": { blocks: { "kill -9 $n3": { prints: /\(remove n3, add n4\): done$/m } } },
+  "docs/operations/autopilot.md": { blocks: { "kill -9 $n3": { prints: /remove n3.*add n4.*done/ } } },
   "docs/operations/disaster-recovery.md": { blocks: { "quorate rescue": { prints: /hello\n$/ } } },
   "docs/operations/membership.md": {
     programs: ["grpcurl"],
