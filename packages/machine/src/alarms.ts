@@ -1,4 +1,4 @@
-import { checkFields, warnOnce } from "./fields.ts";
+import { checkFields, isRecord, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 
 /**
@@ -33,6 +33,15 @@ const nameLengthMax = 512;
 /** The largest timestamp that a Date can represent. */
 const atMax = 8.64e15;
 
+/** Whether a value is meant as an alarm, or as alarms by name. */
+export function resemblesAlarms(value: unknown): boolean {
+  return isRecord(value) && [value, ...Object.values(value)].some(resemblesAlarm);
+}
+
+function resemblesAlarm(value: unknown): boolean {
+  return isRecord(value) && typeof value["transition"] === "string" && ("afterMs" in value || "at" in value);
+}
+
 /** Returns the alarm changes in a transition's result, or an error message. `owner` is "machine.transition". */
 export function alarmChanges(
   alarms: unknown,
@@ -55,7 +64,9 @@ export function alarmChanges(
     }
     if (typeof alarm !== "object")
       return `the alarm ${JSON.stringify(name)} must be an object or null, got ${typeof alarm}`;
-    const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`);
+    // A missing input is reported when the alarm fires, if its transition takes one.
+    const lacksTime = (meant: string): boolean => meant === "afterMs" && alarm.at === undefined;
+    const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, lacksTime);
     if (misspelt !== undefined) return misspelt;
     if (alarm.at !== undefined && alarm.afterMs !== undefined) {
       warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);

@@ -3,6 +3,7 @@ import { z } from "zod";
 import {
   type AnyHandlers,
   type AnyMachine,
+  type AnyTransition,
   type EffectHandlers,
   type InputOf,
   type Json,
@@ -204,6 +205,20 @@ describe("programs written for release 0.2.0", () => {
       });
     expectTypeOf<TransitionName<ReturnType<typeof define>>>().toExtend<string>();
     expectTypeOf(define).returns.not.toBeNever();
+  });
+
+  it("may use the result of any transition as a TransitionStep, and any key as a TransitionName", () => {
+    const call = (transition: AnyTransition): TransitionStep => transition.apply(1 as never, undefined as never);
+    const nameOf = <Machine extends AnyMachine>(key: keyof Machine["transitions"] & string): TransitionName<Machine> =>
+      key;
+    const keyOf = <Machine extends AnyMachine>(name: TransitionName<Machine>): keyof Machine["transitions"] & string =>
+      name;
+    const deleting: AnyTransition = { apply: () => ({ delete: true }) };
+    const inferred: AnyTransition = { apply: (state) => ({ state }) };
+    // @ts-expect-error a result still needs a state
+    const stateless: AnyTransition = { apply: () => ({ output: 1 }) };
+    expect([deleting, inferred, stateless].map(call)).toEqual([{ delete: true }, { state: 1 }, { output: 1 }]);
+    expect(keyOf<typeof article>(nameOf<typeof article>("clear"))).toBe("clear");
   });
 
   it("may return fields of their own with the names of new ones", () => {

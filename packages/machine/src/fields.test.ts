@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { effectError } from "./effects.ts";
 import { defineMachine } from "./machine.ts";
 import { fromReducer } from "./reducer.ts";
 import { replayTransition, runTransition, transitionChange } from "./transition.ts";
@@ -29,26 +30,29 @@ describe("the result of a transition", () => {
     ["alarm", "alarms"],
     ["Alarms", "alarms"],
     ["alamrs", "alarms"],
-    ["outputs", "output"],
-    ["ouput", "output"],
-    ["out_put", "output"],
   ])("fails with %s for %s", (field, meant) => {
     expect(run({ [field]: alarms })).toEqual(mistake(`did you mean "${meant}"?`));
     const decision = transitionChange(returning({ [field]: alarms }), "t", undefined, moment)(undefined);
     expect(decision).toEqual({ kind: "keep", output: mistake(`unknown field "${field}"`) });
   });
 
-  it.each([{ timers: alarms }, { status: "paid" }, { stats: 1 }, { output: 1, outputs: 2 }])(
-    "is applied with one warning for %j",
-    (fields) => {
-      const machine = returning(fields);
-      for (const state of ["0", "2"]) {
-        expect(runTransition(machine, "t", state, undefined, moment)).toMatchObject({ kind: "applied", state: "1" });
-      }
-      const field = Object.keys(fields).at(-1);
-      expect(warnings).toEqual([expect.stringContaining(`"${field}" in the result of ${machine.name}.t is ignored`)]);
-    },
-  );
+  it.each([
+    { timers: alarms },
+    { status: "paid" },
+    { stats: 1 },
+    { output: 1, outputs: 2 },
+    { outputs: [1] },
+    { alarm: true },
+    { alarm: { level: "high" } },
+    { messages: [{ machine: "lathe", id: 7 }] },
+  ])("is applied with one warning for %j", (fields) => {
+    const machine = returning(fields);
+    for (const state of ["0", "2"]) {
+      expect(runTransition(machine, "t", state, undefined, moment)).toMatchObject({ kind: "applied", state: "1" });
+    }
+    const field = Object.keys(fields).at(-1);
+    expect(warnings).toEqual([expect.stringContaining(`"${field}" in the result of ${machine.name}.t is ignored`)]);
+  });
 
   it("causes no warning with known or undefined fields", () => {
     expect(run({ output: 1, alarms, alarm: undefined })).toMatchObject({ kind: "applied" });
@@ -70,7 +74,6 @@ describe("an alarm", () => {
   const setting = (alarm: object) => run({ alarms: { expire: { transition: "t", ...alarm } } });
 
   it.each([
-    [{ afterMs: 5, inputs: 1 }, 'did you mean "input"?'],
     [{ after_ms: 5 }, 'did you mean "afterMs"?'],
     [{ afterMs: null }, "must have a valid time"],
     [{ afterMs: "" }, "must have a valid time"],
@@ -81,6 +84,8 @@ describe("an alarm", () => {
 
   it.each([
     [{ afterMs: 5, repeat: true }, 1_005, 'unknown field "repeat" in an alarm'],
+    [{ afterMs: 5, inputs: 1 }, 1_005, 'is ignored; did you mean "input"?'],
+    [{ at: 9_000, after_ms: 5 }, 9_000, 'is ignored; did you mean "afterMs"?'],
     [{ afterMs: 5, at: 9_000 }, 9_000, "afterMs is ignored"],
   ])("is set with a warning for %j", (alarm, at, message) => {
     expect(setting(alarm)).toMatchObject({ alarms: { expire: { at } } });
@@ -94,7 +99,9 @@ describe("options", () => {
 
   it("throw if they are misspelt", () => {
     expect(() => define({ verison: 2 })).toThrow('did you mean "version"?');
-    expect(() => define({ transitions: { t: { ...transitions.t, inputs: {} } } })).toThrow('did you mean "input"?');
+    expect(() => define({ transitions: { t: { ...transitions.t, inputs: effectError } } })).toThrow(
+      'did you mean "input"?',
+    );
     expect(() => adapt({ Name: "todos" })).toThrow('in the options of fromReducer; did you mean "name"?');
   });
 
@@ -102,6 +109,14 @@ describe("options", () => {
     define({ description: "x", transitions: { t: { ...transitions.t, guard: () => true } } });
     expect(adapt({ initial: 5 }).initial).toBe(0);
     expect(warnings).toEqual(["description", "guard", "initial"].map((field) => expect.stringContaining(`"${field}"`)));
+  });
+
+  it("cause a warning if they resemble a known option but have another type", () => {
+    define({ versions: ["a"], migrated: true, transitions: { t: { ...transitions.t, inputs: ["a"] } } });
+    adapt({ names: ["a"] });
+    expect(warnings).toEqual(
+      ["version", "migrate", "input", "name"].map((name) => expect.stringContaining(`mean "${name}"`)),
+    );
   });
 
   it("may be copied from another machine", () => {

@@ -30,14 +30,16 @@ export type AddedFields = Readonly<
 /**
  * Reports the fields of `value` that are not in `known` or `added`; `where` names the object in messages.
  *
- * A field that resembles a missing known one, such as `alarm` without `alarms`, is a misspelling, and the error message
- * is returned. Any other field is logged once with `console.warn`, because working programs carry fields of their own.
+ * A field that resembles a missing known one, such as `alarm` without `alarms`, is a misspelling. Its error message is
+ * returned if `isHarmful` says that ignoring its value would give a wrong result. Any other field is logged once with
+ * `console.warn`, because working programs carry fields of their own.
  */
 export function checkFields(
   value: object,
   known: readonly string[],
   where: () => string,
-  added: AddedFields = {},
+  added: AddedFields,
+  isHarmful: (meant: string, value: unknown) => boolean,
 ): string | undefined {
   const fields = value as Readonly<Record<string, unknown>>;
   for (const field of Object.keys(fields)) {
@@ -56,8 +58,10 @@ export function checkFields(
         [name, ...(added[name]?.synonyms ?? [])].some((known) => resembles(field, known)) &&
         (added[name]?.isMisspelt(fields[field], field) ?? true),
     );
-    if (meant !== undefined) return `${problem}; did you mean "${meant}"?`;
-    warnOnce(`${problem} is ignored; the fields are ${names.join(", ")}`);
+    const hint = meant === undefined ? `the fields are ${names.join(", ")}` : `did you mean "${meant}"?`;
+    if (meant !== undefined && (!known.includes(meant) || isHarmful(meant, fields[field])))
+      return `${problem}; ${hint}`;
+    warnOnce(`${problem} is ignored; ${hint}`);
   }
   return undefined;
 }
@@ -89,10 +93,16 @@ export function shown(value: unknown): string {
 
 /**
  * Checks an options object for unknown fields. Throws a TypeError for a field that looks like a misspelling of one in
- * `known`, and logs any other unknown field once. `where` names the object in messages.
+ * `known`, unless `isHarmful` returns false for that name and the field's value. Logs any other unknown field once.
+ * `where` names the object in messages.
  */
-export function checkOptions(options: object, known: readonly string[], where: string): void {
-  const problem = checkFields(options, known, () => where);
+export function checkOptions(
+  options: object,
+  known: readonly string[],
+  where: string,
+  isHarmful: (meant: string, value: unknown) => boolean = () => true,
+): void {
+  const problem = checkFields(options, known, () => where, {}, isHarmful);
   if (problem !== undefined) throw new TypeError(problem);
 }
 

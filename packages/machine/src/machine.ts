@@ -2,7 +2,7 @@ import type { Alarms } from "./alarms.ts";
 import type { Checked, NoKeys } from "./checks.ts";
 import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord, shown } from "./fields.ts";
+import { type AddedFields, checkFields, isRecord, shown, warnOnce } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
 import { encodeJson } from "./json.ts";
 import type { Message } from "./send.ts";
@@ -48,8 +48,21 @@ export interface AnyTransition {
    * Computes the next state. The third argument is an {@link InstanceContext}; code that calls `apply` directly may
    * omit it.
    */
-  readonly apply: (state: never, input: never, ...context: readonly never[]) => AnyStep;
+  readonly apply: {
+    (state: never, input: never, ...context: readonly never[]): UncheckedStep;
+    // Beside the first signature, `delete: true` is inferred as a boolean.
+    (state: never, input: never, ...context: readonly never[]): AnyStep | InferredDeletingStep;
+  };
 }
+
+type InferredDeletingStep = Omit<DeletingStep, "delete"> & { readonly delete: boolean };
+
+/**
+ * The result of a call of {@link AnyTransition.apply}. Programs assign it to {@link TransitionStep}, although a transition
+ * that deletes its instance may return no state. The second signature still checks what a function returns.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- no other type accepts both results and is a TransitionStep
+type UncheckedStep = any;
 
 /** Transitions by name. */
 export type AnyTransitions = Readonly<Record<string, AnyTransition>>;
@@ -100,14 +113,17 @@ export type StateOf<Machine extends AnyMachine> = Machine extends MachineDefinit
 export type DeclaredTransitionName<Machine extends AnyMachine> = keyof Machine["transitions"] & string;
 
 /** The names of the transitions that clients may call: all that are not `internal`. */
-export type TransitionName<Machine extends AnyMachine> = Exclude<
-  DeclaredTransitionName<Machine>,
-  InternalName<Machine["transitions"]>
->;
+export type TransitionName<Machine extends AnyMachine> = keyof PublicTransitions<Machine["transitions"]> &
+  DeclaredTransitionName<Machine>;
 
-type InternalName<Transitions> = {
-  [Name in keyof Transitions]: Transitions[Name] extends { readonly internal: true } ? Name : never;
-}[keyof Transitions];
+/** The first case lets generic code use any key of `transitions` as a name. With `Exclude`, it would not compile. */
+type PublicTransitions<Transitions> = {
+  [Name in keyof Transitions as string extends Name
+    ? Name
+    : Transitions[Name] extends { readonly internal: true }
+      ? never
+      : Name]: unknown;
+};
 
 /** The input type of a transition: its schema's input type, or undefined if it has no schema. */
 export type InputOf<
@@ -218,17 +234,18 @@ const addedOptions: AddedFields = {
   handlers: {
     form: "an object of functions",
     accepts: (value) => resemblesHandlers(value) || isEmpty(value),
-    isMisspelt: resemblesHandlers,
+    // `client.work` reports missing handlers.
+    isMisspelt: () => false,
   },
 };
 const addedTransitionOptions: AddedFields = {
-  internal: { form: "a boolean", accepts: isBoolean, isMisspelt: isBoolean },
+  internal: { form: "a boolean", accepts: isBoolean, isMisspelt: (value) => value === true },
   migrateInput: { form: "a function", accepts: isFunction, isMisspelt: isFunction },
 };
 
 /**
  * Defines a state machine. Throws a TypeError for an invalid name, an initial state that is not JSON, a malformed
- * transition or a misspelt option. Logs a warning for any other unknown option.
+ * transition, or a misspelt option that would change the machine. Logs a warning for any other unknown option.
  */
 export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
   options: MachineOptions<State, Schemas, Transitions> & NoInfer<Checked<Transitions, Empty>>,
@@ -317,18 +334,29 @@ function isSchema(value: unknown): boolean {
   return isRecord(standard) && standard["version"] === 1 && typeof standard["validate"] === "function";
 }
 
+/** Whether a value has the type of an option, so that ignoring it under a similar name would change the machine. */
+export function fitsOption(option: string, value: unknown): boolean {
+  if (option === "name") return typeof value === "string";
+  if (option === "version") return Number.isSafeInteger(value) && value !== 1;
+  if (option === "input") return isSchema(value);
+  return option === "migrate" ? isFunction(value) : resemblesHandlers(value);
+}
+
 function checkDefinition(fields: object, known: readonly string[], added: AddedFields, where: string): void {
-  const problem = checkFields(fields, known, () => where, added);
+  const problem = checkFields(fields, known, () => where, added, fitsOption);
   if (problem !== undefined) throw new TypeError(problem);
 }
 
 function checkHandlers(handlers: unknown, owner: string): Pick<AnyMachine, "handlers"> {
   if (!resemblesHandlers(handlers)) return {};
-  for (const [type, handler] of Object.entries(handlers)) {
-    if (typeof handler === "function") continue;
-    throw new TypeError(`the handler ${JSON.stringify(type)} of ${owner} must be a function, got ${shown(handler)}`);
+  const entries = Object.entries(handlers);
+  for (const [type, handler] of entries) {
+    if (isFunction(handler)) continue;
+    warnOnce(
+      `the handler ${JSON.stringify(type)} of ${owner} is ignored; it must be a function, got ${shown(handler)}`,
+    );
   }
-  return { handlers: Object.freeze({ ...(handlers as AnyHandlers) }) };
+  return { handlers: Object.freeze(Object.fromEntries(entries.filter(([, handler]) => isFunction(handler)))) };
 }
 
 function checkEffectMigrations(migrations: unknown, owner: string): Pick<AnyMachine, "migrateEffectInput"> {

@@ -1,5 +1,11 @@
 import { checkOptions } from "./fields.ts";
-import { type MachineDefinition, type MachineOptions, type TransitionStep, defineMachine } from "./machine.ts";
+import {
+  type MachineDefinition,
+  type MachineOptions,
+  type TransitionStep,
+  defineMachine,
+  fitsOption,
+} from "./machine.ts";
 import type { StandardSchema } from "./schema.ts";
 import { typed } from "./typed.ts";
 
@@ -33,7 +39,7 @@ export function fromReducer<State, Action extends { readonly type: string }>(
   initial: State = reducer(undefined, { type: "@@quorate/INIT" } as Action),
   options: FromReducerOptions<State> = {},
 ): FromReducer<State, Action> {
-  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer");
+  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer", fitsOption);
   const { name = "reducer", version, migrate } = options;
   const apply = (before: State, action: Action) => {
     const state = reducer(before, action);

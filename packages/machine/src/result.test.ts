@@ -176,12 +176,12 @@ describe("a field that resembles a new one", () => {
       defineMachine({ name: "d", initial: 0, transitions: { t: { ...transitions.t, ...fields } }, ...options });
     const handlers = { email: () => 1 };
     expect(define({ handlers }).handlers).toEqual(handlers);
-    expect(() => define({ handler: handlers })).toThrow('did you mean "handlers"?');
-    expect(() => define({ handlers: { ...handlers, sms: undefined } })).toThrow('handler "sms" of state machine "d"');
     expect(() => define({}, { intenal: true })).toThrow('did you mean "internal"?');
     expect(warnings).toEqual([]);
     expect(define({ handler: () => 1, handlers: ["a"] }, { interval: 5 }).handlers).toBeUndefined();
     expect(warnings).toHaveLength(3);
+    expect(define({ handlers: { ...handlers, sms: "off" } }).handlers).toEqual(handlers);
+    expect(warnings.at(-1)).toContain('handler "sms" of state machine "d" is ignored');
   });
 });
 

@@ -1,4 +1,4 @@
-import { type AlarmChanges, alarmChanges } from "./alarms.ts";
+import { type AlarmChanges, alarmChanges, resemblesAlarms } from "./alarms.ts";
 import type { TransitionContext } from "./context.ts";
 import { type EffectChanges, effectChanges, onlyCancels, resemblesEffects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
@@ -45,7 +45,7 @@ const addedFields: AddedFields = {
     form: "an array of messages",
     accepts: (value) => (Array.isArray(value) && value.length === 0) || resemblesMessages(value),
     synonyms: ["messages"],
-    isMisspelt: resemblesMessages,
+    isMisspelt: (value) => resemblesMessages(value) && [value].flat(2).some((item) => "transition" in Object(item)),
   },
   effects: {
     form: "{ NAME: { type, input, onDone, onError } }",
@@ -60,6 +60,11 @@ const addedFields: AddedFields = {
   },
 };
 
+/** An ignored output is visible to the caller at once, but nothing would show that an alarm was not set. */
+function losesAlarms(meant: string, value: unknown): boolean {
+  return meant === "alarms" && resemblesAlarms(value);
+}
+
 /** Validates and encodes what `apply` returned for the JSON-encoded state `before`. */
 export function encodeResult(made: unknown, before: string, source: Source, context: TransitionContext): TransitionRun {
   if (!isRecord(made) || !("state" in made || made["delete"] === true)) {
@@ -67,7 +72,7 @@ export function encodeResult(made: unknown, before: string, source: Source, cont
     return mistaken(`apply must return an object { state, output }${hint}`);
   }
   const where = (): string => `the result of ${source.machine.name}.${source.name}`;
-  const misspelt = checkFields(made, resultFields, where, addedFields);
+  const misspelt = checkFields(made, resultFields, where, addedFields, losesAlarms);
   if (misspelt !== undefined) {
     if (!source.isReplay) return mistaken(misspelt);
     warnOnce(misspelt);
