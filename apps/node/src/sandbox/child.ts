@@ -177,6 +177,9 @@ function guard(): void {
     isAfterStray = true;
     answer({ kind: "stray", error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   });
+  // Node.js would print a warning as plain text into the JSON log of the node.
+  process.removeAllListeners("warning");
+  process.on("warning", ({ name, message }) => answer({ kind: "warning", message: `${name}: ${message}` }));
   // Under memory pressure, the kernel should kill this process before the node.
   try {
     writeFileSync("/proc/self/oom_score_adj", "1000");

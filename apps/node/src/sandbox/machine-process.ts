@@ -237,6 +237,7 @@ export class MachineProcess {
       this.#answered += response.done.length;
       this.events?.done(response.done.map(unpacked));
     }
+    if (response.kind === "warning") this.#log.warn(`machine process: ${response.message}`);
     if (response.kind !== "stray") return;
     const message =
       "uncaught error in machine code after its transition returned; transitions must not start asynchronous work";

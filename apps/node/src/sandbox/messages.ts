@@ -20,6 +20,7 @@ export type Response =
   | { readonly kind: "dependency"; readonly path: string; readonly stamp: string }
   | { readonly kind: "refused"; readonly message: string }
   | { readonly kind: "done"; readonly done: readonly PackedDone[] }
+  | { readonly kind: "warning"; readonly message: string }
   /** An uncaught error in machine code after its transition returned. */
   | { readonly kind: "stray"; readonly error: string };
 
