@@ -8,6 +8,8 @@ const [call, commit, poll, results, resolve] = [
   "effects/results",
   "failures/resolve",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string, string];
+const waiting = `${services}/transitions/waiting.test.ts`;
+const alarms = "packages/testing/src/alarms.test.ts";
 const test = "packages/testing/src/deployment.test.ts";
 
 /** Pending work during a deployment of new machine code. */
@@ -53,5 +55,47 @@ export const deployments: readonly Mutant[] = [
     breaks: "a retry marks an input as written for the current version",
     rewrites: [{ file: resolve, from: "version }, inputVersion)", to: "version }, receiver?.version)" }],
     killer: scripted(test, "keeps its version when newer code retries"),
+  },
+  {
+    name: "waiting-message-takes-locks",
+    rule: "R33",
+    breaks: "a message that waits for space locks its receiver at every retry",
+    rewrites: [{ file: `${services}/messages/deliver.ts`, from: "route.isWaitingForReceiver ?", to: "false ?" }],
+    killer: scripted(waiting, "a message"),
+  },
+  {
+    name: "waiting-alarm-writes",
+    rule: "R24",
+    breaks: "an alarm that waits for space starts a round at every retry",
+    rewrites: [{ file: `${services}/alarms/fire.ts`, from: "!node.alarms.isWaiting(register)", to: "true" }],
+    killer: scripted(waiting, "an alarm"),
+  },
+  {
+    name: "waiting-result-writes",
+    rule: "R34",
+    breaks: "a stored result that waits for space starts a round at every retry",
+    rewrites: [{ file: results, from: "result.mayHaveWaited === true", to: "false" }],
+    killer: scripted(waiting, "the result of an effect"),
+  },
+  {
+    name: "alarm-drifts",
+    rule: "R24",
+    breaks: "the due time of an alarm is rounded up to 200 ms",
+    rewrites: [{ file: `${services}/alarms/alarm-scheduler.ts`, from: "#tasks.setPunctual(", to: "#tasks.set(" }],
+    killer: scripted(alarms, "drifts"),
+  },
+  {
+    name: "error-expires-with-rejection",
+    rule: "R35",
+    breaks: "a rejection makes the failure of an earlier error expire",
+    rewrites: [{ file: `${services}/failures/content.ts`, from: " && hadError !== true", to: "" }],
+    killer: scripted(alarms, "any occurrence was an error"),
+  },
+  {
+    name: "retry-counts-new-origin",
+    rule: "R35",
+    breaks: "work that was accepted at a limit cannot be retried",
+    rewrites: [{ file: resolve, from: "alarmExcess(counted)", to: "alarmExcess(tag)" }],
+    killer: scripted(`${services}/failures/limits.test.ts`, "the largest alarm"),
   },
 ];

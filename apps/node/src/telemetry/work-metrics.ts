@@ -37,9 +37,14 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
   );
   registry.gauge(
     "quorate_machine_failures_stored",
-    "Failures in this node's store that have been neither retried nor discarded",
-    from(({ failureIndex }) => samplesOf("kind", failureIndex.counts)),
+    "Failures in this node's store that remain until they are retried or discarded",
+    from(({ failureIndex: { counts, expiring } }) => samplesOf("kind", { ...counts, alarm: counts.alarm - expiring })),
     ["kind"],
+  );
+  registry.gauge(
+    "quorate_machine_failures_expiring",
+    "Failures in this node's store of alarms whose transition called reject; they expire after 24 hours",
+    from(({ failureIndex }) => failureIndex.expiring),
   );
 }
 

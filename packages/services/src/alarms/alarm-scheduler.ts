@@ -40,6 +40,7 @@ export class AlarmScheduler {
   /** The instances that this process wrote last. It can change them faster than any other node. */
   readonly #own = new Set<string>();
   readonly #firing = new Set<string>();
+  readonly #waiting = new Set<string>();
   readonly #tasks: Scheduler;
   #time: AlarmSchedulerOptions["time"] = () => undefined;
   /** The offset of the cluster time from the monotonic clock, with which all timers were set. */
@@ -111,6 +112,17 @@ export class AlarmScheduler {
     for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#wait(register, alarm);
   }
 
+  /** Whether the last firing of the instance's alarms left one that must be retried. */
+  isWaiting(register: string): boolean {
+    return this.#waiting.has(register);
+  }
+
+  /** Records the result of a firing for {@link isWaiting}. */
+  setWaiting(register: string, isWaiting: boolean): void {
+    if (isWaiting && this.#next.has(register)) this.#waiting.add(register);
+    else this.#waiting.delete(register);
+  }
+
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     if (isOwn) this.#own.add(register);
@@ -120,6 +132,7 @@ export class AlarmScheduler {
     if (next === undefined) {
       this.#next.delete(register);
       this.#own.delete(register);
+      this.#waiting.delete(register);
       this.#tasks.clear(register);
     } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
       this.#next.set(register, next);
@@ -154,7 +167,8 @@ export class AlarmScheduler {
 
   #wait(register: string, { at }: NamedAlarm): void {
     const leftMs = at - this.#timeOfDay();
-    this.#tasks.set(register, this.#time() === undefined ? Math.max(askMs, leftMs) : leftMs, at);
+    if (this.#time() === undefined) this.#tasks.set(register, Math.max(askMs, leftMs), at);
+    else this.#tasks.setPunctual(register, leftMs, at);
   }
 }
 

@@ -9,6 +9,7 @@ import { type Ended, alarmRemoval, consumeWork, withoutTransition } from "../tra
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
+import { preview } from "../transitions/preview.ts";
 import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
 import { type NamedAlarm, isSameAlarm } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
@@ -70,11 +71,18 @@ export async function fireAlarm(
   for (const [index, [each, call]] of calls.entries()) {
     if (fired[index]?.isHeld === true) fired[index] = await fire(node, instance, each, call);
   }
-  return retryMs ?? fired.find((each) => each.retryMs !== undefined)?.retryMs;
+  const nextMs = retryMs ?? fired.find((each) => each.retryMs !== undefined)?.retryMs;
+  node.alarms.setWaiting(register, nextMs !== undefined);
+  return nextMs;
 }
 
-function callOf(node: MachineContext, { machine, id, deadline }: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
-  return prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
+async function callOf(node: MachineContext, instance: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
+  const { machine, id, register, deadline, keepsFailures } = instance;
+  const call = await prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
+  if (call.kind !== "ready" || !node.alarms.isWaiting(register)) return call;
+  const { ran } = (await preview(node, register, fireChange(alarm, call, keepsFailures), deadline)).output;
+  const retryMs = ran && retryMsOf(ran);
+  return retryMs === undefined ? call : { kind: "later", retryMs };
 }
 
 /** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */

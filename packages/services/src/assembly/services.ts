@@ -142,7 +142,7 @@ export function createServices(options: ServicesOptions): Services {
   const { role, directory, relay, access } = membershipServices(base, options, () => attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
-  const [failureIndex, messages] = [new FailureIndex(), new MessageDispatcher(clock)];
+  const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
   const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
   const followers = { failureIndex, leaseExpiry, alarms, messages, effects };

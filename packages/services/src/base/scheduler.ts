@@ -34,6 +34,9 @@ const defaultConcurrency = 128;
 
 /** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
 const tickMs = 200;
+/** A punctual task uses the first of these intervals that is at most `latenessMax` of its delay. Each divides the previous. */
+const punctualTicksMs = [tickMs, 40, 8];
+const latenessMax = 0.005;
 
 /** The maximum delay of a Node.js timer. */
 const timerMsMax = 2 ** 31 - 1;
@@ -106,9 +109,18 @@ export class Scheduler {
 
   /** Schedules the task of a register, replacing any earlier schedule. */
   set(register: string, inMs: number, order: number): void {
+    this.#set(register, inMs, order, tickMs);
+  }
+
+  /** Like {@link set}, for a task that may schedule its successor, so that its lateness would accumulate. */
+  setPunctual(register: string, inMs: number, order: number): void {
+    this.#set(register, inMs, order, punctualTicksMs.find((ms) => ms <= latenessMax * inMs) ?? 1);
+  }
+
+  #set(register: string, inMs: number, order: number, stepMs: number): void {
     this.clear(register);
     if (this.#isStopped) return;
-    const dueMs = tickMs * Math.ceil((this.#clock.now() + Math.max(0, inMs)) / tickMs);
+    const dueMs = stepMs * Math.ceil((this.#clock.now() + Math.max(0, inMs)) / stepMs);
     const task: ScheduledTask = { register, order, dueMs, turn: undefined, queue: undefined, priority: 0, index: 0 };
     this.#tasks.set(register, task);
     this.#postpone(task, dueMs);

@@ -11,6 +11,7 @@ import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
 import { newerVersion, prepareCall, rolloutLeftMs } from "../transitions/internal-call.ts";
+import { preview } from "../transitions/preview.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
@@ -130,7 +131,8 @@ async function expire(node: EffectContext, register: string, pending: PendingEff
     await endAttempt(node, register, withResultVersion(node, register, effect, undefined), error, deadline);
   } else {
     const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
-    await finish(node, register, { effect, transition: result.transition, input: result.input, isCurrent }, deadline);
+    const { transition, input } = result;
+    await finish(node, register, { effect, transition, input, isCurrent, mayHaveWaited: true }, deadline);
   }
 }
 
@@ -176,7 +178,12 @@ async function endAttempt(
   const result = { effect, transition: effect.onError, input, isCurrent, ...(!effect.onError && { cause }) };
   // An expiry is found again by the next check, and must leave the effect open to a late output until then.
   const isExpiry = code === timeoutCode || code === lostCode;
-  const isEnded = await (isExpiry ? finish : finishOrStore)(node, register, result, deadline);
+  const isEnded = await (isExpiry ? finish : finishOrStore)(
+    node,
+    register,
+    { ...result, mayHaveWaited: isExpiry },
+    deadline,
+  );
   if (isEnded) counts.failed++;
   return isEnded;
 }
@@ -190,6 +197,8 @@ interface Result {
   readonly isCurrent: (effect: PendingEffect) => boolean;
   /** Set if the effect becomes a failure instead of running a transition. */
   readonly cause?: FailureCause;
+  /** Set if the voters retry the result until it can be applied. */
+  readonly mayHaveWaited?: boolean;
 }
 
 /**
@@ -236,7 +245,8 @@ async function finish(node: EffectContext, register: string, result: Result, dea
   const remove = effectRemoval(effect.id, result.isCurrent);
   const output = await afterDueAlarms(node, deadline, async (dueBy) => {
     const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
-    const { output } = await node.replica().change(register, consume, deadline);
+    const seen = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
+    const { output } = seen?.kind === "keep" ? seen : await node.replica().change(register, consume, deadline);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     return output;
   });

@@ -36,6 +36,8 @@ export interface StoredFailure {
   /** The latest occurrence, as Unix time in milliseconds. */
   readonly at: number;
   readonly count: number;
+  /** Set if an earlier occurrence was not a deliberate rejection, so that a later one does not make the failure expire. */
+  readonly hadError?: true;
   /** The last part of the failure's id. */
   readonly nonce: string;
 }
@@ -44,6 +46,15 @@ export interface StoredFailure {
 export function causeOf({ message, code, details, isMistake }: Rejection): FailureCause {
   const text = details === undefined ? message : `${message} ${JSON.stringify(details)}`;
   return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code };
+}
+
+/** How long a failure is kept if it {@link expires}. */
+export const rejectedAlarmTtlMs: number = 24 * 60 * 60_000;
+
+/** An alarm whose transition called `reject` did what its author intended. It is listed for a while, and needs no action. */
+export function expires({ work, cause, hadError }: StoredFailure): boolean {
+  const isDeliberate = cause.reason === "REJECTED_BY_TRANSITION" && cause.code !== undefined;
+  return work.kind === "alarm" && isDeliberate && hadError !== true;
 }
 
 /** Encodes the payload of a failure's register. */

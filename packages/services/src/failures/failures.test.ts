@@ -67,7 +67,8 @@ describe("R35: a failed alarm", () => {
     ]);
     expect((await pending()).alarms).toMatchObject([{ name: "later" }]);
     expect(node.workCounters.failures).toEqual({ alarm: 1, message: 0, effect: 0 });
-    expect(log).toHaveBeenCalledOnce();
+    // A deliberate rejection is not an error of the machine.
+    expect(log).not.toHaveBeenCalled();
   });
 
   it("stays set until its failure is stored", async () => {

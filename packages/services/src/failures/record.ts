@@ -13,6 +13,7 @@ import {
   type StoredFailure,
   decodeFailure,
   encodeFailure,
+  expires,
   failureBytesMax,
 } from "./content.ts";
 import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
@@ -116,8 +117,10 @@ function retryable({ valueBytesMax }: MachineContext, work: FailedWork): FailedW
   return workExcess({ outbox: [work.result] }, valueBytesMax) === undefined ? work : { ...work, result: undefined };
 }
 
-function report({ workCounters, failureLog }: MachineContext, failureId: string, { work, cause }: StoredFailure): void {
+function report({ workCounters, failureLog }: MachineContext, failureId: string, failure: StoredFailure): void {
+  const { work, cause } = failure;
   workCounters.failures[work.kind]++;
+  if (expires(failure)) return;
   const { machine, id } = parseFailureId(failureId) ?? {};
   // The cause may differ for every instance, so it is not part of the text by which the log is rate-limited.
   failureLog.error(
@@ -129,8 +132,8 @@ function report({ workCounters, failureLog }: MachineContext, failureId: string,
 /** A failure that replaces an earlier one in its slot keeps the id, so that an operator can act on a recurring one. */
 function merged(earlier: Current | undefined, failure: StoredFailure): StoredFailure {
   if (earlier === undefined) return failure;
-  const { nonce, count } = decodeFailure(earlier.payload);
-  return { ...failure, nonce, count: count + 1 };
+  const before = decodeFailure(earlier.payload);
+  return { ...failure, nonce: before.nonce, count: before.count + 1, ...(!expires(before) && { hadError: true }) };
 }
 
 function removalOf(work: FailedWork): Removal {

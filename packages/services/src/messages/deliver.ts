@@ -115,9 +115,27 @@ export class BatchDelivery {
       else failures.push([message, next]);
     }
     const { sender, receiver, mayOverfill } = route;
-    if (call.kind === "ready") return { route, sender, receiver, changes, mayOverfill, first };
-    void this.#fail(route, failures);
-    return undefined;
+    if (call.kind !== "ready") return void this.#fail(route, failures);
+    const delivery = { route, sender, receiver, changes, mayOverfill, first };
+    const waiting = route.isWaitingForReceiver ? await this.#stillWaiting(delivery) : undefined;
+    return waiting === undefined ? delivery : this.#settle([route], waiting);
+  }
+
+  /**
+   * Tries a delivery on plain reads, because a transaction writes its locks even if it applies nothing. Resolves with
+   * undefined if the delivery may make progress.
+   */
+  async #stillWaiting(delivery: Prepared): Promise<Outcome | undefined> {
+    const { replica, valueBytesMax } = this.#node;
+    const read = async (register: string) => [register, await replica().read(register, this.#deadline)] as const;
+    const options = { valueBytesMax, isLate: () => false, waitFor: (ready: Promise<void>) => ready.then(() => true) };
+    return await afterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+      const contents = new Map(await Promise.all([delivery.sender, delivery.receiver].map(read)));
+      const first = { ...delivery, changes: new Map([...delivery.changes].slice(0, 1)) };
+      const obstacle = (await applyMessages([first], contents, { ...options, dueBy })).output.obstacles.get(first);
+      if (obstacle?.kind === "alarm") throw new AlarmsDue(new Map([[delivery.receiver, obstacle.alarm]]));
+      return obstacle && waitingOutcome(obstacle);
+    });
   }
 
   async #read({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
@@ -176,12 +194,7 @@ export class BatchDelivery {
           ready = obstacle.ready;
         } else if (obstacle.kind === "alarm") due.push(delivery);
         else if (obstacle.kind === "rejected") void this.#fail(route, this.#causesOf(obstacle.rejected));
-        else if (obstacle.kind === "full") this.#settle([route], obstacle);
-        else
-          this.#settle([route], {
-            kind: "later",
-            retryMs: obstacle.kind === "untried" ? untriedRetryMs : outdatedRetryMs,
-          });
+        else this.#settle([route], waitingOutcome(obstacle) as Outcome);
       }
       if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
       if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);
@@ -263,6 +276,13 @@ export class BatchDelivery {
   #settle(routes: readonly Route[], outcome: Outcome): undefined {
     for (const route of routes) this.#hooks.settle(route, outcome);
   }
+}
+
+/** The outcome for an obstacle that only time can remove; undefined for any other. */
+function waitingOutcome(obstacle: Obstacle): Outcome | undefined {
+  if (obstacle.kind === "full") return obstacle;
+  if (obstacle.kind === "untried") return { kind: "later", retryMs: untriedRetryMs };
+  return obstacle.kind === "outdated" ? { kind: "later", retryMs: outdatedRetryMs } : undefined;
 }
 
 /** Runs a task whose waits share one timer. A wait resolves with false if the timer fires first. */

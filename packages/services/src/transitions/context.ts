@@ -11,6 +11,8 @@ export interface MachineContext extends KvContext, AuthContext {
   readonly isSoleCode?: boolean | undefined;
   readonly failureLog: FailureLog;
   readonly workCounters: WorkCounters;
+  /** The instances whose due alarms could not fire at the last attempt. */
+  readonly alarms: { isWaiting(register: string): boolean; setWaiting(register: string, isWaiting: boolean): void };
   /** The failures in the local store. */
   readonly failureIndex: { has(register: string): boolean; alarmsOf(instance: string): number };
 }

@@ -1,0 +1,91 @@
+import { describe, expect, it } from "vitest";
+import { system } from "../auth/caller.ts";
+import { withCaller } from "../auth/context.ts";
+import { poll } from "../effects/poll.ts";
+import { failEffect } from "../effects/results.ts";
+import { deleteState } from "../machines/delete-state.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { inlineMachines } from "../transitions/inline.ts";
+import { stepOf } from "../transitions/job.ts";
+import { callsOn, due, job } from "./failures.test-support.ts";
+
+/** The longest version makes the metadata as large as it can be. */
+const machines = inlineMachines([{ ...job, version: Number.MAX_SAFE_INTEGER, migrate: (state) => state }]);
+
+/** Results with one item of work, whose transition rejects until its instance has the note "open". */
+const work = {
+  alarm: (input: string) => ({ alarms: { wake: due("gated", input) } }),
+  message: (input: string) => ({ send: [{ machine: "job", id: "b", transition: "gated", input, version: 1 }] }),
+  effect: (input: string) => ({ effects: { run: { type: "t", input, retry: { attempts: 2, delayMs: 0 } } } }),
+};
+
+/** The largest size that `fits`, which holds for 0. */
+function largest(limit: number, fits: (size: number) => boolean): number {
+  let [low, high] = [0, limit + 1];
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (fits(middle)) low = middle;
+    else high = middle;
+  }
+  return low;
+}
+
+describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (valueBytesMax) => {
+  it.each(["alarm", "message", "effect"] as const)(
+    "the largest %s beside the largest state can fail, be retried by another user, and be discarded",
+    async (kind) => {
+      const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines, valueBytesMax }) });
+      const node = withCaller(cluster.node("n1"), system);
+      const { run, list, firstId, discard, soon, pending } = callsOn(node);
+      const resultOf = (input: number, state: number) => ({
+        ...work[kind]("x".repeat(input)),
+        state: ["x".repeat(state)],
+      });
+      const fits = (result: object): boolean => {
+        const step = stepOf("do", JSON.stringify(result), { now: node.clock.wall?.() ?? 0, seed: 2 ** 32 - 1 });
+        return machines.get("job")?.change("a", step, node)(undefined).kind === "write";
+      };
+      const input = largest(256 * 1024, (size) => fits(resultOf(size, 0)));
+      await run(
+        "do",
+        resultOf(
+          input,
+          largest(valueBytesMax - 4, (size) => fits(resultOf(input, size))),
+        ),
+      );
+
+      const failed = async (): Promise<void> => {
+        for (let attempt = 0; kind === "effect" && attempt < 2; attempt++) {
+          const request = {
+            machine: "job",
+            types: ["t"],
+            limit: 1,
+            until: soon(),
+            lease: undefined,
+            running: new Map(),
+          };
+          const claim = (await poll(node, request)).claimed[0]?.effect.claim ?? "";
+          await failEffect(node, "machine/job/a", { claim, error: { message: "x".repeat(1_000) } }, soon());
+        }
+        await cluster.until(async () => (await list()).length === 1);
+        expect(await pending()).toEqual({ alarms: [], messages: [], effects: [] });
+      };
+      await failed();
+      const other = callsOn({ ...node, caller: Object.create(system, { actor: { value: "a user with a long id" } }) });
+      expect(await other.retry(await firstId())).toBe(true);
+      await failed();
+      expect(await discard(await firstId())).toBe(true);
+      expect(await deleteState(node, "job", "a", undefined, soon())).toBe(1);
+    },
+  );
+});
+
+it("R24: a rejected alarm is counted as expiring, and outlasts wall clocks that jump by 40 days", async () => {
+  const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines }) });
+  const { run, list } = callsOn(cluster.node("n1"));
+  await run("do", { alarms: { rejected: due("gated", 1), thrown: due("crash") } });
+  await cluster.until(() => cluster.node("n1").failureIndex.counts.alarm === 2);
+  cluster.host("n1").wallErrorMs = 40 * 24 * 60 * 60_000;
+  await cluster.sleep(8_000);
+  expect([(await list()).length, cluster.node("n1").failureIndex.expiring]).toEqual([2, 1]);
+});

@@ -1,0 +1,82 @@
+import { defineMachine, reject } from "@quorate/machine";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
+import { testCluster } from "./cluster.ts";
+
+const ignore = (): void => {};
+const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+
+const timer = defineMachine({
+  name: "timer",
+  initial: [] as number[],
+  transitions: {
+    tick: {
+      input: z.number(),
+      apply: (times, afterMs, { now }) => ({
+        state: [...times, now],
+        alarms: { next: times.length < 10 ? { afterMs, transition: "tick", input: afterMs } : null },
+      }),
+    },
+    set: { input: z.string(), apply: (state, transition) => ({ state, alarms: { next: { afterMs: 1, transition } } }) },
+    refuse: { apply: () => reject("OBSOLETE") },
+    crash: {
+      apply: () => {
+        throw new Error("a bug");
+      },
+    },
+  },
+});
+
+async function start() {
+  const cluster = await testCluster({ machines: [timer], log });
+  onTestFinished(cluster.close);
+  const fail = async (id: string, transition: string): Promise<void> => {
+    await cluster.client.machine(timer, id).execute("set", transition);
+    await cluster.advance("1s");
+  };
+  const failed = async (): Promise<string[]> => {
+    const ids = [];
+    for await (const { id } of cluster.client.failures.list()) ids.push(id);
+    return ids;
+  };
+  return { cluster, fail, failed };
+}
+
+it.each([250, 1_001, 2_050, 9_001])(
+  "an alarm that sets itself again after %i ms drifts by less than 1%%",
+  async (ms) => {
+    const { cluster } = await start();
+    const instance = cluster.client.machine(timer, "a");
+    await instance.execute("tick", ms);
+    await cluster.advance(20 * ms);
+    const { state } = await instance.get();
+    const periodMs = ((state[10] ?? 0) - (state[0] ?? 0)) / 10;
+    expect(periodMs).toBeGreaterThanOrEqual(ms);
+    expect(periodMs).toBeLessThan(1.01 * ms);
+  },
+);
+
+describe("the failure of an alarm", () => {
+  it("expires after a day if its transition called reject, also across restarts", async () => {
+    const { cluster, fail, failed } = await start();
+    await fail("rejected", "refuse");
+    await fail("thrown", "crash");
+    await cluster.advance("23h");
+    for (const node of cluster.nodes) cluster.restart(node);
+    expect(await failed()).toEqual(["rejected", "thrown"]);
+    await cluster.advance("2h");
+    expect(await failed()).toEqual(["thrown"]);
+  });
+
+  it("counts the day from its last occurrence, and stays if any occurrence was an error", async () => {
+    const { cluster, fail, failed } = await start();
+    await fail("rejected", "refuse");
+    await fail("mixed", "crash");
+    await cluster.advance("12h");
+    for (const id of ["rejected", "mixed", "mixed"]) await fail(id, "refuse");
+    await cluster.advance("23h");
+    expect(await failed()).toEqual(["mixed", "rejected"]);
+    await cluster.advance("2h");
+    expect(await failed()).toEqual(["mixed"]);
+  });
+});
