@@ -95,7 +95,7 @@ describe("the progress of simulations", () => {
     ["null", "it holds no JSON object"],
     ["[]", "it holds no JSON object"],
     ['{"done":', "it holds no JSON object"],
-    [kept({ format: 2 }), "its format is 2, not 1"],
+    [kept({ format: 1 }), "its format is 1, not 2"],
     [kept({ done: [[5, 3]] }), '"done" is no list of ranges'],
     [
       kept({

@@ -9,7 +9,7 @@ export type Range = readonly [from: number, to: number];
  * The version of the progress file. Increment it when the file or the generation of plans changes, so that results of
  * different simulators are never combined.
  */
-const format = 1;
+const format = 2;
 
 /** The completed seed ranges, sorted and merged, and their summary. */
 export interface Progress {

@@ -91,11 +91,11 @@ export class Archivist {
   }
 
   async #take(node: SimNode): Promise<Taken | undefined> {
-    const { cluster, trace, stream, time, watch } = this.#options;
+    const { plan, cluster, trace, stream, time, watch } = this.#options;
     const [begun, { starts }] = [this.#stamps(), node];
     trace.note("ask-cut", node.name, begun.keys, () => "for a backup");
     try {
-      const cut = await cluster.call(node, (replica, nowMs) => replica.cut(nowMs + cutMs));
+      const cut = await cluster.call(node, (replica, nowMs) => replica.cut(nowMs + cutMs * plan.timeScale));
       const taken = this.#stamps();
       trace.note("cut", node.name, cut.epoch, () => `of ${cut.members.join(", ")}`);
       // Meanwhile clients write, and the membership may change.

@@ -76,7 +76,7 @@ export class Bank {
 
   /** Reads the balances of all accounts through a node. */
   async sum(node: SimNode): Promise<BankOutput | undefined> {
-    return await this.#operate(`auditor at ${node.name}`, node, { kind: "sum" }, 10_000);
+    return await this.#operate(`auditor at ${node.name}`, node, { kind: "sum" }, 10_000 * this.#options.plan.timeScale);
   }
 
   async #client(index: number, stream: Stream): Promise<void> {

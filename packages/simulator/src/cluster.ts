@@ -1,4 +1,4 @@
-import type { Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
+import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { changeIn } from "./asking.ts";
@@ -31,10 +31,16 @@ export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" |
   readonly cluster: Cluster;
 }
 
+/** The size limits of a simulated replica. */
+export const keyBytesMax = 1024;
+export const payloadBytesMax = 65_536;
+
 /** The nodes of a run, their network and their disks: real replicas over simulated ports. */
 export class Cluster {
   readonly nodes: SimNode[] = [];
   readonly network: Network;
+  /** Called when a node sends a frame, before the network decides whether it arrives. */
+  onSend: ((frame: Frame, sender: SimNode) => void) | undefined;
   readonly #options: ClusterOptions;
   readonly #lostStores = new Set<StoreId>();
   #faults: Faults;
@@ -54,6 +60,7 @@ export class Cluster {
         const node = this.node(from.node);
         node.process = frame.from.process;
         watch.sent(frame, from, to, node.disk.loss === "older");
+        this.onSend?.(frame, node);
       },
       onArrival: (frame, to) => {
         const node = this.node(to.node);
@@ -293,19 +300,20 @@ function limitsOf({
   cachedRegisters,
   cachedPromises,
   retainedLinks,
+  timeScale,
 }: WholePlan): ReplicaLimits {
   return {
     change: {
-      probeMs: 400,
-      reachMs: 800,
-      graceMs: 300,
-      retryMs: 80,
+      probeMs: 400 * timeScale,
+      reachMs: 800 * timeScale,
+      graceMs: 300 * timeScale,
+      retryMs: 80 * timeScale,
       catchUp,
       copyKeysPerSecond: 1000,
       copyBytesPerSecond: 100_000,
     },
-    keyBytesMax: 1024,
-    payloadBytesMax: 65_536,
+    keyBytesMax,
+    payloadBytesMax,
     frameBytesMax: 1_048_576,
     pageBytesMax: 65_536,
     pageEntriesMax: pageEntries,
@@ -316,7 +324,7 @@ function limitsOf({
     pendingOperationsMax: 1000,
     roundMs,
     backoffMinMs: 2,
-    backoffMaxMs: 60,
+    backoffMaxMs: 60 * timeScale,
     watchMs,
     settleMs,
     retainedLinks,

@@ -178,5 +178,5 @@ export class Drill {
  * for the rounds on the configuration register and their retries.
  */
 function resumeLimitMs(plan: ActorOptions["plan"]): number {
-  return 3 * plan.roundMs + 300;
+  return 3 * plan.roundMs + 300 * plan.timeScale;
 }

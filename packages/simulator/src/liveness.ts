@@ -3,6 +3,8 @@ import { type Configuration, isReserved } from "@quorate/replica";
 import { hasMarks, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
 import type { Cluster } from "./cluster.ts";
+import type { LargeTransactions } from "./large-transactions.ts";
+import type { WholePlan } from "./plan.ts";
 import { keptMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
@@ -12,6 +14,7 @@ import type { Bank } from "./bank.ts";
 import type { Workload } from "./workload.ts";
 
 export interface ClusterUnderTest {
+  readonly plan: Pick<WholePlan, "timeScale">;
   readonly cluster: Cluster;
   readonly time: VirtualTime;
   readonly watch: Watch;
@@ -21,6 +24,7 @@ export interface FinishOptions extends ClusterUnderTest {
   readonly workload: Workload;
   readonly spectators: readonly Pick<Spectator, "differenceTo">[];
   readonly bank: Bank;
+  readonly large: LargeTransactions;
 }
 
 /** Time limit for deleted keys to be garbage collected after the faults stop. */
@@ -39,6 +43,7 @@ export async function finish(options: FinishOptions): Promise<void> {
   await repaired(options);
   await unmarked(options);
   await audited(options);
+  if (options.large.isUsed) await options.large.audit(() => rested(options));
   await told(options);
   await readThroughAll(options);
   // Background work must finish too: catch-up and garbage collection.
@@ -106,7 +111,7 @@ async function readAll({ workload, time, watch }: FinishOptions, node: SimNode):
 /** Checks that anti-entropy alone brings every member up to date on every register (R29). */
 async function repaired(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + lackMsMax;
+  const untilMs = time.nowMs + lackMsMax * options.plan.timeScale;
   for (;;) {
     const lack = lackOf(await rested(options));
     if (lack === undefined) return;
@@ -144,7 +149,7 @@ function lackOf(members: readonly SimNode[]): string | undefined {
 /** Checks that every watcher receives the latest state of every key without further access to it (R22). */
 async function told(options: FinishOptions): Promise<void> {
   const { spectators, time, watch } = options;
-  const untilMs = time.nowMs + untoldMsMax;
+  const untilMs = time.nowMs + untoldMsMax * options.plan.timeScale;
   for (;;) {
     const members = await rested(options);
     const [member] = members;
@@ -160,7 +165,7 @@ async function told(options: FinishOptions): Promise<void> {
 /** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
 async function unmarked(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + lackMsMax;
+  const untilMs = time.nowMs + lackMsMax * options.plan.timeScale;
   for (;;) {
     const members = await rested(options);
     const marked = members.flatMap(({ name, disk }) =>
@@ -197,7 +202,7 @@ async function audited(options: FinishOptions): Promise<void> {
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
 async function untraced(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + traceMsMax;
+  const untilMs = time.nowMs + traceMsMax * options.plan.timeScale;
   for (;;) {
     const members = await rested(options);
     const trace = isComplete(members) ? traceOn(members) : undefined;

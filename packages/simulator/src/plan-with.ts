@@ -26,6 +26,8 @@ const kinds: Readonly<Record<string, Kind>> = {
   retainedLinks: "at least one",
   witnessChanges: "probability",
   drills: "count",
+  largeKeys: "count",
+  timeScale: "patience",
   pageEntries: "at least one",
   cachedRegisters: "count",
   cachedPromises: "count",
@@ -77,6 +79,9 @@ const later: ReadonlySet<string> = new Set([
   "witness",
   "witnessChanges",
   "drills",
+  "isolation",
+  "largeKeys",
+  "timeScale",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -90,8 +95,9 @@ export function checkedPlan(drawn: WholePlan, plan: Plan): WholePlan {
   if (seed !== drawn.seed) {
     throw new TypeError(`plan.seed must match the seed being run, ${drawn.seed}, got ${textOf(seed)}`);
   }
-  // A plan that was written without these fields describes a cluster without a witness.
-  return planWith(drawn, { witness: false, witnessChanges: 0, drills: 0, ...parts });
+  // A plan that was written without these fields describes a run without what they add.
+  const absent = { witness: false, witnessChanges: 0, drills: 0, isolation: false, largeKeys: 0, timeScale: 1 };
+  return planWith(drawn, { ...absent, ...parts });
 }
 
 function checkWhole(drawn: object, plan: unknown, what: string): void {

@@ -135,6 +135,15 @@ export interface Plan {
    * The number of single failures that are injected, one at a time, into a recovered cluster of two voters and a witness.
    */
   readonly drills?: number;
+  /**
+   * Whether nodes are cut off as they propose a value, for up to 13 s, so that they return with values that only a
+   * minority accepted.
+   */
+  readonly isolation?: boolean;
+  /** The number of keys that the transactions at the size limit write, at most 128. With 0, there are none. */
+  readonly largeKeys?: number;
+  /** Multiplies the timeouts and time limits that the plan has no field for, to suit a long `delayMs`. */
+  readonly timeScale?: number;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -198,6 +207,9 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     witness: false,
     witnessChanges: 0,
     drills: 0,
+    isolation: false,
+    largeKeys: 0,
+    timeScale: 1,
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
@@ -232,6 +244,48 @@ export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
     cuts: stream.pick([0, 3]),
     // Only a silent voter causes a failover.
     storm: { ...plan.storm, [stream.pick(["crash", "pause", "cut", "partition"])]: 3 },
+  };
+}
+
+/** Gives some plans isolations, a slow network or transactions at the size limit. */
+export function withExtremes(plan: WholePlan, stream: Stream): WholePlan {
+  const dice = stream.below(100);
+  if (dice < 30) return withIsolation(plan, stream);
+  if (dice < 38) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
+  // With smaller pages, the scan of a restarted store would exceed the time limits.
+  return dice < 42 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
+}
+
+function withIsolation(plan: WholePlan, stream: Stream): WholePlan {
+  const hasTransactions = stream.chance(0.75);
+  return {
+    ...plan,
+    isolation: true,
+    nodes: Math.max(3, plan.nodes),
+    // Transactions need a recent format level.
+    ...(hasTransactions ? { transfers: 40, upgrades: 0 } : { transfers: 0 }),
+    // Frequent comparisons would dominate the cost of a long run.
+    repairMs: 100,
+  };
+}
+
+/** Delays each frame by up to `delayMs`, and slows the clients, faults and timers down to match. */
+function withSlowNetwork(plan: WholePlan, delayMs: number): WholePlan {
+  const timeScale = delayMs / 15;
+  return {
+    ...plan,
+    delayMs,
+    timeScale,
+    // The default of a real node, which has to suffice for all these delays.
+    roundMs: 1_000,
+    deadlineMs: plan.deadlineMs * timeScale,
+    thinkMs: plan.thinkMs * timeScale,
+    watchMs: plan.watchMs * timeScale,
+    settleMs: plan.settleMs * timeScale,
+    repairMs: plan.repairMs * timeScale,
+    stormMs: plan.stormMs * timeScale,
+    changeMs: plan.changeMs * timeScale,
+    calmAtMs: plan.calmAtMs * timeScale,
   };
 }
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { type Plan, type SeedResult, planOfSeed, planWith, runSeed } from "./index.ts";
 
-// A slice of what `npm run simulate` does in the large; SEED starts it elsewhere.
 const firstSeed = Number(process.env["SEED"] ?? 1);
-const seeds = Array.from({ length: 60 }, (_, index) => firstSeed + index);
+const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
 const long = { timeout: 120_000 };
 
 const calm = {
   drills: 0,
+  isolation: false,
   faults: Object.fromEntries(Object.keys(planOfSeed(0).faults).map((kind) => [kind, 0])),
   storm: Object.fromEntries(Object.keys(planOfSeed(0).storm).map((kind) => [kind, 0])),
   stormMs: 60,
@@ -30,25 +30,6 @@ function wrong(results: readonly SeedResult[]): readonly string[] {
     violation === undefined ? [] : [`SEED=${seed}: ${violation.invariant}: ${violation.detail}`],
   );
 }
-
-describe("many seeds, each with faults of its own", () => {
-  it(
-    "break nothing, with a hundred operations each and a completed change of membership on average",
-    long,
-    async () => {
-      console.info(`simulation: SEED=${firstSeed}, ${seeds.length} seeds`);
-      const results: SeedResult[] = [];
-      for (const seed of seeds) results.push(await runSeed(seed));
-      expect(wrong(results)).toEqual([]);
-      for (const { seed, operations } of results) {
-        const total = operations.applied + operations["not-applied"] + operations.unknown;
-        expect(total, `SEED=${seed}`).toBeGreaterThanOrEqual(100);
-      }
-      const completed = results.reduce((sum, { reconfigurations }) => sum + reconfigurations.completed, 0);
-      expect(completed).toBeGreaterThanOrEqual(seeds.length);
-    },
-  );
-});
 
 describe("a seed", () => {
   it("gives the same trace every time", long, async () => {
@@ -161,13 +142,26 @@ describe("each kind of fault", () => {
     ["storm", "misdirection", 1, ["misdirected"]],
   ] as const)("%s.%s happens alone and breaks nothing", long, async (part, kind, strength, expected) => {
     const counts: Record<string, number> = {};
-    for (const seed of seeds.slice(0, 12)) {
+    for (const seed of seeds) {
       const result = await runSeed(seed, { plan: planOfOne(seed, part, kind, strength) });
       expect(wrong([result])).toEqual([]);
       for (const [name, count] of Object.entries(result.faults)) counts[name] = (counts[name] ?? 0) + count;
       if (expected.every((name) => (counts[name] ?? 0) > 0)) break;
     }
     expect(Object.keys(counts).toSorted(byCodeUnits)).toEqual([...expected].toSorted(byCodeUnits));
+  });
+
+  it("an isolation outlasts the other faults, and leaves a value that only a minority accepted", long, async () => {
+    const results: SeedResult[] = [];
+    const isStranded = ({ situations }: SeedResult) => situations.some((each) => each.includes("long isolation"));
+    for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(isStranded); seed++) {
+      results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
+    }
+    expect(wrong(results)).toEqual([]);
+    expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(byCodeUnits)).toEqual([
+      "cut-frame",
+      "isolation",
+    ]);
   });
 
   it("does not happen where the plan has none", async () => {

@@ -6,11 +6,13 @@ import { Bank } from "./bank.ts";
 import { born } from "./bootstrap.ts";
 import { type ActorOptions, Cluster } from "./cluster.ts";
 import { Drill } from "./drill.ts";
+import { Isolation } from "./isolation.ts";
+import { LargeTransactions } from "./large-transactions.ts";
 import { judge, judgeBank } from "./watching/judge.ts";
 import { finish } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { checkedPlan } from "./plan-with.ts";
-import { type Plan, type WholePlan, planOf, withWitness } from "./plan.ts";
+import { type Plan, type WholePlan, planOf, withExtremes, withWitness } from "./plan.ts";
 import { streamOf } from "./random.ts";
 import type { Situation } from "./watching/sometimes.ts";
 import { Spectator } from "./spectator.ts";
@@ -58,10 +60,11 @@ export const birthMsMax = 30_000;
  */
 export function planOfSeed(seed: number): WholePlan {
   const plan = votersOnlyPlanOf(seed);
-  return seed % 5 === 4 ? withWitness(plan, streamOf(seed).fork("witness")) : plan;
+  const stream = streamOf(seed);
+  return withExtremes(seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan, stream.fork("extremes"));
 }
 
-/** Generates the plan for a seed, without a witness. */
+/** Generates the plan for a seed, without a witness and without the extremes of {@link withExtremes}. */
 export function votersOnlyPlanOf(seed: number): WholePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);
@@ -91,6 +94,8 @@ class Run {
   readonly #administrators: readonly Administrator[];
   readonly #spectators: readonly Spectator[];
   readonly #storm: Storm;
+  readonly #isolation: Isolation;
+  readonly #large: LargeTransactions;
   readonly #drill: Drill;
   readonly #birth: ActorOptions;
   readonly #isShown: boolean;
@@ -125,17 +130,20 @@ class Run {
     const asked = () => this.#administrators.flatMap((each) => each.asked);
     this.#birth = { ...shared, cluster, stream: stream.fork("birth") };
     this.#storm = new Storm({ ...shared, cluster, asked, stream: stream.fork("storm") });
+    this.#isolation = new Isolation({ ...shared, cluster, stream: stream.fork("isolation") });
+    this.#large = new LargeTransactions({ ...shared, cluster, stream: stream.fork("large transactions") });
     this.#drill = new Drill({ ...shared, cluster, workload: this.#workload, stream: stream.fork("drill") });
   }
 
   async play(): Promise<SeedResult> {
     const phases = { time: this.#time, watch: this.#watch };
-    const isBorn = await runPhase(phases, "birth", birthMsMax, () => born(this.#birth));
+    const { calmAtMs, drills, timeScale } = this.#plan;
+    const isBorn = await runPhase(phases, "birth", birthMsMax * timeScale, () => born(this.#birth));
     if (isBorn) {
-      const { calmAtMs, drills } = this.#plan;
+      const limitMs = calmMsMax * timeScale;
       const isDone =
-        (await runPhase(phases, "safety", calmAtMs + 2 * calmMsMax, () => this.#safety())) &&
-        (drills === 0 || (await runPhase(phases, "drill", (drills + 2) * calmMsMax, () => this.#drills())));
+        (await runPhase(phases, "safety", calmAtMs + 2 * limitMs, () => this.#safety())) &&
+        (drills === 0 || (await runPhase(phases, "drill", (drills + 2) * limitMs, () => this.#drills())));
       if (isDone) this.#check();
     }
     return this.#result();
@@ -147,11 +155,13 @@ class Run {
   async #safety(): Promise<void> {
     const { watch, time } = { watch: this.#watch, time: this.#time };
     this.#storm.start();
+    this.#isolation.start();
     for (const spectator of this.#spectators) void spectator.run();
     let isOver = false;
     const pending = [
       this.#workload.run(),
       this.#bank.run(),
+      this.#large.run(),
       this.#archivist.run(() => isOver),
       ...this.#administrators.map((each) => each.run(() => isOver)),
     ];
@@ -162,10 +172,12 @@ class Run {
     await Promise.race([done, stormEnd]);
     isOver = true;
     this.#storm.stop();
+    if (this.#plan.isolation) await this.#isolation.stop();
     this.#trace.note("calm", "storm", 0, () => "fault injection stopped");
-    const late = time.after(calmMsMax, () => {
+    const limitMs = calmMsMax * this.#plan.timeScale;
+    const late = time.after(limitMs, () => {
       const waiting = `${this.#workload.waiting + this.#bank.waiting} operations are pending, ${this.#workload.left} have not started`;
-      watch.accuse("everything pending ends", "liveness", `${calmMsMax} ms after the last fault: ${waiting}`);
+      watch.accuse("everything pending ends", "liveness", `${limitMs} ms after the last fault: ${waiting}`);
     });
     await done;
     await this.#finish();
@@ -177,8 +189,8 @@ class Run {
   }
 
   #finish(): Promise<void> {
-    const actors = { workload: this.#workload, bank: this.#bank, spectators: this.#spectators };
-    return finish({ cluster: this.#cluster, ...actors, time: this.#time, watch: this.#watch });
+    const actors = { workload: this.#workload, bank: this.#bank, large: this.#large, spectators: this.#spectators };
+    return finish({ plan: this.#plan, cluster: this.#cluster, ...actors, time: this.#time, watch: this.#watch });
   }
 
   #check(): void {

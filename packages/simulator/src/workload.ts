@@ -69,7 +69,7 @@ export class Workload {
 
   /** Reads a key through a node, and adds the read to the history. Resolves with undefined if it fails. */
   async read(client: string, node: SimNode, key: string): Promise<Known | undefined> {
-    return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000);
+    return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000 * this.#options.plan.timeScale);
   }
 
   /** Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. */

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, scripted, simulated } from "../mutant.ts";
 
 /** Decisions that are taken from a value that may never be chosen. */
 export const chosenValues: readonly Mutant[] = [
@@ -13,6 +13,19 @@ export const chosenValues: readonly Mutant[] = [
         to: '{ output: { kind: "decided", note, proposer, clock } };',
       },
     ],
-    killer: scripted("packages/replica/src/transactions/unchosen-commit.test.ts", "only a minority accepted"),
+    killer: simulated(200),
+  },
+  {
+    name: "commit-adopted-after-read",
+    rule: "R10",
+    breaks: "a node that reads the commit of a membership change adopts it before the new members have stored it",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/watcher.ts",
+        from: '    if (configuration?.kind === "joint") return true;\n',
+        to: "",
+      },
+    ],
+    killer: scripted("packages/replica/src/membership/watcher.test.ts", "does not adopt the commit"),
   },
 ];

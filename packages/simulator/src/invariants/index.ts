@@ -2,6 +2,7 @@ import { defaultRetainedLinks } from "@quorate/membership";
 import { answersOfTheEpoch } from "./answers-of-the-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { collectedEverywhere } from "./collected-everywhere.ts";
+import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
 import { durableBeforeAnswer } from "./durable-before-answer.ts";
 import { framesAreSound } from "./frames-are-sound.ts";
@@ -47,5 +48,6 @@ export function allInvariants(retainedLinks: number = defaultRetainedLinks): rea
     witnessStoresNoData(),
     rolesChangeLegally(),
     survivorProposesFailover(),
+    commitRecordsAreChosen(),
   ];
 }

@@ -100,6 +100,11 @@ const situations = [
   "a late copy arrived at a later process",
   "a late copy arrived after an epoch had ended",
   "a copy arrived when all was over",
+  "a node returned from a long isolation with an unchosen commit record",
+  "a node returned from a long isolation with an unchosen lock",
+  "a node returned from a long isolation with an unchosen tombstone",
+  "a node returned from a long isolation with an unchosen value",
+  "a transaction at the size limit was applied",
 ] as const;
 
 /** A coverage point: a rare situation that a long simulation must reach at least once. */

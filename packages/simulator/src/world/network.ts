@@ -89,6 +89,8 @@ export class Network {
   readonly #endpoints = new Map<string, Endpoint>();
   /** The partitioned directions, as `from>to`. */
   readonly #cuts = new Set<string>();
+  /** The sets of addresses that are cut off from all others. */
+  readonly #isolated = new Set<readonly string[]>();
   readonly #slow = new Map<string, number>();
   readonly #lastAtMs = new Map<string, number>();
   /** The duplicates held until the end of the run. */
@@ -134,7 +136,13 @@ export class Network {
     this.#slow.set(`${from}>${to}`, delayMs);
   }
 
-  /** Removes all partitions and added delays. */
+  /** Cuts these addresses off from all others, until the returned function is called. */
+  isolate(addresses: readonly string[]): () => void {
+    this.#isolated.add(addresses);
+    return () => void this.#isolated.delete(addresses);
+  }
+
+  /** Removes all partitions and added delays, but ends no isolation. */
   heal(): void {
     this.#cuts.clear();
     this.#slow.clear();
@@ -156,6 +164,9 @@ export class Network {
     time.stir();
     if (!from.owner.alive || !this.#passes(frame, from, address)) return;
     onSent(frame, from, address);
+    for (const side of this.#isolated) {
+      if (side.includes(from.address) !== side.includes(address)) return onFault("cut-frame");
+    }
     const { loss, duplicate, late } = faults();
     const way = from.wayTo(address);
     if (stream.chance(late)) {

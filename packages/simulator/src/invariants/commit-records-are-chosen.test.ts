@@ -1,0 +1,34 @@
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import type { Ballot } from "@quorate/synod";
+import { describe, expect, it } from "vitest";
+import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
+import { Bench, ballot, chainTo, recordOf } from "./observations.test-support.ts";
+
+const valueWith = (fields: Partial<Envelope>) =>
+  encodeEnvelope({ ...emptyEnvelope, ballot: ballot(3, 1), version: 1, payload: Uint8Array.of(1), ...fields });
+const stamp = { transaction: "t", previous: { ballot: ballot(3, 1), index: 0 } };
+const note = { transaction: "t", rest: [{ key: "y", write: { payload: Uint8Array.of(1) } }] };
+const committed = valueWith({ stamp, marks: { hold: undefined, note } });
+
+/** Three voters. Each of `votes` accepts the commit record on x, and then a proposes the transaction's write to y. */
+function problemsAfter(votes: Readonly<Record<string, Ballot>>): readonly string[] {
+  const bench = new Bench(commitRecordsAreChosen());
+  for (const node of ["a", "b", "c"]) bench.adopt(node, chainTo("a", "b", "c"));
+  for (const [node, at] of Object.entries(votes)) bench.write(node, { x: recordOf(at, at, committed) });
+  const value = valueWith({ stamp });
+  bench.send("a", { question: { kind: "accept", key: "y", ballot: ballot(3, 9), value, next: undefined } });
+  return bench.problems;
+}
+
+describe("only chosen commit records are applied", () => {
+  it("allows the write after a majority has accepted the commit record", () => {
+    expect(problemsAfter({ a: ballot(3, 5), b: ballot(3, 5) })).toEqual([]);
+  });
+
+  it.each([
+    ["one store", { a: ballot(3, 5) }],
+    ["two stores at different ballots", { a: ballot(3, 5), b: ballot(3, 6) }],
+  ])("reports the write after %s accepted the commit record", (_, votes) => {
+    expect(problemsAfter(votes)).toEqual(["transaction t writes y, but its commit record on x is not chosen"]);
+  });
+});

@@ -1,0 +1,71 @@
+import { isReserved } from "@quorate/replica";
+import { decodeEnvelope, hasMarks } from "@quorate/replica/steps";
+import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/synod";
+import type { Invariant } from "./invariant.ts";
+import { expectedDataQuorum } from "./layout.ts";
+import type { Witness } from "./witness.ts";
+
+/** A value of a key that a store has proposed or accepted. */
+interface Vote {
+  readonly key: string;
+  readonly ballot: Ballot;
+  readonly value: Uint8Array | undefined;
+  readonly store: StoreId;
+}
+
+/** A commit record that no quorum has accepted yet. */
+interface Unchosen {
+  readonly primaryKey: string;
+  /** The stores that voted for it, by ballot. */
+  readonly votes: Map<string, StoreId[]>;
+}
+
+/**
+ * R23: a transaction's write is proposed for a secondary key only after a quorum has accepted its commit record. Writes
+ * name their transaction from format level 4. A proposer counts as having accepted its own proposal, because its store
+ * responds without a frame, and may overwrite the value within the same batch.
+ */
+export function commitRecordsAreChosen(): Invariant {
+  const unchosen = new Map<string, Unchosen>();
+  const chosen = new Set<string>();
+  const count = ({ key, ballot, store }: Vote, transaction: string, witness: Witness): void => {
+    const record = unchosen.get(transaction) ?? { primaryKey: key, votes: new Map<string, StoreId[]>() };
+    const stores = [...(record.votes.get(formatBallot(ballot)) ?? []), store];
+    record.votes.set(formatBallot(ballot), stores);
+    unchosen.set(transaction, record);
+    const configuration = witness.links.get(ballot.epoch)?.configuration;
+    if (configuration === undefined || !isQuorum(expectedDataQuorum(configuration), [...new Set(stores)])) return;
+    unchosen.delete(transaction);
+    chosen.add(transaction);
+  };
+  const check = (vote: Vote, witness: Witness): string | undefined => {
+    const { key, value } = vote;
+    if (value === undefined || isReserved(key) || (unchosen.size === 0 && !hasMarks(value))) return undefined;
+    const { marks, stamp } = decodeEnvelope(value);
+    if (marks?.note !== undefined && !chosen.has(marks.note.transaction)) count(vote, marks.note.transaction, witness);
+    const record = stamp && unchosen.get(stamp.transaction);
+    if (record === undefined || record.primaryKey === key) return undefined;
+    return `transaction ${stamp?.transaction} writes ${key}, but its commit record on ${record.primaryKey} is not chosen`;
+  };
+  return {
+    name: "only chosen commit records are applied",
+    rule: "R23",
+    onDurable: ({ store, writes }, witness) => {
+      for (const [key, , after] of writes) {
+        const problem = after && check({ key, ballot: after.accepted, value: after.value, store: store.id }, witness);
+        if (problem !== undefined) return problem;
+      }
+      return undefined;
+    },
+    onSent: ({ from, messages }, witness) => {
+      for (const message of messages) {
+        const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
+        const body = isAccepted ? witness.questionOf(message.process, message.attempt) : message.body;
+        if (body?.kind !== "accept") continue;
+        const problem = check({ key: body.key, ballot: body.ballot, value: body.value, store: from.store }, witness);
+        if (problem !== undefined) return problem;
+      }
+      return undefined;
+    },
+  };
+}

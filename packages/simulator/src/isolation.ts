@@ -1,0 +1,126 @@
+import { votersOf } from "@quorate/membership";
+import { type Frame, type QuestionBody, isReserved } from "@quorate/replica";
+import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
+import { sameBallot, zeroBallot } from "@quorate/synod";
+import type { ActorOptions } from "./cluster.ts";
+import type { SimNode } from "./world/node.ts";
+
+type Accept = Extract<QuestionBody, { readonly kind: "accept" }>;
+type ValueKind = "commit record" | "lock" | "tombstone" | "value";
+
+/** Transaction recovery starts at most 6.25 s after a store has accepted a lock or commit record, and tries for 5 s. */
+const recoveryMs = 11_250;
+
+/** An isolation ends before recovery starts, while it runs, or after it has given up. */
+const durationsMs = [
+  [100, 2_000],
+  [5_000, 7_000],
+  [recoveryMs, 13_000],
+  [recoveryMs, 13_000],
+] as const;
+
+/** The kinds of value that an isolation waits for. Only a commit record causes writes to other keys. */
+const kindsWithout: readonly ValueKind[] = ["tombstone", "value"];
+const kindsWithTransactions: readonly ValueKind[] = ["commit record", "commit record", "commit record", "lock"];
+
+/** How long an isolation waits for a value of the kind that it drew, before it takes any value. */
+const selectiveMs = 1_500;
+
+/**
+ * Cuts a node off just as it proposes a value, so that only a minority accepts that value. Unlike a partition, an
+ * isolation can outlast the other faults and every recovery timer.
+ */
+export class Isolation {
+  readonly #options: ActorOptions;
+  #ended: Promise<void> = Promise.resolve();
+  #isOver = false;
+
+  constructor(options: ActorOptions) {
+    this.#options = options;
+  }
+
+  /** Isolates one node after another until {@link stop} is called. */
+  start(): void {
+    const { plan, stream, time, cluster } = this.#options;
+    if (!plan.isolation) return;
+    const wanted = stream.pick(plan.transfers > 0 ? kindsWithTransactions : kindsWithout);
+    const fromMs = time.nowMs + stream.below(5 * plan.thinkMs);
+    cluster.onSend = (frame, sender) => {
+      if (this.#isOver || time.nowMs < fromMs) return;
+      const isSelective = time.nowMs < fromMs + selectiveMs;
+      const accept = acceptsIn(frame).find(({ value }) => !isSelective || kindOf(value) === wanted);
+      if (accept === undefined) return;
+      cluster.onSend = undefined;
+      this.#ended = this.#isolate(sender, accept).then(() => this.start());
+    };
+  }
+
+  /** Starts no further isolation, and resolves when the current one has ended. */
+  stop(): Promise<void> {
+    this.#isOver = true;
+    return this.#ended;
+  }
+
+  async #isolate(sender: SimNode, accept: Accept): Promise<void> {
+    const { stream, time, cluster, watch } = this.#options;
+    const minority = [sender, ...this.#companionsOf(sender)];
+    const [leastMs, mostMs] = stream.pick(durationsMs);
+    const forMs = stream.between(leastMs, mostMs);
+    watch.fault("isolation", sender.name);
+    // A connected majority resolves everything before the minority returns. After a total outage, their recoveries race.
+    const others = stream.chance(0.6) ? cluster.nodes.filter((node) => !minority.includes(node)) : [];
+    const sides = [minority, ...others.map((node) => [node])];
+    const reconnects = sides.map((side) => cluster.network.isolate(side.map(({ address }) => address)));
+    await time.sleep(forMs);
+    await this.#atNextRound(sender, accept.key, () => {
+      if (forMs >= recoveryMs && this.#isStranded(sender, accept)) {
+        watch.reach(`a node returned from a long isolation with an unchosen ${kindOf(accept.value)}`);
+      }
+      for (const reconnect of reconnects) reconnect();
+    });
+  }
+
+  /**
+   * Calls `act` just as a node starts a round on another key than `key`, so that this round runs before the node has
+   * learned what became of `key`. A node that starts none is not waited for long.
+   */
+  #atNextRound(node: SimNode, key: string, act: () => void): Promise<void> {
+    const { plan, time, cluster } = this.#options;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        cluster.onSend = undefined;
+        act();
+        resolve();
+      };
+      const cancel = time.after(2 * plan.roundMs, end);
+      cluster.onSend = ({ messages }, sender) => {
+        if (sender === node && messages.some(({ body }) => body.kind === "prepare" && body.key !== key)) end();
+      };
+    });
+  }
+
+  /** With four or more voters, a second node may accept the value too. */
+  #companionsOf(sender: SimNode): readonly SimNode[] {
+    const { stream, cluster, watch } = this.#options;
+    const { latest } = watch.witness;
+    const others = (latest === undefined ? [] : votersOf(latest)).filter(({ node }) => node !== sender.name);
+    return others.length >= 3 && stream.chance(0.5) ? [cluster.node(stream.pick(others).node)] : [];
+  }
+
+  #isStranded({ disk }: SimNode, { key, ballot }: Accept): boolean {
+    const stored = disk.image.registers.get(key)?.accepted ?? zeroBallot;
+    const chosen = this.#options.watch.witness.chosen.get(key) ?? zeroBallot;
+    return sameBallot(stored, ballot) && !sameBallot(chosen, ballot);
+  }
+}
+
+function acceptsIn({ messages }: Frame): readonly Accept[] {
+  return messages.flatMap(({ body }) => (body.kind === "accept" && !isReserved(body.key) ? [body] : []));
+}
+
+function kindOf(value: Uint8Array): ValueKind {
+  const { marks } = decodeEnvelope(value);
+  if (marks !== undefined) return marks.note === undefined ? "lock" : "commit record";
+  return isTombstone(value) ? "tombstone" : "value";
+}
