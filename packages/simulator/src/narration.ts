@@ -62,7 +62,7 @@ function spotChange(detail: string, watch: { reach(situation: Situation): void }
   if ([...stepNames, ...upgradeStepNames].includes(detail as StepName)) return;
   if (detail.startsWith("abandoning the backup snapshot")) watch.reach("a cut was given up");
   if (detail.startsWith("taking over")) watch.reach("a watcher took a change over");
-  if (detail === "finished the change") watch.reach("a watcher finished a change");
+  if (detail.startsWith("finished the membership change")) watch.reach("a watcher finished a change");
   if (detail.startsWith("takeover ended: the membership change was aborted")) {
     watch.reach("a joint phase was aborted by a watcher");
   }
