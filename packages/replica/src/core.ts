@@ -380,11 +380,11 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   };
   const driven = { host, inForce, rounds, ballots, promises, forwarder, lacksRoom, delays };
   const proposer = new Proposer({ ...driven, clock, random, observe, limits });
-  const { payloadBytesMax, keyBytesMax } = limits;
+  const { payloadBytesMax, payloadBytesMaxOf, keyBytesMax } = limits;
   const isRoomShort = () => host.isFull || peers.isAnyFull;
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
   const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
-  const bounds = { payloadBytesMax, hasRoom, mayTag };
+  const bounds = { payloadBytesMax, payloadBytesMaxOf, hasRoom, mayTag };
   const phaseMs = () => rounds.phaseMs;
   const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds, clock, phaseMs };
   const forwardReceiver = new ForwardReceiver({ ...receiving, decisionOn: (key) => transactions.decisionOn(key) });

@@ -1,5 +1,5 @@
 import type { ChangeResult, Link, Member, ProbeAnswer, Progress, Role } from "@quorate/membership";
-import { type Bounded, boundChange, unbounded } from "./operations/bounded-change.ts";
+import { type Bounded, boundChange, unbounded, valueLimitOf } from "./operations/bounded-change.ts";
 import { HeldBy } from "./operations/operation.ts";
 import {
   changesNothing,
@@ -152,13 +152,13 @@ class OpenReplica implements Replica {
     deadline: number,
     command?: Command<Output>,
   ): Promise<Applied<Output>> {
-    const { keyBytesMax, payloadBytesMax } = this.#options.limits;
     this.#checkServing();
-    checkKey(key, keyBytesMax);
+    checkKey(key, this.#options.limits.keyBytesMax);
     const { bounds, proposer } = this.#core;
+    const payloadBytesMax = valueLimitOf(bounds, key);
     const startedAt = this.#options.clock.now();
     try {
-      const bounded = boundChange(change, bounds);
+      const bounded = boundChange(change, bounds, payloadBytesMax);
       const refused = bounds.hasRoom() ? undefined : await this.#tryOut(key, bounded, deadline);
       if (refused !== undefined) return unbounded(refused, payloadBytesMax);
       const travel = command && travelOf(command);

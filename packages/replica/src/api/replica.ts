@@ -30,6 +30,8 @@ export interface ReplicaLimits {
   readonly keyBytesMax: number;
   /** The maximum value size, in bytes. */
   readonly payloadBytesMax: number;
+  /** Returns a lower maximum value size for some keys. Default: `payloadBytesMax` for all. */
+  readonly payloadBytesMaxOf?: ((key: string) => number) | undefined;
   /** Frames larger than this many bytes are split. */
   readonly frameBytesMax: number;
   /** The maximum size of one page that is listed from the store, in bytes. */
