@@ -42,6 +42,8 @@ export interface Probing {
   readonly joining: ReadonlyMap<string, Member>;
   /** The current members that have answered. */
   readonly reached: ReadonlySet<StoreId>;
+  /** The nodes that have answered, but whose disks are full. */
+  readonly full?: ReadonlySet<StoreId>;
   /** The last error for each address that has not answered. */
   readonly silences: ReadonlyMap<string, string>;
 }

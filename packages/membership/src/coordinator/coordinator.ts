@@ -89,12 +89,14 @@ export function beginChange(options: BeginChange): ChangeStep {
   if (plan.kind === "refused") {
     return started(options, finished({ kind: "refused", refusal: plan.refusal }, progress));
   }
-  if (request.upgrade === true && isUpgradedAndDegraded(configuration, plan.entries)) {
+  // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
+  const onlyUpgrades = request.upgrade === true && listsCurrentMembers(configuration, plan.entries);
+  if (onlyUpgrades && levelOf(configuration) >= newestLevel && suspendedIn(configuration) !== undefined) {
     return started(options, finished({ kind: "done", link }, { ...progress, phase: "DONE" }));
   }
   const isInForce = plan.kind === "unchanged";
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
-    if (isInForce) {
+    if (onlyUpgrades) {
       const current: StableLink = { configuration, ballot: link.ballot };
       return started(options, beginUpgrading(options, current, request.dryRun));
     }
@@ -115,13 +117,12 @@ export function beginChange(options: BeginChange): ChangeStep {
     sinceMs: now,
     joining: new Map(),
     reached: new Set(),
+    full: new Set(),
     silences: new Map(),
   });
 }
 
-/** Whether an upgrade has nothing to do, although its plan would restore the suspended voter as any change does (R12). */
-function isUpgradedAndDegraded(configuration: Configuration, entries: readonly PlanEntry[]): boolean {
-  if (levelOf(configuration) < newestLevel || suspendedIn(configuration) === undefined) return false;
+function listsCurrentMembers(configuration: Configuration, entries: readonly PlanEntry[]): boolean {
   return entries.length === membersOf(configuration).length && entries.every(({ kind }) => kind === "keep");
 }
 

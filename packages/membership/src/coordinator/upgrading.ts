@@ -131,9 +131,10 @@ function answered(
 function unfit({ current, next }: Upgrading, { known, silences }: Task<"ask">): Refusal | undefined {
   const { members } = current.configuration;
   const level = levelOf(next);
-  const missing = without(members, known).map(({ node, address }) => {
+  const missing = without(members, known).map(({ node, address, role }) => {
     const silence = silences.get(address);
-    return `${node} at ${address} does not answer${silence === undefined ? "" : ` (${silence})`}`;
+    const next = role === "suspended" ? "; start this suspended voter, or remove or replace it first" : "";
+    return `${node} at ${address} does not answer${silence === undefined ? "" : ` (${silence})`}${next}`;
   });
   const old = members.flatMap(({ node, store, address }) => {
     const own = known.get(store) ?? level;

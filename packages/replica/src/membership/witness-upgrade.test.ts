@@ -1,0 +1,57 @@
+import { membersOf, newestLevel } from "@quorate/membership";
+import { describe, expect, it } from "vitest";
+import type { TestNode } from "../test-support/cluster.test-support.ts";
+import { changeTo, layoutOf, startWitnessCluster } from "../test-support/witness.test-support.ts";
+
+const withoutB = "a b:suspended w:witness";
+
+function upgrade(by: TestNode): Promise<void> {
+  return changeTo(by, membersOf(by.replica.status().configuration!), { upgrade: true });
+}
+
+/** What an upgrade must keep. */
+function lineageOf({ replica }: TestNode): object {
+  const configuration = replica.status().configuration!;
+  return { since: configuration.since, joined: configuration.joined, members: membersOf(configuration) };
+}
+
+describe("R26: an upgrade from format level 4 with a witness", () => {
+  it("keeps the roles and the lineage, so that a failover still works", async () => {
+    const cluster = await startWitnessCluster(1, { firstLevel: 4 });
+    const { a, b, w } = cluster;
+    await cluster.put(a, "k", "1");
+    const before = lineageOf(a);
+    await upgrade(a);
+    for (const { replica } of [a, b, w])
+      expect(replica.status().configuration).toMatchObject({ ...before, level: newestLevel });
+    a.crash();
+    expect(await cluster.get(b, "k")).toBe("1");
+  });
+
+  it("keeps a voter suspended, which returns afterwards with the writes that it missed", async () => {
+    const failover = { timeoutMs: 300, returnAfterMs: 3_000, returnAfterMaxMs: 3_000 };
+    const cluster = await startWitnessCluster(2, { firstLevel: 4, limits: { failover } });
+    const { a, b, w } = cluster;
+    b.crash();
+    await cluster.put(a, "k", "1");
+    await b.restart();
+    await cluster.untilLayout(withoutB, a, b, w);
+    const before = lineageOf(a);
+    await upgrade(a);
+    expect(b.replica.status().configuration).toMatchObject({ ...before, level: newestLevel });
+    await cluster.untilLayout("a b w:witness", a, b, w);
+    a.crash();
+    expect(await cluster.get(b, "k")).toBe("1");
+  });
+
+  it("names a suspended voter that is down, and succeeds once that is removed", async () => {
+    const cluster = await startWitnessCluster(3, { firstLevel: 4 });
+    const { a, b, w } = cluster;
+    b.crash();
+    await cluster.untilLayout(withoutB, a, w);
+    await expect(upgrade(a)).rejects.toThrow("b at memory://b does not answer; start this suspended voter, or remove");
+    await changeTo(a, [a, w]);
+    await upgrade(a);
+    expect([layoutOf(a), a.replica.status().level]).toEqual(["a w:witness", newestLevel]);
+  });
+});
