@@ -27,6 +27,8 @@ const conditionIn = (conditions: Conditions) => (store: string) => {
 class Policy {
   #state: FailoverState = initialFailoverState(0);
   readonly #self: string;
+  /** Whether the messages of silent members still arrive. */
+  isSending = false;
 
   constructor(self = "a") {
     this.#self = self;
@@ -36,7 +38,13 @@ class Policy {
   run(configuration: Configuration, conditions: Conditions, forMs = 100_000, stepMs = 100): string | undefined {
     const answering = membersOf(configuration).filter(({ store }) => conditions[store] !== "silent");
     const answered = new Set(answering.map(({ store }) => store));
-    const input = { self: storeOf(this.#self), configuration, answered, isSending: () => false, isCoordinating: false };
+    const input = {
+      self: storeOf(this.#self),
+      configuration,
+      answered,
+      isSending: () => this.isSending,
+      isCoordinating: false,
+    };
     for (let ms = stepMs; ms <= forMs; ms += stepMs) {
       const nowMs = this.#state.atMs + stepMs;
       const { state, action } = stepFailover(
@@ -52,6 +60,21 @@ class Policy {
 }
 
 describe("the failover policy", () => {
+  it.each([
+    ["a", "b"],
+    ["b", "a"],
+  ])("at %s gives %s a whole timeout after a return, despite its silence during the copy", (self, peer) => {
+    const policy = Object.assign(new Policy(self), { isSending: true });
+    expect(policy.run(returning, { [peer]: "silent" }, 3_000)).toBeUndefined();
+    expect(policy.run(pair, { [peer]: "silent" })).toBe(`fail-over ${peer} after 1100`);
+  });
+
+  it("counts the silence that aborted a change toward the failover", () => {
+    const policy = new Policy();
+    expect(policy.run(joint("a b w:witness", "a b x:witness"), { b: "silent" })).toBe("abort b after 1000");
+    expect(policy.run(pair, { b: "silent" })).toBe("fail-over b after 100");
+  });
+
   it.each<[string, Configuration, Conditions, string]>([
     ["a silent peer", pair, { b: "silent" }, "fail-over b after 1000"],
     ["a full peer", pair, { b: "full" }, "fail-over b after 100"],

@@ -30,6 +30,9 @@ export interface FailoverLimits {
  */
 const copyTimeouts = 5;
 
+/** A long timeout must not delay handovers, or the batch numbers and clocks that heartbeats carry (R19, R24). */
+const heartbeatMsMax = 100;
+
 /** Returns the default limits for a failover timeout. */
 export function failoverLimits(timeoutMs: number): FailoverLimits {
   return { timeoutMs, returnAfterMs: 2 * timeoutMs, returnAfterMaxMs: 60 * timeoutMs };
@@ -37,7 +40,7 @@ export function failoverLimits(timeoutMs: number): FailoverLimits {
 
 /** Returns the interval between two heartbeats, and between two calls of {@link stepFailover}. */
 export function heartbeatMs({ timeoutMs }: FailoverLimits): number {
-  return timeoutMs / 10;
+  return Math.min(timeoutMs / 10, heartbeatMsMax);
 }
 
 /** What a member reports about itself: it can take writes, its disk is full, or it is shutting down. */
@@ -54,6 +57,8 @@ export interface FailoverState {
   readonly silentMs: ReadonlyMap<StoreId, number>;
   /** The voter that was suspended and not returning at the last step. */
   readonly suspended: StoreId | undefined;
+  /** The added or returning voters at the last step, to which data was being copied. */
+  readonly recipients?: readonly StoreId[];
   /** How long the suspended voter has been healthy while its return could have started. */
   readonly contactMs: number;
   /** How long both voters have been healthy. */
@@ -117,9 +122,15 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   // A voter answers the coordinator before its return starts, but may not have answered a heartbeat since its outage.
   const hasAnswered = (store: StoreId): boolean =>
     answered.has(store) || (store === before.suspended && store !== suspended);
-  const silentMs = new Map(
-    others.map((store) => [store, hasAnswered(store) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs]),
-  );
+  const recipients = recipientsIn(configuration);
+  // Heartbeats in both directions waited behind the copies. Once the change commits, that silence is no outage (W9).
+  const isCaughtUp = (store: StoreId): boolean =>
+    before.recipients?.includes(store) === true &&
+    !recipients.includes(store) &&
+    storesIn(votersOf(configuration)).includes(store);
+  const silenceOf = (store: StoreId): number =>
+    hasAnswered(store) || isCaughtUp(store) || isCaughtUp(self) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs;
+  const silentMs = new Map(others.map((store) => [store, silenceOf(store)]));
   // A stricter bound than the timeout, so that a link that barely works does not qualify for a return.
   const isHealthy = ({ store }: Member): boolean =>
     store === self || ((silentMs.get(store) ?? 0) < limits.timeoutMs / 2 && input.conditionOf(store) === "ready");
@@ -128,13 +139,17 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const isPaired = configuration.kind === "stable" && canFailOver(configuration.members);
   const healthyMs = isPaired && votersOf(configuration).every(isHealthy) ? before.healthyMs + elapsedMs : 0;
   const returns = healthyMs >= limits.returnAfterMaxMs ? 0 : before.returns;
-  const state = { atMs: nowMs, silentMs, suspended, contactMs, healthyMs, returns };
+  const state = { atMs: nowMs, silentMs, suspended, recipients, contactMs, healthyMs, returns };
   const delayMs = Math.min(limits.returnAfterMs * 2 ** returns, limits.returnAfterMaxMs);
   if (returning !== undefined && contactMs > 0 && contactMs >= delayMs) {
     return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
   }
   const unreachable = unreachableIn(state, limits).filter((store) => !mayBeBehindCopies(store, state, input, limits));
   return { state, action: recovery(input, unreachable) };
+}
+
+function recipientsIn(configuration: Configuration): readonly StoreId[] {
+  return configuration.kind === "joint" ? storesIn(votersIn(newcomersIn(configuration))) : [];
 }
 
 /** Returns whether the copies that are queued for an added or returning voter can explain its silence. */
@@ -144,7 +159,7 @@ function mayBeBehindCopies(
   { configuration, isSending }: FailoverInput,
   { timeoutMs }: FailoverLimits,
 ): boolean {
-  if (configuration.kind !== "joint" || !storesIn(votersIn(newcomersIn(configuration))).includes(store)) return false;
+  if (!recipientsIn(configuration).includes(store)) return false;
   return isSending(store) && (silentMs.get(store) ?? 0) < copyTimeouts * timeoutMs;
 }
 
