@@ -33,3 +33,9 @@ describe("a variable of the environment", () => {
     expect(findMisspelledVariable({ [name]: "x" })).toBeUndefined();
   });
 });
+
+it("ignores the variables of a Kubernetes service named quorate-discovery", () => {
+  expect(
+    findMisspelledVariable({ QUORATE_DISCOVERY_PORT: "tcp://10.0.0.1:1", QUORATE_DISCOVERY_SERVICE_HOST: "10.0.0.1" }),
+  ).toBeUndefined();
+});

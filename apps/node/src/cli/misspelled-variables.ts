@@ -47,7 +47,8 @@ function bare(name: string): string {
 /** Matches an abbreviation, an extension of a long name, or a name with at most one edit per four letters. */
 function isLike(given: string, meant: string): boolean {
   if (given.length >= 4 && meant.startsWith(given)) return true;
-  if (meant.length >= 6 && given.startsWith(meant)) return true;
+  // Release 0.2.0 ignored QUORATE_DISCOVERY_PORT, which Kubernetes defines for a service named quorate-discovery.
+  if (meant.length >= 6 && meant !== "DISCOVERY" && given.startsWith(meant)) return true;
   return editDistance(given, meant) <= Math.floor(meant.length / 4);
 }
 

@@ -72,7 +72,7 @@ async function serve(
   const idempotencyKey = isWrite
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;
-  if (isWrite) warnOfEmptyParameters(pipeline, request);
+  warnOfIgnoredQuery(pipeline, route, request);
   const toRelayed = () => {
     const query = route.query === undefined ? {} : request.query;
     return relayedHttp(route, { params: decoded.params, query, headers, body: bodyOf(request), idempotencyKey });
@@ -94,11 +94,14 @@ async function serve(
   return await reply.type("application/json").send(JSON.stringify(body));
 }
 
-/** An empty `?ttl=` may come from an unset variable. Only declared parameters get this far. */
-function warnOfEmptyParameters(pipeline: Pipeline, request: FastifyRequest): void {
+/** Reports the parameters that validation lets pass although they have no effect. */
+function warnOfIgnoredQuery(pipeline: Pipeline, route: Route, request: FastifyRequest): void {
   const query = request.query as Readonly<Record<string, unknown>>;
   for (const name in query) {
-    if (name !== "" && query[name] === "")
+    if (name === "" || !route.path.startsWith("/v1/")) continue;
+    if (route.query === undefined) pipeline.warnOfIgnored(`${nameOf(request)} ignores its query`);
+    // An empty `?ttl=` may come from an unset variable.
+    else if (route.method !== "GET" && query[name] === "")
       pipeline.warnOfIgnored(`${nameOf(request)} ignores the empty parameter ${name}`);
   }
 }

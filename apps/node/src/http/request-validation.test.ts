@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { exact, rest } from "./rest.test-support.ts";
 
 describe("what a request says and the node would not do", () => {
@@ -46,3 +46,14 @@ describe("what a request says and the node would not do", () => {
     expect((await ask("GET", "/metrics?name[]=a")).status).toBe(200);
   });
 });
+
+it.each(["/v1/kv/k?_=1700000000", "/v1/machines/icbm/a?_=1", "/v1/status?pretty"])(
+  "GET %s ignores its query, with one warning",
+  async (url) => {
+    const warn = vi.fn<() => void>();
+    const { ask } = rest({ log: { ...rest().node.log, warn } });
+    await ask("PUT", "/v1/kv/k", { payload: "v" });
+    expect([(await ask("GET", url)).status, (await ask("GET", url)).status]).toEqual([200, 200]);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining("ignores its query")]]);
+  },
+);

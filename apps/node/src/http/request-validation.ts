@@ -58,6 +58,10 @@ function checkQuery(route: Route, query: string): void {
   const isKey = route.path.endsWith("*");
   // An empty query after a key is probably a ? at the end of the key.
   if (query === "" && !isKey) return;
+  if (route.method === "GET" && route.query === undefined) {
+    // Release 0.1.0 ignored queries. That is harmless for a cache buster, and if the path has no name that it could be part of.
+    if (/^_=\d+$/.test(query) || !/[:*]/.test(route.path)) return;
+  }
   const names = query.split("&").map((part) => part.split("=", 1)[0] ?? "");
   const known = query === "" ? undefined : route.query;
   const unknown = known === undefined ? names[0] : names.find((name) => name !== "" && !Object.hasOwn(known, name));

@@ -32,5 +32,8 @@ it("an instance without a stored state matches no precondition, as in a write", 
   const { ask } = rest();
   const get = (headers: Record<string, string>) => ask("GET", "/v1/machines/icbm/1", { headers });
   expect(await get({ "if-match": "*" })).toMatchObject(exact(412, "REVISION_MISMATCH"));
-  expect((await get({ "if-none-match": "*" })).status).toBe(200);
+  expect(await get({ "if-none-match": "*" })).toMatchObject({
+    status: 200,
+    headers: { "cache-control": "no-store, no-transform" },
+  });
 });
