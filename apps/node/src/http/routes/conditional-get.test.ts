@@ -32,8 +32,11 @@ it("an instance without a stored state matches no precondition, as in a write", 
   const { ask } = rest();
   const get = (headers: Record<string, string>) => ask("GET", "/v1/machines/icbm/1", { headers });
   expect(await get({ "if-match": "*" })).toMatchObject(exact(412, "REVISION_MISMATCH"));
-  expect(await get({ "if-none-match": "*" })).toMatchObject({
-    status: 200,
-    headers: { "cache-control": "no-store, no-transform" },
-  });
+  expect((await get({ "if-none-match": "*" })).status).toBe(200);
+});
+
+it("a stored instance is kept out of caches, because a migration does not change its ETag", async () => {
+  const { ask } = rest();
+  await ask("POST", "/v1/machines/icbm/1/execute", { payload: '{"transition":"sign"}' });
+  expect((await ask("GET", "/v1/machines/icbm/1")).headers["cache-control"]).toBe("no-store, no-transform");
 });

@@ -80,7 +80,7 @@ export const machineRoutes: readonly Route[] = [
     input: ({ params }) => params,
     output(read, reply, { headers }) {
       // A new `migrate` function changes the response but not the revision, so a cache must not revalidate it by itself.
-      reply.header("cache-control", "no-store, no-transform");
+      if (read.revision !== "") reply.header("cache-control", "no-store, no-transform");
       const validators = tagged(reply, read);
       if (isNotModified(headers, read.revision || undefined)) return void reply.code(304);
       return { state: parse(read.stateJson), ...validators };
