@@ -12,11 +12,27 @@ type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void
 
 const noFaults = { loss: 0, duplicate: 0, thrifty: 0, writeDeath: 0, broadcastDeath: 0, eio: 0, fullDisk: 0 };
 
+const likeProduction = {
+  nodes: 3,
+  delayMs: 2,
+  syncMs: 1,
+  roundMs: 1_000,
+  watchMs: 1_000,
+  repairMs: 5_000,
+  settleMs: 5_000,
+  cachedRegisters: 1_000,
+  cachedPromises: 1_000,
+};
+
 /** Runs each caller in a loop on one of three healthy nodes. Returns the sorted latencies of each caller. */
-async function latenciesOf(callers: readonly Work[], forMs: number): Promise<readonly (readonly number[])[]> {
-  const plan = { ...planOf(5), delayMs: 1, sandboxMs: 0, requestTimeoutMs: 5_000 };
-  const simulation: Simulation = new Simulation(5, {
-    plan: { ...plan.cluster, changes: 0, forwarding: true, faults: noFaults },
+async function latenciesOf(
+  callers: readonly Work[],
+  forMs: number,
+  { seed = 5, roundTripMs = 0 } = {},
+): Promise<readonly (readonly number[])[]> {
+  const plan = { ...planOf(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
+  const simulation: Simulation = new Simulation(seed, {
+    plan: { ...plan.cluster, ...(roundTripMs > 0 && likeProduction), changes: 0, forwarding: true, faults: noFaults },
     guestOf: (name, clock) => nodes.start(name, clock, network, (replica) => replica),
     addressOf: urlOf,
     settle: drainMicrotasks,
@@ -31,6 +47,9 @@ async function latenciesOf(callers: readonly Work[], forMs: number): Promise<rea
     await simulation.bootstrap();
     await simulation.run("workload", 60_000, async () => {
       await time.sleep(2_000);
+      for (const from of cluster.nodes) {
+        for (const to of cluster.nodes) cluster.network.slow(from.address, to.address, roundTripMs / 2);
+      }
       const processes = cluster.nodes.map(({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)]));
       const untilMs = time.nowMs + forMs;
       const loop = async (work: Work, index: number, { client }: ClientProcess): Promise<void> => {
@@ -56,14 +75,17 @@ async function latenciesOf(callers: readonly Work[], forMs: number): Promise<rea
 const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `k${index}`);
 
 /** A transaction function that rewrites `size` of `count` keys, and computes for `thinkMs`. */
-function rewrite(size: number, count: number, thinkMs = 0): Work {
+function rewrite(size: number, count: number, thinkMs = 0, timeoutMs = 10_000): Work {
   return (client, stream, sleep) => {
     const keys = stream.shuffled(keysOf(count)).slice(0, size);
-    return client.transaction(async (transaction) => {
-      await Promise.all(keys.map((key) => transaction.get(key)));
-      if (thinkMs > 0) await sleep(thinkMs);
-      await Promise.all(keys.map((key) => transaction.put(key, "v")));
-    });
+    return client.transaction(
+      async (transaction) => {
+        await Promise.all(keys.map((key) => transaction.get(key)));
+        if (thinkMs > 0) await sleep(thinkMs);
+        await Promise.all(keys.map((key) => transaction.put(key, "v")));
+      },
+      { timeoutMs },
+    );
   };
 }
 
@@ -100,3 +122,20 @@ it("reports the conflicts of a slow transaction that plain puts starve until its
     message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
   });
 });
+
+it.each([
+  { roundTripMs: 80, waitMsMax: 5_000 },
+  { roundTripMs: 300, waitMsMax: 30_000 },
+])(
+  "commits every transfer of 12 callers among 10 accounts with round trips of $roundTripMs ms",
+  async ({ roundTripMs, waitMsMax }) => {
+    for (const seed of [1, 2, 3]) {
+      const latencies = await latenciesOf(Array<Work>(12).fill(rewrite(2, 10, 0, 30_000)), 25_000, {
+        seed,
+        roundTripMs,
+      });
+      expect(latencies.every((each) => each.length > 0)).toBe(true);
+      expect(Math.max(...latencies.flat())).toBeLessThan(waitMsMax);
+    }
+  },
+);

@@ -325,7 +325,7 @@ function createDriving(
   const { repair: tempo = usualTempo, pageBytesMax } = limits;
   const knowsDigests = ({ store }: Member) => peers.understands(store, "compare");
   const repair = new Repair({ ...background, isNew, exchange, knowsDigests, tempo, pageBytesMax, roundMs, failpoint });
-  const relaying = createRelay(options, voting, serving.transactions);
+  const relaying = createRelay(options, voting, serving);
   return {
     ...serving,
     ...relaying,
@@ -344,13 +344,14 @@ function createDriving(
 function createRelay(
   { clock, onRelay }: ReplicaOptions,
   { self, host, ballots, exchange, inForce, peers }: VotingParts,
-  transactions: Transactions,
+  { transactions, rounds }: ServingParts,
 ): Pick<DrivingParts, "relay" | "relayReceiver"> {
   const process = ballots.proposer;
   const isContended = (key: string, sinceMs: number) => transactions.isContended(key, sinceMs);
   const promisedOf = (key: string) => host.promisedOf(key);
+  const phaseMs = () => rounds.latencyMs;
   return {
-    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended, promisedOf }),
+    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended, promisedOf, phaseMs }),
     relayReceiver: new RelayReceiver({ process, inForce, clock, handler: onRelay }),
   };
 }
@@ -379,7 +380,8 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     return !hasQuorumWithRoom(inForce.dataElectorate(), (store) => isFull(store, sinceMs));
   };
   const driven = { host, inForce, rounds, ballots, promises, forwarder, lacksRoom, delays };
-  const proposer = new Proposer({ ...driven, clock, random, observe, limits });
+  const onLostBallot = (key: string) => transactions.lostBallot(key);
+  const proposer = new Proposer({ ...driven, onLostBallot, clock, random, observe, limits });
   const { payloadBytesMax, payloadBytesMaxOf, keyBytesMax } = limits;
   const isRoomShort = () => host.isFull || peers.isAnyFull;
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
@@ -402,6 +404,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     registerOf: (key) => host.registerOf(key),
     isMember: () => stageOf(host.state).kind === "member" && inForce.role === "voter",
     phaseMs,
+    latencyMs: () => rounds.latencyMs,
     process: ballots.proposer,
     frameBytesMax: limits.frameBytesMax,
   });

@@ -223,6 +223,7 @@ class OpenReplica implements Replica {
     deadline: number,
     onHome?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: OnKey,
+    shouldYield?: () => boolean,
   ): Promise<Output> {
     this.#checkServing();
     for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
@@ -230,10 +231,11 @@ class OpenReplica implements Replica {
     const [only, ...others] = sorted;
     // As an ordinary change, a transaction on one key would wait for a gap between groups.
     if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
-      return await this.#core.transactions.run(sorted, transform, deadline, (key, became) => {
+      const onEachKey: OnKey = (key, became) => {
         if (key === only && became !== undefined) onHome?.(became);
         onKey?.(key, became);
-      });
+      };
+      return await this.#core.transactions.run(sorted, transform, deadline, onEachKey, shouldYield);
     }
     const applied = await this.change(only, changeOf(only, transform), deadline);
     onHome?.(applied);

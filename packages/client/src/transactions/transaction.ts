@@ -19,8 +19,8 @@ const valid: Validation = { succeeded: true, results: [] };
  */
 const optimisticRuns = 3;
 
-/** The allowance for the round trip between two attempts. */
-const roundTripMs = 50;
+/** The least allowance for the round trip between two attempts. */
+const roundTripMsMin = 50;
 
 /**
  * Runs a function as an atomic transaction. The function runs again if a value that it read has changed, even if it
@@ -37,16 +37,22 @@ export async function transaction<Result>(
   let known: Known = new Map();
   const beganAt = runner.platform.now();
   let [runs, id] = [0, ""];
+  // No request is faster than the round trip to the node.
+  let fastestMs: number | undefined;
   return await repeat({ runner, operator, name: "transaction" }, options, async (attempt) => {
     if (runs++ === optimisticRuns) id = runner.platform.uuid();
     const runBeganAt = runner.platform.now();
     const ask: Ask = async (parts) => {
       let txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
       if (id !== "" && txn.compare.length > 0) {
+        const roundTripMs = Math.max(roundTripMsMin, 2 * (fastestMs ?? 0));
         const reserveMs = Math.ceil(roundTripMs + 2 * (runner.platform.now() - runBeganAt));
         txn = { ...txn, retry: { id, ageMs: Math.ceil(runner.platform.now() - beganAt), reserveMs } };
       }
-      return await attempt.ask((within) => operator.operate("transaction", kindOf(txn), txn, within));
+      const sentAt = runner.platform.now();
+      const answer = await attempt.ask((within) => operator.operate("transaction", kindOf(txn), txn, within));
+      fastestMs = Math.min(fastestMs ?? Number.POSITIVE_INFINITY, runner.platform.now() - sentAt);
+      return answer;
     };
     const run = new Run(async (success) => (await ask({ success, preview: true })).results, known);
     known = new Map();

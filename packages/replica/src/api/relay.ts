@@ -6,10 +6,12 @@ import type { StoreId } from "@quorate/synod";
  */
 export interface Relay {
   /**
-   * Whether this node's transactions have met at least two transactions of other nodes on a key since `sinceMs`. A
-   * single collision may be chance.
+   * Whether this node's transactions have conflicted with other nodes on a key since `sinceMs`, by meeting a lock
+   * or losing a ballot, or would meet such a lock now.
    */
   isContended(key: string, sinceMs: number): boolean;
+  /** The typical latency of a Paxos phase on this node, from which callers derive their timeouts. */
+  readonly phaseMs?: number;
   /** Whether the local cache shows that another member holds the Paxos promise for a key's next round. */
   isOwnedElsewhere(key: string): boolean;
   /** Whether the round trip to a member is short, as within one region. */

@@ -50,9 +50,9 @@ export interface ReplicaLimits {
   readonly pendingOperationsMax: number;
   /** How long a round waits for a quorum before it is retried with a higher ballot. */
   readonly roundMs: number;
-  /** The lower bound of the jittered backoff after a conflict. */
+  /** The lower bound of the jittered backoff after a conflict. Half the latency of a phase applies if that is longer. */
   readonly backoffMinMs: number;
-  /** The upper bound of the jittered backoff after a conflict. */
+  /** The upper bound of the jittered backoff after a conflict. Four phases apply if they take longer. */
   readonly backoffMaxMs: number;
   /**
    * The delay before each of the two steps that garbage-collect a deleted key. A promise without a value is kept a few
@@ -352,6 +352,9 @@ export interface Replica {
    * `onHome` is called before the promise resolves, with the new revision and version of the primary (lowest) key, if
    * they are known. `onKey` is called likewise for every key, with undefined if they are unknown. At format
    * level 4, that usually happens before the promise resolves; below it, after.
+   *
+   * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it returns
+   * true, the transaction rejects with OVERLOADED and is not applied, so that the caller can {@link Relay | relay} it.
    */
   transact<Output>(
     keys: readonly string[],
@@ -359,6 +362,7 @@ export interface Replica {
     deadline: number,
     onHome?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: (key: string, became: Omit<Applied<unknown>, "output"> | undefined) => void,
+    shouldYield?: () => boolean,
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: Relay;

@@ -11,6 +11,7 @@ async function timeOut() {
   const seen = { heardAtMs: undefined as number | undefined, gone: [] as StoreId[] };
   const sender = new RelaySender({
     clock,
+    phaseMs: () => 0,
     exchange: { forward: () => () => {}, tell: () => {}, lastAttempt: 0 },
     inForce: { configuration: { kind: "stable", members: [{ store }] }, context: () => ({}) },
     peers: {

@@ -14,6 +14,7 @@ export interface RelaySenderOptions {
   readonly peers: Peers;
   readonly clock: Clock;
   readonly isContended: Relay["isContended"];
+  readonly phaseMs: () => number;
   /** Returns the promise for a key's next round from the local cache. */
   readonly promisedOf: (key: string) => Ballot | undefined;
 }
@@ -36,6 +37,12 @@ const silentMs = 100;
 
 /** The timeout for a coordinator that is alive. It matters only if a message was lost. */
 const responseMsMax = 2_000;
+
+/** A busy coordinator needs up to this many phases for a request. */
+const responsePhases = 40;
+
+/** A coordinator reports that a request has timed out within this many phases. */
+const reportPhases = 4;
 
 /** How long a member that declined is not the coordinator. */
 const avoidMs = 1_000;
@@ -64,6 +71,10 @@ export class RelaySender implements Relay {
   /** The number of requests that wait for a response. */
   get pending(): number {
     return this.#waiting.size;
+  }
+
+  get phaseMs(): number {
+    return this.#options.phaseMs();
   }
 
   isContended(key: string, sinceMs: number): boolean {
@@ -100,8 +111,7 @@ export class RelaySender implements Relay {
       return Promise.resolve(undefined);
     }
     const timeoutMs = Math.max(0, deadline - sentAtMs);
-    // The other half of the time is left for the sender to take over.
-    const untilMs = sentAtMs + Math.min(responseMsMax, timeoutMs / 2);
+    const untilMs = sentAtMs + responseTimeoutMs(timeoutMs, this.phaseMs);
     return new Promise((resolve) => {
       const end = (response: Uint8Array | undefined): void => {
         this.#waiting.delete(wait);
@@ -179,7 +189,7 @@ export class RelaySender implements Relay {
     const { peers, exchange, inForce } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     const classify = (store: StoreId, sinceMs: number): void => {
-      if (nowMs - sinceMs >= silentMs + 4 * (peers.distanceOf(store) ?? 0)) silent.add(store);
+      if (nowMs - sinceMs >= silentMs + 4 * Math.max(peers.distanceOf(store) ?? 0, this.phaseMs)) silent.add(store);
       else if (nowMs - sinceMs >= checkMs) quiet.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
@@ -204,4 +214,13 @@ export class RelaySender implements Relay {
       if (member !== undefined) exchange.tell(member, inForce.context(), { kind: "probe" });
     }
   }
+}
+
+/**
+ * How long to wait for a coordinator that is alive. Usually half of the time is left for a takeover. On a slow network
+ * that would interrupt healthy requests and compete for their keys, so the coordinator gets all of it.
+ */
+function responseTimeoutMs(timeoutMs: number, phaseMs: number): number {
+  const neededMs = Math.min(responsePhases * phaseMs, timeoutMs + reportPhases * phaseMs);
+  return Math.max(Math.min(responseMsMax, timeoutMs / 2), neededMs);
 }

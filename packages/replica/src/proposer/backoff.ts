@@ -16,10 +16,21 @@ export function leapAfter(losses: number): number {
   return losses < 2 ? 0 : Math.min(leapMax, 2 ** (losses + 3));
 }
 
+/** On a slow network, the backoff after a conflict grows to this many phases: a competitor's round, and a margin. */
+const phasesMax = 4;
+
 /** Returns the backoff delay after this many consecutive failed rounds. */
-export function backoffAfter(limits: BackoffLimits, random: Random, failures: number, end: RoundEnd): number {
-  const { backoffMinMs, backoffMaxMs } = limits;
+export function backoffAfter(
+  limits: BackoffLimits,
+  random: Random,
+  failures: number,
+  end: RoundEnd,
+  phaseMs: number,
+): number {
+  const { backoffMinMs } = limits;
+  const backoffMaxMs = Math.max(limits.backoffMaxMs, phasesMax * phaseMs);
+  const unitMs = Math.max(backoffMinMs, phaseMs / 2);
   // An epoch mismatch clears as soon as the configuration arrives, but a competing proposer needs time to finish.
-  const bound = end === "refused" ? backoffMinMs * 4 : backoffMinMs * 2 ** Math.min(failures, 16);
+  const bound = end === "refused" ? backoffMinMs * 4 : unitMs * 2 ** Math.min(failures, 16);
   return (Math.min(backoffMaxMs, bound) * random.uint32()) / 2 ** 32;
 }

@@ -43,6 +43,8 @@ export interface ProposerOptions {
   readonly forwarder: Forwarder;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksRoom?: () => boolean;
+  /** Called when a round has lost its ballot to another proposer. */
+  readonly onLostBallot?: (key: string) => void;
   readonly delays?: Delays | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -300,7 +302,10 @@ export class Proposer {
       // Forwarded batches are not retried here. Their origins determine the outcome.
       this.#settlement.decline(queue, () => true);
       queue.failures++;
-      if (end === "conflict") queue.losses++;
+      if (end === "conflict") {
+        queue.losses++;
+        this.#options.onLostBallot?.(queue.key);
+      }
       // After a conflict, forward to the competing proposer immediately if possible, and otherwise back off.
       if (end === "refused" || this.#transferOf(queue) === undefined) await this.#backoff(queue.failures, end);
     }
@@ -356,9 +361,9 @@ export class Proposer {
   }
 
   #backoff(failures: number, end: RoundEnd): Promise<void> {
-    const { clock, random, limits } = this.#options;
+    const { clock, random, limits, rounds } = this.#options;
     return new Promise((resolve) => {
-      clock.after(backoffAfter(limits, random, failures, end), resolve);
+      clock.after(backoffAfter(limits, random, failures, end, rounds.latencyMs), resolve);
     });
   }
 

@@ -19,6 +19,7 @@ export class AdaptiveTimeout {
   readonly roundMs: number;
   #dissentMs: number;
   #typicalMs = 0;
+  #latencyMs = 0;
 
   constructor(roundMs: number) {
     this.roundMs = roundMs;
@@ -38,6 +39,11 @@ export class AdaptiveTimeout {
     return this.#typicalMs;
   }
 
+  /** Like `typicalMs`, but only of the phases that reached a verdict, so that an outage does not look like a slow network. */
+  get latencyMs(): number {
+    return this.#latencyMs;
+  }
+
   /** How long a phase waits after a first refusal. */
   get dissentMs(): number {
     return this.#dissentMs;
@@ -51,6 +57,8 @@ export class AdaptiveTimeout {
 
   /** Records a phase that reached a verdict. `dissentAtMs` is the time of its first negative reply, if any. */
   ended(startedAtMs: number, dissentAtMs: number | undefined, nowMs: number): void {
+    // A longer time means that this process was paused.
+    this.#latencyMs += weight * (Math.min(nowMs - startedAtMs, this.timeoutMs) - this.#latencyMs);
     this.#took(nowMs - startedAtMs);
     if (dissentAtMs === undefined || (nowMs - dissentAtMs) * 2 >= this.#dissentMs) return;
     this.#dissentMs = Math.max(this.roundMs / dissentShare, this.#dissentMs / 2);

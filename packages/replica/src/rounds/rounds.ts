@@ -65,6 +65,11 @@ export class Rounds {
     return this.#timeouts.typicalMs;
   }
 
+  /** The moving average of the latency of the phases that did not time out. */
+  get latencyMs(): number {
+    return this.#timeouts.latencyMs;
+  }
+
   prepare(
     electorate: Electorate,
     key: string,

@@ -12,12 +12,19 @@ export interface AttemptOptions {
   readonly settler: Pick<Settler, "finishAll">;
   readonly turns: Turns;
   readonly phaseMs: () => number;
+  /** Like `phaseMs`, but without the phases that timed out. */
+  readonly latencyMs: () => number;
   readonly clock: Clock;
   readonly failpoint: Failpoint;
 }
 
+const doubtMsMin = 1_000;
+const doubtPhases = 8;
+
 /** The time allowed for resolving the outcome of a commit that timed out. */
-export const doubtMs = 1_000;
+export function doubtMsOf({ latencyMs }: Pick<AttemptOptions, "latencyMs">): number {
+  return Math.max(doubtMsMin, doubtPhases * latencyMs());
+}
 
 /** How long a secondary lock waits for the prepare phase of the primary key. */
 const gatePhases = 4;
@@ -164,7 +171,8 @@ export class Attempt {
     if (!isUnknown(unanswered)) throw unanswered;
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
-    const fate = await proposer.intervene(home, end(transaction), clock.now() + doubtMs).catch(() => undefined);
+    const deadline = clock.now() + doubtMsOf(this.#options);
+    const fate = await proposer.intervene(home, end(transaction), deadline).catch(() => undefined);
     // The outcome cannot be determined, so the transaction must not be retried (R16).
     if (fate === undefined || fate.output.kind === "over") throw unanswered;
     return fate.output.kind === "decided";

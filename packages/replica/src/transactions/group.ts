@@ -74,6 +74,15 @@ export class Group implements ReadableGroup {
     return this.#decision.promise;
   }
 
+  get members(): readonly Member[] {
+    return this.#members;
+  }
+
+  /** Whether the callers of all members relay contended transactions, which needs the same format level as chaining. */
+  get isRouted(): boolean {
+    return this.#isChaining && this.#members.every(({ shouldYield }) => shouldYield !== undefined);
+  }
+
   lockedAs(key: string): Found | undefined {
     return this.#attempt?.locked.get(key);
   }
@@ -109,6 +118,8 @@ export class Group implements ReadableGroup {
       if (turn === undefined) break;
       await turn;
     }
+    // Locks for members that have yielded would only obstruct the node that runs them now.
+    if (this.#members.every((member) => member.isDone())) return async () => {};
     const aborts = Math.max(...this.#members.map((each) => Math.max(each.aborts, doublingsFor(each.keys))));
     const attempt = new Attempt(this.#options, { transaction: this.#transaction, home: this.#home, attempt: aborts });
     this.#attempt = attempt;

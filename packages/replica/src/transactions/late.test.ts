@@ -30,6 +30,7 @@ it("ends at its deadline though nobody answers any more what it gives up", async
     read: () => Promise.resolve(undefined),
     isMember: () => true,
     phaseMs: () => 1,
+    latencyMs: () => 0,
     failpoint: () => Promise.resolve(),
     clock,
     random: { uint32: () => 0 },

@@ -22,6 +22,7 @@ export interface Request {
   readonly transform: Transform<unknown>;
   readonly deadline: number;
   readonly onKey: OnKey;
+  readonly shouldYield?: (() => boolean) | undefined;
   readonly resolve: (output: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -62,6 +63,7 @@ export class Member {
   readonly deadline: number;
   readonly arrival: number;
   readonly onKey: OnKey;
+  readonly shouldYield: Request["shouldYield"];
   stage: Stage = "queued";
   /** How often one of its keys was locked by another transaction. */
   refusals = 0;
@@ -81,6 +83,7 @@ export class Member {
     this.keys = request.keys;
     this.deadline = request.deadline;
     this.onKey = request.onKey;
+    this.shouldYield = request.shouldYield;
     this.arrival = arrival;
     this.#request = request;
     this.#onDone = onDone;

@@ -88,6 +88,11 @@ export class TransactionQueue<Member extends Waiter, Group> {
     return this.#lines.get(key)?.group;
   }
 
+  /** Returns the transactions that wait for a key. */
+  waitingFor(key: string): readonly Member[] {
+    return this.#lines.get(key)?.waiting ?? [];
+  }
+
   /** Whether any transaction waits for one of these keys. */
   isAwaited(keys: Iterable<string>): boolean {
     for (const key of keys) if (this.#lines.get(key)?.waiting[0] !== undefined) return true;

@@ -7,7 +7,8 @@ import { type Hold, assignedLevel } from "../content/marks.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { doubtMs, noQuorum } from "./attempt.ts";
+import { type AttemptOptions, doubtMsOf, noQuorum } from "./attempt.ts";
+import { ContentionTable } from "./contention.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { Member } from "./member.ts";
@@ -19,7 +20,8 @@ import { Turns, type TurnsOptions } from "./turns.ts";
 
 export interface TransactionsOptions
   extends SettlerOptions,
-    Omit<TurnsOptions, "settler">,
+    Omit<TurnsOptions, "settler" | "onRival" | "isRouted">,
+    Pick<AttemptOptions, "latencyMs">,
     Omit<TransactionRecoveryOptions, "settler">,
     Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
@@ -34,6 +36,7 @@ export class Transactions {
   readonly #settler: Settler;
   readonly #recovery: TransactionRecovery;
   readonly #turns: Turns;
+  readonly #contention = new ContentionTable();
   readonly #queue = new TransactionQueue<Member, Group>();
   readonly #lockFree: LockFreeReader;
   /** The running groups, by transaction id. */
@@ -50,7 +53,12 @@ export class Transactions {
     this.#options = options;
     this.#settler = new Settler(options);
     this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
-    this.#turns = new Turns({ ...options, settler: this.#settler });
+    this.#turns = new Turns({
+      ...options,
+      settler: this.#settler,
+      onRival: (key) => this.#conflicted(key),
+      isRouted: (key) => this.#queue.groupOf(key)?.isRouted === true,
+    });
     this.#lockFree = new LockFreeReader({
       ...options,
       groupOf: (key) => this.#queue.groupOf(key),
@@ -78,7 +86,14 @@ export class Transactions {
 
   /** See `Relay.isContended`. */
   isContended(key: string, sinceMs: number): boolean {
-    return this.#turns.isContended(key, sinceMs);
+    // A transaction that started here now would meet this lock.
+    if (this.#turns.blockerOf(key, true) !== undefined) this.#contention.record(key, this.#options.clock.now());
+    return this.#contention.isContended(key, sinceMs);
+  }
+
+  /** Called when a round of this node has lost its ballot to another proposer. */
+  lostBallot(key: string): void {
+    if (this.isInUse(key)) this.#conflicted(key);
   }
 
   /** Whether a transaction of this node has locked a key or waits for it. */
@@ -97,12 +112,13 @@ export class Transactions {
     transform: Transform<Output>,
     deadline: number,
     onKey: OnKey = () => {},
+    shouldYield?: () => boolean,
   ): Promise<Output> {
     const [home, ...others] = keys;
     if (home === undefined) return checked(await transform(new Map()), keys, this.#options).output;
     this.#checkFit();
     const output = new Promise((resolve, reject) => {
-      const request = { keys: [home, ...others] as const, transform, deadline, onKey, resolve, reject };
+      const request = { keys: [home, ...others] as const, transform, deadline, onKey, shouldYield, resolve, reject };
       const member = new Member(request, ++this.#arrivals, this.#forget);
       this.#setTimer(member, deadline);
       this.#enqueue(member);
@@ -167,6 +183,15 @@ export class Transactions {
     for (const member of this.#running.keys()) if (member.stage !== "committing") member.reject(stopped());
   }
 
+  /** Records a conflict with another node, and withdraws the transactions that would rather be relayed. */
+  #conflicted(key: string): void {
+    this.#contention.record(key, this.#options.clock.now());
+    for (const member of [...this.#queue.waitingFor(key), ...(this.#queue.groupOf(key)?.members ?? [])]) {
+      const isWaiting = member.stage === "queued" || member.stage === "locking";
+      if (isWaiting && member.shouldYield?.() === true) member.reject(contended(member.keys));
+    }
+  }
+
   #checkFit(): void {
     const { configuration } = this.#options.inForce;
     if (configuration !== undefined && levelOf(configuration) < transactionsLevel) {
@@ -220,7 +245,8 @@ export class Transactions {
     const { clock } = this.#options;
     const expire = (): void => {
       // A commit that has been sent gets extra time, because a definite outcome is worth more than a punctual one.
-      if (member.stage === "committing" && atMs === member.deadline) this.#setTimer(member, atMs + doubtMs);
+      const isInDoubt = member.stage === "committing" && atMs === member.deadline;
+      if (isInDoubt) this.#setTimer(member, atMs + doubtMsOf(this.#options));
       else member.reject(this.#lateness(member));
     };
     const hasDeadline = atMs !== Number.POSITIVE_INFINITY;

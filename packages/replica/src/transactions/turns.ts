@@ -4,6 +4,10 @@ import { type Settler, type SettlerOptions, marksIn } from "./settler.ts";
 
 export interface TurnsOptions extends Pick<SettlerOptions, "heldOf" | "phaseMs" | "clock"> {
   readonly settler: Pick<Settler, "released" | "unnoted">;
+  /** Called for each transaction of another node that this node meets on a key. */
+  readonly onRival: (key: string) => void;
+  /** Whether the transactions that use a key are of a kind that other nodes relay when they conflict. */
+  readonly isRouted: (key: string) => boolean;
   /** This process's proposer id, which is also the prefix of its transaction ids. */
   readonly process: string;
 }
@@ -15,12 +19,12 @@ export type Blocker = Exclude<Holding, { readonly kind: "held" }>;
 interface Contention {
   /** Their latest transaction on the key, and when this node first saw it. */
   rival: { readonly transaction: string; readonly seenAtMs: number } | undefined;
-  /** When this node first saw the rival transaction before that one. */
-  previousRivalAtMs?: number | undefined;
   /** The number of their transactions since this node last locked the key. */
   passes: number;
   /** When they first ran a round on the key, since this node last left it to them. */
   wantedAtMs: number;
+  /** When they last did. */
+  lastWantedAtMs: number;
 }
 
 /** A slot is the time in which a node takes a free lock and the others see that: a prepare, an accept and a margin. */
@@ -34,6 +38,9 @@ const passesMax = 2;
  * which a node locks a key without a gap while other nodes run rounds on it.
  */
 const tenureSlots = 12;
+
+/** A node that still waits for a key runs a round on it at least once in this many slots. */
+const waitingSlots = 4;
 
 /** The maximum number of keys whose contention is remembered. */
 const knownMax = 4_096;
@@ -69,11 +76,6 @@ export class Turns {
   locked(key: string): void {
     const contention = this.#contended.get(key);
     if (contention !== undefined) contention.passes = 0;
-  }
-
-  /** Whether this node has met at least two transactions of other nodes on a key since a time. */
-  isContended(key: string, sinceMs: number): boolean {
-    return (this.#contended.get(key)?.previousRivalAtMs ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   /** Returns the transaction of another process that blocks a key, according to the local store. */
@@ -126,11 +128,12 @@ export class Turns {
     for (const key of keys) {
       const contention = this.#contended.get(key);
       if (contention === undefined) continue;
-      if (contention.rival !== undefined && contention.rival.seenAtMs > longAgoMs) {
+      // A rival that relays its next transaction would leave its turn unused.
+      if (contention.rival !== undefined && contention.rival.seenAtMs > longAgoMs && !this.#options.isRouted(key)) {
         slots = Math.max(slots, passesMax - contention.passes);
       } else if (contention.wantedAtMs <= longAgoMs) {
         this.#contended.delete(key);
-        slots = passesMax;
+        if (contention.lastWantedAtMs > nowMs - waitingSlots * this.#slotMs()) slots = passesMax;
       }
     }
     return slots * this.#slotMs();
@@ -151,14 +154,15 @@ export class Turns {
     let contention = this.#contended.get(key);
     if (contention === undefined) {
       if (this.#contended.size >= knownMax) this.#contended.clear();
-      contention = { rival: undefined, passes: 0, wantedAtMs: nowMs };
+      contention = { rival: undefined, passes: 0, wantedAtMs: nowMs, lastWantedAtMs: nowMs };
       this.#contended.set(key, contention);
     }
+    contention.lastWantedAtMs = nowMs;
     if (transaction === undefined || transaction === contention.rival?.transaction) return;
     if (!this.#isForeign(transaction)) return;
-    contention.previousRivalAtMs = contention.rival?.seenAtMs;
     contention.rival = { transaction, seenAtMs: nowMs };
     contention.passes++;
+    this.#options.onRival(key);
   }
 
   #isForeign(transaction: string): boolean {

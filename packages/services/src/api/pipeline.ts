@@ -5,7 +5,7 @@ import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
 import { refusalOf } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
-import { graceMs, overdueError } from "../base/deadline.ts";
+import { graceMs, gracePhases, overdueError, phaseMsOf } from "../base/deadline.ts";
 import type { ServiceError } from "../base/error.ts";
 import { clientErrorOf } from "./failure.ts";
 import { warnOfIgnored } from "./ignored-input.ts";
@@ -174,7 +174,7 @@ export class Pipeline {
     this.#isSweeping = this.#running.size > 0;
     if (!this.#isSweeping) return;
     clock.after(sweepMs, () => {
-      const overdueBefore = clock.now() - graceMs;
+      const overdueBefore = clock.now() - graceMs - gracePhases * phaseMsOf(this.#services);
       this.abandon(({ deadline }) => deadline <= overdueBefore);
       this.#scheduleSweep();
     });

@@ -1,10 +1,23 @@
 import type { Clock } from "@quorate/replica";
+import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
 /** Time reserved for the response, which tells the client more than its own timeout would. */
 const answerMarginMs = 50;
 /** The replica responds by its deadline. If it is this much later, something is broken and the request fails anyway. */
 export const graceMs = 1_000;
+/** On a slow network, resolving the outcome of a transaction that timed out takes up to this many phases more. */
+export const gracePhases = 12;
+
+/** The typical latency of a Paxos phase on this node; 0 until the store is open. */
+export function phaseMsOf({ replica }: Pick<BaseContext, "replica">): number {
+  try {
+    return replica().relay?.phaseMs ?? 0;
+  } catch (error) {
+    if (error instanceof ServiceError && error.reason === "NOT_READY") return 0;
+    throw error;
+  }
+}
 
 /** The deadline of a request: the earlier of the node's limit and the client's timeout `callerMs`. */
 export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): number {

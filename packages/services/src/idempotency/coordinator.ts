@@ -3,6 +3,7 @@ import { RelayedCaller } from "../auth/relayed-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
+import { contentionWindowMs } from "../txn/contention.ts";
 import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
 import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
 import { type Slot, inSlot } from "../txn/relay-session.ts";
@@ -31,7 +32,8 @@ export async function coordinate(
   // The sender found the request valid. If this node's limits differ, the sender's apply.
   const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
   if (plan === undefined) return Uint8Array.of(relayStatus.declined);
-  const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now());
+  const windowMs = contentionWindowMs(node.replica().relay);
+  const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now(), windowMs);
   const done = node.router.busyNodes.ran(origin, node.clock.now()) ? relayStatus.done : relayStatus.doneAlone;
   const result = await resultOf(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
@@ -46,7 +48,9 @@ async function resultOf(
   { slot, record }: RelayHeader,
   deadline: number,
 ): Promise<Buffer | number> {
-  const run = (inner?: Recorder) => runLocally(node, plan, slot && recorderFor(slot, inner), deadline);
+  // A transaction is relayed only once.
+  const routed = { ...plan, shouldYield: () => false };
+  const run = (inner?: Recorder) => runLocally(node, routed, slot && recorderFor(slot, inner), deadline);
   const options = { level: recordsLevel, checkLimit: () => checkCountdownLimit(node) };
   try {
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));

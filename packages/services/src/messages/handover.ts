@@ -1,5 +1,6 @@
 import { encodeCommand } from "../base/commands.ts";
 import type { BaseContext } from "../base/context.ts";
+import { isAnyContended } from "../txn/contention.ts";
 import type { Route, Routes } from "./routes.ts";
 
 /** The first byte of a relayed handover. Relayed transactions use the low values. */
@@ -14,9 +15,6 @@ const refusedMs = 1_000;
 
 /** The number of routes of a register that are examined to find one that another node delivers. */
 const samplesMax = 16;
-
-/** How long contention on a register is remembered. */
-const contentionMs = 1_000;
 
 /** The number of registers that are tracked. The least recently renewed ones are forgotten. */
 const registersMax = 1_024;
@@ -70,7 +68,7 @@ export class Handovers {
     const coordinator = relay?.coordinator();
     if (relay === undefined || coordinator === undefined) return false;
     const isHandedOver = asked?.isRefused === false && isRecent(handoverMs);
-    if (!isHandedOver && !this.#isShared(register) && !relay.isContended(register, nowMs - contentionMs)) return false;
+    if (!isHandedOver && !this.#isShared(register) && !isAnyContended([register], relay, nowMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
     remember(this.#asked, register, entry);
     const request = encodeCommand(handoverFormat, Buffer.from(register));

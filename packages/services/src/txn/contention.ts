@@ -2,8 +2,16 @@ import type { Relay } from "@quorate/replica";
 
 // Tracks which registers the transactions of several nodes compete for. These are hints only. Pure.
 
-/** How long contention on a register is remembered. */
-const windowMs = 1_000;
+/** What the replica knows about contention. */
+type Observations = Pick<Relay, "isContended" | "phaseMs">;
+
+const windowMsMin = 1_000;
+const windowPhases = 50;
+
+/** How long contention on a register is remembered. It must span several transactions, however slow the network is. */
+export function contentionWindowMs(relay: Pick<Relay, "phaseMs"> | undefined): number {
+  return Math.max(windowMsMin, windowPhases * (relay?.phaseMs ?? 0));
+}
 
 /** The number of registers that are tracked. The least recently updated ones are forgotten. */
 const registersMax = 4_096;
@@ -12,12 +20,8 @@ const registersMax = 4_096;
 const candidatesMax = 16;
 
 /** Whether this node has recently met transactions of other nodes on any of the registers. */
-export function isAnyContended(
-  registers: readonly string[],
-  relay: Pick<Relay, "isContended">,
-  nowMs: number,
-): boolean {
-  return registers.some((register) => relay.isContended(register, nowMs - windowMs));
+export function isAnyContended(registers: readonly string[], relay: Observations, nowMs: number): boolean {
+  return registers.some((register) => relay.isContended(register, nowMs - contentionWindowMs(relay)));
 }
 
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
@@ -26,7 +30,7 @@ export class HotRegisters {
   readonly #candidates = new Map<string, true>();
 
   /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
-  hasAny(registers: readonly string[], relay: Pick<Relay, "isContended">, nowMs: number): boolean {
+  hasAny(registers: readonly string[], relay: Observations, nowMs: number): boolean {
     return registers.some((register) => this.#has(register, relay, nowMs));
   }
 
@@ -34,7 +38,7 @@ export class HotRegisters {
    * Records that the coordinator found some of these registers shared with other nodes. If that made all of them hot,
    * one hot register would spread until all transactions are relayed, so the others must recur soon.
    */
-  renew(registers: readonly string[], relay: Pick<Relay, "isContended">, nowMs: number): void {
+  renew(registers: readonly string[], relay: Observations, nowMs: number): void {
     for (const register of registers) {
       if (this.#candidates.delete(register) || this.#has(register, relay, nowMs))
         remember(this.#sharedAtMs, register, nowMs);
@@ -42,8 +46,8 @@ export class HotRegisters {
     }
   }
 
-  #has(register: string, relay: Pick<Relay, "isContended">, nowMs: number): boolean {
-    const sinceMs = nowMs - windowMs;
+  #has(register: string, relay: Observations, nowMs: number): boolean {
+    const sinceMs = nowMs - contentionWindowMs(relay);
     return (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs);
   }
 }
@@ -53,7 +57,7 @@ export class RegisterUsers {
   readonly #last = new Map<string, { readonly user: string; readonly atMs: number; readonly otherAtMs: number }>();
 
   /** Records a relayed transaction, and returns whether another node used one of its registers within the window. */
-  relayed(registers: readonly string[], origin: string, nowMs: number): boolean {
+  relayed(registers: readonly string[], origin: string, nowMs: number, windowMs: number): boolean {
     let isShared = false;
     for (const register of registers) if (nowMs - this.#use(register, origin, nowMs) < windowMs) isShared = true;
     return isShared;

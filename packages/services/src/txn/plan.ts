@@ -42,6 +42,8 @@ const retryIdBytesMax = 64;
 
 /** A fully validated transaction. */
 export interface Plan {
+  /** See `Replica.transact`. */
+  readonly shouldYield?: () => boolean;
   /** The request, if the plan does exactly what it says. Only then can another node run it. */
   readonly txn?: Txn<TxnStep>;
   readonly compare: readonly Comparison[];

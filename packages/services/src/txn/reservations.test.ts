@@ -47,7 +47,7 @@ describe("a reservation", () => {
   it.each([
     [50, 5_000, 51],
     [60_000, 5_000, 1_001],
-    [1_000, 400, 101],
+    [1_000, 400, 201],
   ])(
     "of %i ms that is never used delays a call with a timeout of %i ms until %i ms",
     async (reserveMs, timeoutMs, atMs) => {
@@ -59,15 +59,24 @@ describe("a reservation", () => {
     },
   );
 
-  it("lets younger transactions queue behind an attempt with fresh values, but not behind the one after it", async () => {
+  it("lets waiting transactions queue behind an attempt, except behind every fourth", async () => {
     const { clock, attempt } = setUp();
+    const retry = () => attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
+    await clock.run(retry());
     const lags: number[] = [];
-    for (let attempts = 0; attempts < 3; attempts++) {
-      const old = attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
-      const [oldAtMs, newAtMs] = await clock.run(Promise.all([old, attempt("new", undefined, { timeoutMs: 40 })]));
+    for (let attempts = 2; attempts <= 5; attempts++) {
+      const waiting = attempt("new", undefined, { timeoutMs: 20 });
+      const [oldAtMs, newAtMs] = await clock.run(Promise.all([retry(), waiting]));
       lags.push(newAtMs - oldAtMs);
     }
-    expect(lags).toEqual([10, 0, 10]);
+    expect(lags).toEqual([0, 0, 10, 0]);
+  });
+
+  it("delays a transaction that arrives during an attempt, because it would miss the attempt's group", async () => {
+    const { clock, attempt } = setUp();
+    const old = attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
+    const [oldAtMs, newAtMs] = await clock.run(Promise.all([old, attempt("new", undefined, { timeoutMs: 20 })]));
+    expect(newAtMs - oldAtMs).toBe(10);
   });
 
   it("is released when its attempt fails", async () => {

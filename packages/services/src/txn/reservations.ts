@@ -15,10 +15,9 @@ interface Reservation {
   /** When the first attempt began. */
   readonly beganAtMs: number;
   registers: readonly string[];
-  /** Whether the last attempt read its values while younger writers waited, so that the next should succeed. */
-  isFresh: boolean;
-  /** Whether such an attempt is running. Younger transactions may then queue behind it, and share its group. */
-  isPassable: boolean;
+  attempts: number;
+  /** While an attempt runs, the transactions up to this arrival number may queue behind it and share its group. */
+  lastPassing: number;
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
   readonly waiters: Set<() => void>;
@@ -26,6 +25,18 @@ interface Reservation {
 
 /** The limit on a reservation between two attempts, and on the total delay of one transaction. */
 const waitMsMax = 1_000;
+
+/** On a slow network, a transaction may be delayed for this many phases instead. */
+const waitPhases = 25;
+
+/** The allowance for the way of a relayed retry to its sender and back. */
+const relayPhases = 2;
+
+/**
+ * Transactions that queue behind a failed attempt but miss its group overwrite the values that it returned. So that this
+ * cannot go on forever, one attempt in this many runs alone.
+ */
+const exclusiveEvery = 4;
 
 /** Further retries run without a reservation. */
 const reservationsMax = 4_096;
@@ -41,6 +52,7 @@ export class Reservations {
   readonly #byId = new Map<string, Reservation>();
   /** In ascending order of `beganAtMs`. */
   readonly #byRegister = new Map<string, Reservation[]>();
+  #arrivals = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -57,23 +69,26 @@ export class Reservations {
     deadline: number,
     attempt: () => Promise<Result>,
     hasConflicted: (result: Result) => boolean,
+    phaseMs = 0,
   ): Promise<Result> {
     const nowMs = this.#clock.now();
     const own = retry && this.#reserve(retry, compared, nowMs);
-    const untilMs = nowMs + Math.min(waitMsMax, (deadline - nowMs) / 4);
+    const untilMs = nowMs + Math.min(Math.max(waitMsMax, waitPhases * phaseMs), (deadline - nowMs) / 2);
+    const arrival = ++this.#arrivals;
     let keepMs = 0;
     try {
       for (;;) {
-        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, written);
+        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, arrival, written);
         if (older === undefined || !(await this.#isReleased(older, untilMs))) break;
       }
       const running = attempt();
-      if (own?.isFresh === true) {
-        own.isPassable = true;
+      if (own !== undefined && ++own.attempts % exclusiveEvery !== 0) {
+        own.lastPassing = this.#arrivals;
         wakeAll(own);
       }
       const result = await running;
-      if (retry !== undefined && hasConflicted(result)) keepMs = Math.min(waitMsMax, retry.reserveMs);
+      if (retry !== undefined && hasConflicted(result))
+        keepMs = Math.min(waitMsMax, retry.reserveMs) + relayPhases * phaseMs;
       return result;
     } finally {
       if (own !== undefined) this.#keep(own, keepMs);
@@ -92,8 +107,8 @@ export class Reservations {
       id,
       beganAtMs: nowMs - ageMs,
       registers: [],
-      isFresh: false,
-      isPassable: false,
+      attempts: 0,
+      lastPassing: 0,
       cancelExpiry: () => {},
       waiters: new Set(),
     };
@@ -118,12 +133,12 @@ export class Reservations {
   }
 
   /** Waiting for the youngest of the older reservations means that a release wakes few waiters. */
-  #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
+  #lastBefore(beganAtMs: number, arrival: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {
       const older = this.#byRegister
         .get(register)
-        ?.findLast((other) => other.beganAtMs < beganAtMs && !other.isPassable);
+        ?.findLast((other) => other.beganAtMs < beganAtMs && other.lastPassing < arrival);
       if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
     }
     return last;
@@ -147,9 +162,7 @@ export class Reservations {
     // A concurrent attempt with the same id may have released it.
     if (this.#byId.get(reservation.id) !== reservation) return;
     if (forMs === 0) return this.#release(reservation);
-    // A transaction that queued behind a failed attempt may have overwritten the values that it returned.
-    reservation.isFresh = !reservation.isPassable;
-    reservation.isPassable = false;
+    reservation.lastPassing = 0;
     reservation.cancelExpiry();
     reservation.cancelExpiry = this.#clock.after(forMs, () => this.#release(reservation));
   }

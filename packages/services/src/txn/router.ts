@@ -2,6 +2,7 @@ import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/cod
 import type { Relay } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
+import { phaseMsOf } from "../base/deadline.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
@@ -39,6 +40,9 @@ const requestBytesMax = 64 * 1024;
 
 /** An uncontended transaction with less time runs locally, because it could not outlast a failure of the coordinator. */
 const takeoverMs = 500;
+
+/** A transaction that waits for one other to finish takes this many phases. */
+const transactionPhases = 8;
 
 /**
  * Sends transactions to one coordinator, where they commit in groups, if their registers are contended or several nodes
@@ -84,6 +88,14 @@ export class Router {
     return registers.some((register) => relay.isOwnedElsewhere(register)) ? coordinator : undefined;
   }
 
+  /** The member that should take over a local transaction because its registers have become contended. */
+  coordinatorIfContended(node: BaseContext, registers: readonly string[]): StoreId | undefined {
+    const { relay } = node.replica();
+    return relay !== undefined && this.#hot.hasAny(registers, relay, node.clock.now())
+      ? relay.coordinator()
+      : undefined;
+  }
+
   /** Whether this node has recently met transactions of other nodes on any of the registers. */
   meetsLocks(node: BaseContext, registers: readonly string[]): boolean {
     const { relay } = node.replica();
@@ -119,9 +131,13 @@ export class Router {
     if (request.length > requestBytesMax) return undefined;
     // Without a conflict, shared registers must not become hot, or they would be relayed even to a slow coordinator.
     const isHot = this.#hot.hasAny(registers, relay, node.clock.now());
+    const forwardedBefore = this.forwarded;
+    const timeoutMs = deadline - node.clock.now();
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
-    if (status === relayStatus.unavailable) relay.avoid(coordinator);
+    // A timeout at the coordinator shows a fault only if it had enough time, and completed no other request either.
+    const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseMsOf(node);
+    if (status === relayStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
     // The coordinator would probably decline the next transactions too, for example because their results are large.
     if (status === relayStatus.declined) this.#load.pause(node.clock.now());
     if (status === relayStatus.unavailable || status === relayStatus.declined) return undefined;
@@ -136,7 +152,9 @@ export class Router {
 
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
   async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<Answer | undefined> {
-    const closing = node.replica().change(slot.register, closeSlot(slot), deadline);
+    // A definite outcome is worth more than a punctual one.
+    const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseMsOf(node));
+    const closing = node.replica().change(slot.register, closeSlot(slot), closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
     const fate = await closing.then(({ output }) => output).catch(() => "unknown" as const);
     if (fate === "unknown") throw outcomeUnknown();

@@ -1,7 +1,8 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
+import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
 import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
+import { phaseMsOf } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { visibleContent } from "../transitions/tag.ts";
 import { type Operation, type Plan, type Refusal, type TxnContext, planOf, registersOf } from "./plan.ts";
@@ -49,18 +50,29 @@ export async function runPlan(
   const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
   // A group evaluates its members one by one, so the code of a machine would delay unrelated transactions.
   const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
-  const coordinator =
+  let coordinator =
     txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
+  const runHere = async (local: Plan): Promise<Answer> => {
+    const startedAtMs = node.clock.now();
+    const answer = await runLocally(node, local, recorder, deadline);
+    if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
+    return answer;
+  };
   // Attaching a key to a lease needs the caller's permissions, which do not travel.
-  if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
-    const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
-    const answer = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
-    if (answer !== undefined) return answer;
+  if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined)) return await runHere(plan);
+  if (coordinator === undefined) {
+    // Nodes that kept competing for the keys would preempt each other's ballots.
+    const shouldYield = () => (coordinator = node.router.coordinatorIfContended(node, registers)) !== undefined;
+    try {
+      return await runHere({ ...plan, shouldYield });
+    } catch (error) {
+      const hasYielded = error instanceof OperationError && error.outcome === "not-applied";
+      if (coordinator === undefined || !hasYielded) throw error;
+    }
   }
-  const startedAtMs = node.clock.now();
-  const answer = await runLocally(node, plan, recorder, deadline);
-  if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
-  return answer;
+  const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
+  const answer = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
+  return answer ?? (await runHere(plan));
 }
 
 /** Runs a validated transaction on this node, after the older retries that it would invalidate. */
@@ -80,7 +92,7 @@ export async function runLocally(
   // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: Answer | Refusal) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
-  return answerOf(await node.reservations.run(footprint, retry, deadline, start, hasConflicted));
+  return answerOf(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
 }
 
 function operationsOf({ success, failure }: Plan): readonly Operation[] {
@@ -144,8 +156,9 @@ async function attempt(
       const resolution = await resolve(plan, contents, dueBy);
       return isReading ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
     };
-    if (recorder === undefined) return await replica.transact(registers, transform, deadline);
-    return await replica.transact([...registers, ...recorder.registers], recorder.around(transform), deadline);
+    const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
+    const recorded = recorder?.around(transform) ?? transform;
+    return await replica.transact(keys, recorded, deadline, undefined, undefined, plan.shouldYield);
   } finally {
     if (isLarge) node.answering.give(bytes);
   }
