@@ -35,12 +35,12 @@ groups:
           summary: Member {{ $labels.peer }} is unreachable from all other members.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratemembersdown
       - alert: QuorateNoFaultToleranceLeft
-        expr: (sum without (peer) (quorate_network_peer_up) + 1) == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1
+        expr: ((sum without (peer) (quorate_network_peer_up) + 1) == floor(quorate_cluster_members / 2) + 1 or (quorate_cluster_failures_tolerated == 0 and (sum without (peer) (quorate_network_peer_up) + 1) > quorate_cluster_members / 2)) and quorate_cluster_members > 2 unless quorate_cluster_joint == 1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable."
+          summary: "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
       - alert: QuorateVoterSuspended
         expr: max without (instance, pod) (quorate_cluster_suspended_voters) > 0

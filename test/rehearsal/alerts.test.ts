@@ -236,6 +236,11 @@ const cases: readonly Case[] = [
     ],
     ["QuorateNoQuorum", "QuorateMembersDown", "QuorateNoFaultToleranceLeft", "QuorateVoterSuspended"],
   ],
+  [
+    "a reachable member that cannot write",
+    troubled({ quorate_cluster_failures_tolerated: constant(0) }),
+    ["QuorateNoFaultToleranceLeft"],
+  ],
   ["a flapping voter", withWitness({ quorate_cluster_failovers_total: growing(1) }), ["QuorateFrequentFailovers"]],
   ["a standby", [...troubled({}), ...standby()], []],
   ["a standby that reaches no voter", [...troubled({}), ...standby({ quorate_node_ready: down })], ["QuorateNoQuorum"]],

@@ -65,9 +65,10 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateNoFaultToleranceLeft",
     severity: "critical",
-    expr: `${heard} == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
+    expr: `(${heard} == floor(quorate_cluster_members / 2) + 1 or (quorate_cluster_failures_tolerated == 0 and ${heard} > quorate_cluster_members / 2)) and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
     for: "5m",
-    summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable.",
+    summary:
+      "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable.",
   },
   {
     name: "QuorateVoterSuspended",

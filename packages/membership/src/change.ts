@@ -108,6 +108,10 @@ export interface ProbeAnswer {
   readonly level?: number;
   /** Present if the node was started as a witness. It must not join as a voter. */
   readonly role?: "witness";
+  /** Present if the node's disk is too full to accept new data. */
+  readonly isFull?: true;
+  /** The id of the process that answered, if the host knows it. */
+  readonly process?: string;
 }
 
 /** One page of a store's keys. */
@@ -256,7 +260,7 @@ export type ChangeEvent =
   | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeAnswer }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
   /** A store answered a heartbeat. `phase` is that heartbeat's phase, and defaults to the latest one. */
-  | { readonly kind: "reached"; readonly store: StoreId; readonly phase?: Phase }
+  | { readonly kind: "reached"; readonly store: StoreId; readonly phase?: Phase; readonly isFull?: boolean }
   /**
    * The chosen value of the configuration register, whichever coordinator proposed it. The host also sends this when it
    * adopts a configuration during the change.

@@ -182,7 +182,8 @@ function createVoting(
   onFatal: (error: Error) => void,
   driving: () => DrivingParts,
 ): VotingParts & { readonly outbox: Outbox } {
-  const { clock, limits, observe, node, store } = options;
+  const { clock, limits, observe, store } = options;
+  const declared = { node: options.node, role: options.role, neverJoins: options.neverJoins };
   const self = state.identity.store;
   // A fresh id at every start: no ballot of an earlier process can be drawn again (R1).
   const ballots = new Ballots(startHistory.process, head.counter, observe);
@@ -190,8 +191,7 @@ function createVoting(
   const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
   const host: AcceptorHost = new AcceptorHost({
     ...limits,
-    node,
-    role: options.role,
+    ...declared,
     store,
     head,
     state,
@@ -297,6 +297,7 @@ function createDriving(
   const reconfigurations = new Reconfigurations({
     ...shared,
     look: () => watcher.look(),
+    isFull: (store) => (store === self ? host.isFull : peers.isFull(store)),
     exchange,
     proposer,
     limits: limits.change,

@@ -1,4 +1,12 @@
-import type { ChangeResult, Link, Member, ProbeAnswer, Progress, Role } from "@quorate/membership";
+import {
+  type ChangeResult,
+  type Link,
+  type Member,
+  type ProbeAnswer,
+  type Progress,
+  type Role,
+  membersOf,
+} from "@quorate/membership";
 import { type Bounded, boundChange, unbounded, valueLimitOf } from "./operations/bounded-change.ts";
 import { HeldBy } from "./operations/operation.ts";
 import {
@@ -107,8 +115,12 @@ class OpenReplica implements Replica {
 
   status(): ReplicaStatus {
     const { host, inForce, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
-    const { transactions, ballots, relay } = this.#core;
+    const { transactions, ballots, relay, peers } = this.#core;
     const { unreachable } = this.#core.failover;
+    const members = inForce.configuration && (host.isFull || peers.isAnyFull) ? membersOf(inForce.configuration) : [];
+    const full = members
+      .map(({ store }) => store)
+      .filter((store) => (store === self ? host.isFull : peers.isFull(store)));
     return {
       node: this.#options.node,
       store: self,
@@ -117,6 +129,7 @@ class OpenReplica implements Replica {
       stage: stageOf(host.state),
       role: inForce.role,
       ...(unreachable && { unreachable }),
+      ...(full.length > 0 && { full }),
       configuration: inForce.configuration,
       progress: progressKnown(this.#core),
       lastChange: reconfigurations.lastEnd,
@@ -249,7 +262,7 @@ class OpenReplica implements Replica {
 
   async probe(address: string, deadline: number): Promise<ProbeAnswer | undefined> {
     this.#checkRunning();
-    return await probeAddress(this.#core.exchange, this.#options.clock, address, deadline);
+    return await probeAddress(this.#core, this.#options.clock, address, deadline);
   }
 
   watch(query: WatchQuery): Watch {

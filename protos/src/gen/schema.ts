@@ -219,12 +219,20 @@ export const schema: Namespace = {
               }
             },
             "Member": {
+              "oneofs": {
+                "_neverPromote": { "oneof": [ "neverPromote" ] }
+              },
               "fields": {
                 "name": { "type": "string", "id": 1 },
                 "storeId": { "type": "string", "id": 2 },
                 "peerUrl": { "type": "string", "id": 3 },
                 "role": { "type": "string", "id": 4 },
-                "zone": { "type": "string", "id": 5 }
+                "zone": { "type": "string", "id": 5 },
+                "neverPromote": {
+                  "type": "bool",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "MemberListRequest": {
@@ -244,7 +252,10 @@ export const schema: Namespace = {
                   "type": "uint32",
                   "id": 6,
                   "options": { "proto3_optional": true }
-                }
+                },
+                "unreachable": { "rule": "repeated", "type": "string", "id": 7 },
+                "diskFull": { "rule": "repeated", "type": "string", "id": 8 },
+                "usesRoles": { "type": "bool", "id": 9 }
               }
             },
             "ChangeOptions": {

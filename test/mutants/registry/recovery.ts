@@ -2,6 +2,8 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
+const fullDisks = "packages/services/src/cluster/full-disks.long.test.ts";
+const expiry = "packages/services/src/directory/expiry.long.test.ts";
 
 /** Recovery from broken cluster states. */
 export const recovery: readonly Mutant[] = [
@@ -25,5 +27,106 @@ export const recovery: readonly Mutant[] = [
     breaks: "a process votes without reporting its batches, so an old copy of its disk serves",
     rewrites: [{ file: host, from: "      this.#hasVoted ||= isAllowed;\n", to: "" }],
     killer: scripted(wrongDisk, "once a clone of it"),
+  },
+  {
+    name: "copy-silence-counts-after-return",
+    rule: "W9",
+    breaks: "silence that was tolerated during the copy causes a failover right after the return",
+    rewrites: [
+      { file: "packages/membership/src/failover.ts", from: " || isCaughtUp(store) || isCaughtUp(self)", to: "" },
+    ],
+    killer: scripted("packages/membership/src/failover.test.ts", "a whole timeout after a return"),
+  },
+  {
+    name: "full-member-counts-as-spare",
+    rule: "R31",
+    breaks: "a member with a full disk counts toward the failures tolerated",
+    rewrites: [{ file: "packages/services/src/cluster/tolerance.ts", from: ", ...full]", to: "]" }],
+    killer: scripted(fullDisks, "counts as failed in every report"),
+  },
+  {
+    name: "full-member-ignored-by-change",
+    rule: "R31",
+    breaks: "a healthy voter is removed although a remaining one cannot write",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/probing.ts",
+        from: "return whoIsFull(stage, sets, { answered, isOver });",
+        to: "return undefined;",
+      },
+    ],
+    killer: scripted(fullDisks, "prevents the removal"),
+  },
+  {
+    name: "full-standby-promoted",
+    rule: "G4",
+    breaks: "autopilot chooses a standby whose disk is full",
+    rewrites: [
+      {
+        file: "packages/membership/src/autopilot/placement.ts",
+        from: '  if (view.full?.includes(candidate.store)) return { kind: "disk-full" };\n',
+        to: "",
+      },
+    ],
+    killer: scripted(fullDisks, "is passed over"),
+  },
+  {
+    name: "leaving-mark-outlives-process",
+    rule: "G7",
+    breaks: "a running voter is removed on the mark of its previous process",
+    rewrites: [
+      {
+        file: "packages/services/src/autopilot/content.ts",
+        from: "observer !== store || process === marker",
+        to: "true",
+      },
+    ],
+    killer: scripted("packages/services/src/autopilot/autopilot.long.test.ts", "the mark of its previous process"),
+  },
+  {
+    name: "directory-expires-by-own-clock",
+    rule: "R24",
+    breaks: "one voter's clock expires the invitation of a replaced voter",
+    rewrites: [
+      {
+        file: "packages/services/src/directory/directory.ts",
+        from: "const nowMs = replica().time?.();",
+        to: "const nowMs = clock.wall?.();",
+      },
+    ],
+    killer: scripted(expiry, "one clock is ahead"),
+  },
+  {
+    name: "directory-stamped-by-own-clock",
+    rule: "R24",
+    breaks: "one slow clock shortens the invitation of a replaced voter",
+    rewrites: [{ file: "packages/services/src/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" }],
+    killer: scripted(expiry, "one clock is behind"),
+  },
+  {
+    name: "copied-standby-registers",
+    rule: "G1",
+    breaks: "a copy of a running standby takes over its entry",
+    rewrites: [
+      {
+        file: "packages/services/src/directory/directory.ts",
+        from: "    await this.#rejectCopy(node, deadline);\n",
+        to: "",
+      },
+    ],
+    killer: scripted("packages/services/src/directory/reuse.long.test.ts", "rejects a copy"),
+  },
+  {
+    name: "upgrade-refused-while-suspended",
+    rule: "R26",
+    breaks: "an upgrade counts as a change of the members while a voter is suspended",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/coordinator.ts",
+        from: "    if (onlyUpgrades) {",
+        to: "    if (isInForce) {",
+      },
+    ],
+    killer: scripted("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),
   },
 ];

@@ -35,6 +35,8 @@ export interface OpenOptions {
   readonly role?: "voter" | "standby" | "witness" | undefined;
   /** The node's failure domain, such as a rack or an availability zone. Autopilot spreads the voters over zones. */
   readonly zone?: string | undefined;
+  /** With `role: "standby"`, keeps the node from becoming a member, by autopilot or by request. */
+  readonly neverPromote?: boolean | undefined;
   /** The state machines to host. They run in this process without a sandbox, so an endless loop blocks the process. */
   readonly machines?: readonly AnyMachine[] | undefined;
   /** The gRPC listen URL; port 0 picks a free port. Default: the node's URL in `peers`, or `http://127.0.0.1:4270`. */
@@ -52,6 +54,8 @@ export interface OpenOptions {
   readonly tls?: OpenTls | undefined;
   /** The default timeout of an operation, in milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
+  /** With a witness, how long a voter may be unresponsive before it is suspended: 100 to 60,000 ms. Default: 1,000. */
+  readonly failoverTimeoutMs?: number | undefined;
   /** The maximum size of a value in bytes, up to 2 MiB. Default: 1 MiB. */
   readonly valueBytesMax?: number | undefined;
   /** Receives the node's log entries. Without `log` and `logLevel`, the node logs nothing. */
@@ -79,6 +83,8 @@ const flagOf = {
   standby: "standby",
   role: "role",
   zone: "zone",
+  neverPromote: "never-promote",
+  failoverTimeoutMs: "failover-timeout",
   listen: "listen-url",
   advertise: "advertise-url",
   http: "listen-http-url",
@@ -114,7 +120,8 @@ export function readOpenOptions(options: OpenOptions): Opening {
   const given = new Map<FlagName, Given>();
   for (const [option, flag] of Object.entries(flagOf) as [keyof typeof flagOf, FlagName][]) {
     const value = options[option];
-    if (value !== undefined) given.set(flag, { value, origin: option });
+    const isDuration = option === "failoverTimeoutMs" && typeof value === "number";
+    if (value !== undefined) given.set(flag, { value: isDuration ? `${value}ms` : value, origin: option });
   }
   if (peers !== undefined) {
     given.set("initial-cluster", { value: listOf(peers), origin: "peers" });

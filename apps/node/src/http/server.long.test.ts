@@ -303,6 +303,9 @@ describe("the operator's pages", () => {
       joining: [],
       standbys: [],
       failuresTolerated: 0,
+      unreachable: [],
+      diskFull: [],
+      usesRoles: false,
     });
     expect(JSON.parse((await ask("GET", "/v1/status")).text)).toMatchObject({
       name: "n1",

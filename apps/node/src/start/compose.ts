@@ -111,9 +111,11 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     await Promise.all([transport.close(), peerSecurity.close()]);
   };
   const stoppable = { ...node, host, log, replica: () => replica, transport: { close }, grpc, http, limiter };
-  const exits = new Exits({ ...stoppable, depart: (isLeaving) => depart(node, { grpc, host }, isLeaving) });
+  const departing = { grpc, host, dataDirectory: options.dataDirectory };
+  const exits = new Exits({ ...stoppable, depart: (isLeaving) => depart(node, departing, isLeaving) });
   const attach = (opened: Replica): void => {
     replica = opened;
+    peers.opened();
     node.start(opened);
     startAuth(node, options.dataDirectory);
     peerSecurity.refresh();

@@ -56,6 +56,9 @@ async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void
   if (options.zone !== undefined && configuration !== undefined && levelOf(configuration) < rolesLevel) {
     log.warn(`the zone of this node takes effect at format level ${rolesLevel}; run \`quorate upgrade\``);
   }
+  if (options.neverPromote === true) {
+    log.warn(`${options.name} is already a member; --never-promote takes effect after \`quorate member remove\``);
+  }
   services.role.refresh();
   ready();
   const removed = new AbortController();

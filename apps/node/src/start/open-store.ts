@@ -136,7 +136,8 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     if (event.kind !== "fatal" || !isDamage(event.error)) return exits.observe(event);
     const reason = reasonOf(event.error);
     log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
-    noteDamage(dataDirectory, causeOf(event.error)).then(
+    const noted = blankIdentity(opening).then((blank) => noteDamage(dataDirectory, causeOf(event.error), blank));
+    noted.then(
       () => exits.startAgain(store, event.error),
       (why: unknown) => {
         log.error(`cannot replace the damaged store: ${messageOf(why)}`);
@@ -155,6 +156,8 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     node: name,
     address: initialAddress(options),
     role: options.role === "witness" ? options.role : undefined,
+    // A member whose store is being replaced must be able to join again.
+    neverJoins: options.neverPromote === true && options.bootstrapMode.kind !== "replacement",
     store,
     transport,
     clock,
@@ -181,6 +184,12 @@ function refuse(damage: unknown, why: unknown): never {
   if (!(damage instanceof StoreError) || !(why instanceof Irreplaceable)) throw why;
   const message = `${damage.message.replace(/\nNext: .*$/s, "")}\nNext: ${why.message}.`;
   throw new StartRefusal(ExitCode.error, damage.code, message, { cause: damage });
+}
+
+/** The identity of a store that has never held data, if it is one. */
+async function blankIdentity(opening: Promise<Replica>): Promise<{ node: string; store: string } | undefined> {
+  const status = (await opening.catch(() => undefined))?.status();
+  return status?.stage.kind === "blank" ? status : undefined;
 }
 
 function isFull(error: unknown): boolean {

@@ -6,6 +6,9 @@ import type { Logger } from "../base/log.ts";
 /** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
 const debounceMs = 1_000;
 
+/** How the handshake of an outgoing stream ended. */
+type Handshake = "rejected" | { readonly cluster?: string | undefined };
+
 /** Tracks the peer streams for the log and the metrics. */
 export class PeerWatch {
   readonly #status: () => ReplicaStatus | undefined;
@@ -14,6 +17,10 @@ export class PeerWatch {
   readonly #up = new Set<string>();
   /** Addresses of members that were logged as unreachable. */
   readonly #lost = new Set<string>();
+  /** Addresses of members for which the advice after a restore was logged. */
+  readonly #foreign = new Set<string>();
+  /** The replica opens its first streams before its status is available, and a rejection is reported only once. */
+  readonly #early = new Map<string, Handshake>();
   readonly #looks = new Map<string, ReturnType<typeof setTimeout>>();
 
   constructor(status: () => ReplicaStatus | undefined, log: Logger) {
@@ -26,12 +33,14 @@ export class PeerWatch {
     switch (kind) {
       case "peer-up":
         this.#log.debug(facts, "peer connected");
+        if (event.direction === "outgoing") this.#checkHandshake(event.address, event.hello);
         break;
       case "peer-down":
         this.#log.debug(facts, "peer disconnected");
         break;
       case "refused":
         this.#log.warn(facts, "a peer connection was rejected");
+        if (event.direction === "outgoing") this.#checkHandshake(event.address, "rejected");
         return;
       case "malformed":
         this.#log.warn(facts, "dropped a malformed frame from a peer");
@@ -52,6 +61,31 @@ export class PeerWatch {
   /** Whether the stream to each other member is up, by address. */
   among(status: ReplicaStatus | undefined): readonly (readonly [address: string, up: boolean])[] {
     return othersIn(status).map(({ address }) => [address, this.#up.has(address)]);
+  }
+
+  /** Checks the handshakes that preceded the opening of the store. */
+  opened(): void {
+    for (const [address, outcome] of this.#early) this.#checkHandshake(address, outcome);
+    this.#early.clear();
+  }
+
+  /** A restore creates a new cluster, often at the same addresses, which the old members cannot enter (R25). */
+  #checkHandshake(address: string, outcome: Handshake): void {
+    const status = this.#status();
+    if (status === undefined) return void this.#early.set(address, outcome);
+    const member = othersIn(status).find((other) => other.address === address);
+    const isForeign = outcome === "rejected" || (Boolean(outcome.cluster) && outcome.cluster !== status.cluster);
+    if (member === undefined || !isForeign) return void this.#foreign.delete(address);
+    if (this.#foreign.has(address)) return;
+    this.#foreign.add(address);
+    const problem =
+      outcome === "rejected" ? "rejects this node" : `belongs to cluster ${outcome.cluster}, not ${status.cluster}`;
+    const role = status.role === "witness" ? " --role witness" : "";
+    this.#log.warn(
+      { address },
+      `the node at the address of member ${member.node} ${problem}. If the cluster was restored from a backup, this node ` +
+        `still belongs to the old one: restart it with an empty --data-dir and --join ${address}${role}`,
+    );
   }
 
   #logChange(address: string, reason: string | undefined): void {

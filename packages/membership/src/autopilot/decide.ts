@@ -98,6 +98,8 @@ function whyUnhealthy(view: AutopilotView, members: readonly Member[]): Autopilo
   if (members.some(({ role }, index) => role === "witness" && states[index] === "unreachable")) {
     return { state: "blocked", reason: "witness-unreachable" };
   }
+  // Replacing the member would copy the same data to a disk that may be no larger, so an operator decides.
+  if (members.some(({ store }) => view.full?.includes(store))) return { state: "blocked", reason: "disk-full" };
   if (states.every((state) => state === "unknown")) return { state: "waiting", reason: "observing" };
   const isConnected = members.every((from) =>
     members.every((to) => hasReached(view.observations, from.store, to.store)),

@@ -9,6 +9,8 @@ export interface SurveyReport {
   readonly process: string;
   /** Whether each probed store answered within the survey's timeout. */
   readonly reached: ReadonlyMap<StoreId, boolean>;
+  /** The probed stores, including the observer's own, whose disks are full. */
+  readonly full?: readonly StoreId[];
 }
 
 /** For how long, without interruption, an observer has reached or missed a store. */

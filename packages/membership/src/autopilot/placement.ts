@@ -9,7 +9,7 @@ export type Obstacle =
   | { readonly kind: "missing-machines"; readonly machines: readonly string[] }
   /** A member has the standby's name or address. The standby can only replace that member. */
   | { readonly kind: "conflict"; readonly member: Member }
-  | { readonly kind: "unreachable" | "unobserved" }
+  | { readonly kind: "unreachable" | "unobserved" | "never-promote" | "disk-full" }
   | { readonly kind: "backoff"; readonly waitMs: number };
 
 /** Returns why a standby cannot join the members that remain; undefined if it can. */
@@ -18,6 +18,7 @@ export function obstacleTo(
   candidate: Candidate,
   remaining: readonly Member[],
 ): Obstacle | undefined {
+  if (candidate.neverPromote === true) return { kind: "never-promote" };
   const machines = view.machines.filter((name) => !candidate.machines.includes(name));
   if (machines.length > 0) return { kind: "missing-machines", machines };
   const member =
@@ -26,6 +27,7 @@ export function obstacleTo(
   if (member !== undefined) return { kind: "conflict", member };
   const { state } = nodeHealthOf(view, candidate.store);
   if (state !== "reachable") return { kind: state === "unknown" ? "unobserved" : state };
+  if (view.full?.includes(candidate.store)) return { kind: "disk-full" };
   // A remaining voter coordinates the change. With a witness, a majority need not include one.
   const coordinators = remaining.filter(({ role }) => role === undefined);
   const isMissed = ({ store }: Member): boolean => !hasReached(view.observations, store, candidate.store);

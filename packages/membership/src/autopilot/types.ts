@@ -18,6 +18,8 @@ export interface Candidate extends Pick<Member, "node" | "store" | "address"> {
   readonly zone?: string | undefined;
   /** The names of the state machines that it runs. */
   readonly machines: readonly string[];
+  /** Whether it was started with the option that forbids its promotion. */
+  readonly neverPromote?: boolean | undefined;
 }
 
 /** One membership change. It adds at most one voter and removes at most one (G5). */
@@ -46,6 +48,8 @@ export interface AutopilotView {
   readonly machines: readonly string[];
   /** The members that are leaving for good. */
   readonly leaving: readonly StoreId[];
+  /** The members and standbys whose disks were full in the latest survey. */
+  readonly full?: readonly StoreId[];
   /** The observations of the members that reported in the latest survey. */
   readonly observations: readonly Observation[];
   /** The recent attempts, oldest first, each with the time since it got its outcome. */
@@ -67,6 +71,8 @@ export type AutopilotReason =
   /** A voter is unreachable, but not yet for `replaceAfterMs`. */
   | "voter-unreachable"
   | "witness-unreachable"
+  /** A member's disk is full. */
+  | "disk-full"
   /** Some members cannot reach each other, or a suspended voter has yet to return. */
   | "degraded"
   | "rate-limited"

@@ -1,7 +1,7 @@
-import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
+import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
 import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
 import { type ChangeStage, type ChangeState, type Probing, finished, progressOf } from "./change-state.ts";
-import { missedIn, newcomersIn } from "../commit-rule.ts";
+import { type RollCall, type Sets, missedIn, newcomersIn } from "../commit-rule.ts";
 import { type Member, enterJoint, membersProblem, storesIn } from "../configuration.ts";
 import { lastSpare } from "./failure-detector.ts";
 import { judgeProbe, keepsAll } from "../plan.ts";
@@ -27,7 +27,7 @@ export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEve
         : stage;
     case "reached":
       return storesIn(stage.current.configuration.members).includes(event.store)
-        ? { ...stage, reached: new Set(stage.reached).add(event.store) }
+        ? { ...withDisk(stage, event), reached: new Set(stage.reached).add(event.store) }
         : stage;
     default:
       return stage;
@@ -40,6 +40,8 @@ export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage 
   const missing = whoIsMissing(stage) ?? (state.allowDegraded ? undefined : whoIsMissed(stage, isOver));
   if (missing !== undefined) return isOver ? refuse(state, missing) : stage;
   const members = targetMembers(stage);
+  const lack = lackOfSpace(stage, members);
+  if (lack !== undefined) return refuse(state, lack);
   const problem = membersProblem(members);
   if (problem !== undefined)
     return refuse(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
@@ -70,7 +72,20 @@ function probed(
   const { cluster, version } = stage;
   const verdict = judgeProbe(entry, answer, { current: stage.current.configuration, cluster, version });
   if (verdict.kind === "refused") return refuse(state, verdict.refusal);
-  return { ...stage, joining: new Map(stage.joining).set(address, verdict.member) };
+  return { ...withDisk(stage, answer), joining: new Map(stage.joining).set(address, verdict.member) };
+}
+
+function withDisk(stage: Probing, { store, isFull }: { readonly store: StoreId; readonly isFull?: boolean }): Probing {
+  return isFull === true ? { ...stage, full: new Set(stage.full).add(store) } : stage;
+}
+
+/** Returns the refusal if an added or returning member cannot write. Writes would need it until the change aborts. */
+function lackOfSpace(stage: Probing, members: readonly Member[]): Refusal | undefined {
+  const newcomers = newcomersIn({ old: stage.current.configuration.members, new: members });
+  const full = newcomers.filter(({ store }) => stage.full?.has(store));
+  if (full.length === 0) return undefined;
+  const detail = `the disk of ${named(stage, full)} is full; free space there, or leave it out of the new members`;
+  return { reason: "UNSAFE_RECONFIG", detail };
 }
 
 /** Returns the refusal if a required response is missing, or undefined if the change may start. */
@@ -114,8 +129,23 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };
   const answered = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
   const missed = missedIn(sets, { answered, isOver });
-  if (missed.length === 0) return undefined;
+  if (missed.length === 0) return whoIsFull(stage, sets, { answered, isOver });
   const detail = `${lastSpare}: no answer from ${named(stage, missed)}; remove or replace the unreachable members first`;
+  return { reason: "UNSAFE_RECONFIG", detail };
+}
+
+/**
+ * The same for members with full disks. They still vote on the change, so a cluster whose disks are all full can replace
+ * its members one at a time.
+ */
+function whoIsFull(stage: Probing, sets: Sets, { answered, isOver }: RollCall): Refusal | undefined {
+  const isFull = ({ store }: Member): boolean => stage.full?.has(store) === true;
+  const canWrite = (member: Member): boolean => !isFull(member) && (answered.has(member.store) || !isOver);
+  const full = sets.new.filter(isFull);
+  const writers = sets.new.filter(canWrite).length;
+  if (full.length === 0 || writers > majority(sets.new.length) || writers >= sets.old.filter(canWrite).length)
+    return undefined;
+  const detail = `${lastSpare}: the disk of ${named(stage, full)} is full; free space there, or replace it first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 

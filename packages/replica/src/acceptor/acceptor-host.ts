@@ -26,6 +26,7 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly node: string;
   /** The role with which the node was started. */
   readonly role?: "witness" | undefined;
+  readonly neverJoins?: boolean | undefined;
   readonly store: AcceptorStore;
   readonly head: StoreHead;
   readonly state: DurableState;
@@ -366,7 +367,7 @@ export class AcceptorHost {
       case "adopt":
         return this.#adopt(transaction, header.cluster, body.links);
       case "probe":
-        return this.#fence.probed(this.#options.node);
+        return this.#fence.probed(this.#options.node, this.#options.neverJoins);
       case "announce":
         this.#options.onAnnounce(body, from);
         return { kind: "announced" };

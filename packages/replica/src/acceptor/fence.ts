@@ -62,10 +62,14 @@ export class Fence {
     return this.#fenced(state, header) ?? this.#barredByRole(state, body);
   }
 
-  /** Returns this store's reply to a probe (R10). */
-  probed(node: string): AnswerBody {
+  /**
+   * Returns this store's reply to a probe (R10). A blank store that must not join reports that it is retired, because the
+   * coordinators of every release reject that stage (G4).
+   */
+  probed(node: string, neverJoins = false): AnswerBody {
     const state = this.#state();
-    const stage = stageOf(state).kind;
+    const actual = stageOf(state).kind;
+    const stage = actual === "blank" && neverJoins ? "retired" : actual;
     return {
       kind: "probed",
       answer: {

@@ -108,6 +108,8 @@ export interface ReplicaOptions {
   readonly firstLevel?: number;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
   readonly role?: "witness" | undefined;
+  /** Declares that this node must not become a member: a membership change that adds it is rejected. */
+  readonly neverJoins?: boolean | undefined;
   /**
    * Awaited after the store is opened and locked, and before any peer is contacted. If it rejects, so does {@link
    * openReplica}.
@@ -165,6 +167,8 @@ export interface ReplicaStatus {
   readonly role?: Role | undefined;
   /** The members that have not answered this node's heartbeats for the failover timeout. Present only with a witness. */
   readonly unreachable?: readonly StoreId[] | undefined;
+  /** The members, including this one, that last reported a disk too full for new data. Absent if there are none. */
+  readonly full?: readonly StoreId[] | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
   /** The progress of the membership change that this node is coordinating or last heard of, while one is running. */

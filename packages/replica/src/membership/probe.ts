@@ -1,13 +1,14 @@
 import type { ProbeAnswer } from "@quorate/membership";
 import type { Clock } from "../api/ports.ts";
 import type { Exchange } from "../rounds/exchange.ts";
+import type { Peers } from "../rounds/peers.ts";
 
 /** A probe names no cluster, so that a blank store or a store of another cluster answers it too. */
 const anyCluster = { cluster: "", epoch: 0, configuration: "" };
 
 /** Sends one probe. Resolves with the answer, or with undefined at the deadline. */
 export function probeAddress(
-  exchange: Pick<Exchange, "askAddress">,
+  { exchange, peers }: { exchange: Pick<Exchange, "askAddress">; peers: Pick<Peers, "isFull" | "processOf"> },
   clock: Clock,
   address: string,
   deadline: number,
@@ -19,7 +20,10 @@ export function probeAddress(
       resolve(answer);
     };
     const forget = exchange.askAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
-      if (body.kind === "probed") end(body.answer);
+      if (body.kind !== "probed") return;
+      // Both come from the header of the frame that carried this answer.
+      const [process, isFull] = [peers.processOf(body.answer.store), peers.isFull(body.answer.store)];
+      end({ ...body.answer, ...(process && { process }), ...(isFull && { isFull }) });
     });
     const cancel = clock.after(Math.max(0, deadline - clock.now()), () => end());
   });

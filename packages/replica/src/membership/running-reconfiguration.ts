@@ -35,6 +35,8 @@ export interface ReconfigurationsOptions {
   readonly exchange: Pick<Exchange, "ask" | "askAddress">;
   readonly register: Pick<ConfigurationRegister, "consult" | "decide">;
   readonly proposer: IdentityRounds;
+  /** Whether a store, which may be this one, last reported a full disk. */
+  readonly isFull?: (store: StoreId) => boolean;
   readonly clock: Clock;
   readonly limits: ChangeLimits;
   readonly newId: () => ConfigurationId;
@@ -151,7 +153,7 @@ export class RunningReconfiguration {
       case "announce":
         return this.#ask(effect.member, { kind: "announce", progress: effect.progress }, (body) =>
           body.kind === "announced"
-            ? { kind: "reached", store: effect.member.store, phase: effect.progress.phase }
+            ? { kind: "reached", ...this.#withDisk({ store: effect.member.store }), phase: effect.progress.phase }
             : undefined,
         );
       case "consult":
@@ -198,12 +200,16 @@ export class RunningReconfiguration {
     }
   }
 
+  #withDisk<Answer extends { readonly store: StoreId }>(answer: Answer): Answer {
+    return this.#options.isFull?.(answer.store) === true ? { ...answer, isFull: true } : answer;
+  }
+
   #probe(address: string): void {
     const { exchange } = this.#options;
     // The probe omits the cluster ID, so that a store of another cluster reports its own instead of refusing.
     const context = { cluster: "", epoch: 0, configuration: "" };
     const forget = exchange.askAddress(address, context, { kind: "probe" }, (_, body) => {
-      if (body.kind === "probed") this.tell({ kind: "probed", address, answer: body.answer });
+      if (body.kind === "probed") this.tell({ kind: "probed", address, answer: this.#withDisk(body.answer) });
       if (body.kind === "refused" && "detail" in body) {
         this.tell({ kind: "unreachable", address, detail: body.detail });
       }

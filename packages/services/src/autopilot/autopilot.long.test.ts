@@ -154,6 +154,9 @@ describe("a leaving voter", () => {
     };
     expect(await Promise.all(["n1", "n2", "n3"].map(leave))).toEqual([true, true, true]);
     await cluster.until(() => members("s1") === "s1 s2 s3");
+    await cluster.node("s1").directory.refresh();
+    const invited = cluster.node("s1").directory.entries.filter(({ kind }) => kind === "absent");
+    expect(invited.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
   });
 
   it("waits through a loss of quorum while a standby could still take over", async () => {
@@ -164,6 +167,25 @@ describe("a leaving voter", () => {
     await cluster.sleep(15_000);
     cluster.network.filter(undefined);
     expect(await left).toBe(true);
+  });
+
+  it("is not removed on the mark of its previous process after all nodes restart", async () => {
+    const { cluster, register, members, status } = await setUp([]);
+    expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
+    await cluster.until(async () => (await status()).nodes.some(({ note }) => note === "leaving"));
+    await cluster.start("s1");
+    await cluster.node("n1").autopilot.configure({ kind: "pause" }, Infinity);
+    await register("s1");
+    for (const name of ["n1", "n2", "n3"]) await cluster.stop(name);
+    for (const name of ["n1", "n2", "n3"]) await cluster.start(name);
+    // The other voters decide before n3 does, as they always do if n3 is suspended.
+    cluster.node("n3").autopilot.stop();
+    await cluster.node("n1").autopilot.configure({ kind: "resume" }, Infinity);
+    await cluster.sleep(replaceAfterMs);
+    expect([members(), (await status()).history]).toEqual(["n1 n2 n3", []]);
+    // With the mark cleared, a short outage is not mistaken for a departure.
+    await cluster.stop("n3");
+    await cluster.until(async () => (await status()).reason === "voter-unreachable");
   });
 
   it("gives up promptly without a standby, and stays a voter after a restart", async () => {

@@ -30,11 +30,13 @@ import {
   type AutopilotState,
   type StoredAttempt,
   autopilotRegister,
+  confirmedLeaving,
   decodeState,
   reconciled,
   withAttempt,
   withLeaving,
   withOutcome,
+  withoutRestarted,
 } from "./content.ts";
 import { type SettingsChange, changeSettings, isSameState, updateState } from "./settings.ts";
 import { type AutopilotStatus, describeAction, offStatus, statusOf } from "./status.ts";
@@ -70,6 +72,8 @@ export class Autopilot {
   #observations: readonly Observation[] = [];
   /** The end of the latest survey. Observations from earlier ones are not evidence. */
   #surveyedAtMs = Number.NaN;
+  /** The stores whose disks were full in the latest survey. */
+  #full: readonly StoreId[] = [];
   #rejectedAtMs = new Map<StoreId, number>();
   /** When this process first saw each attempt with its current outcome. */
   #seenAtMs = new Map<string, number>();
@@ -123,7 +127,7 @@ export class Autopilot {
    * not a member. Resolves with false if autopilot is off or paused, if no standby can take over, or at the deadline.
    */
   async leave(deadline: number): Promise<boolean> {
-    const { clock, replica, directory } = this.#node;
+    const { clock, replica } = this.#node;
     const leaving = (this.#leaving ??= { giveUpAtMs: clock.now() + hopelessMs });
     this.#wake();
     for (;;) {
@@ -133,7 +137,7 @@ export class Autopilot {
       // Reads can time out while a change copies data. Stopping then could cost the cluster its quorum.
       const isChanging = configuration.kind === "joint" || this.#isChanging;
       const hasHope = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
-      if (isChanging || (hasHope && directory.standbys().length > 0)) leaving.giveUpAtMs = clock.now() + hopelessMs;
+      if (isChanging || (hasHope && this.#hasPromotable())) leaving.giveUpAtMs = clock.now() + hopelessMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
       await new Promise<void>((resolve) => void clock.after(leavingMs / 4, resolve));
     }
@@ -170,7 +174,7 @@ export class Autopilot {
 
   async #step(): Promise<void> {
     const { clock, replica, directory, requestTimeoutMs } = this.#node;
-    const { stage, store, configuration: known } = replica().status();
+    const { stage, store, process = "", configuration: known } = replica().status();
     if (stage.kind !== "member" || known === undefined || roleIn(known, store) !== "voter") return this.#forget();
     // The directory is read only on a node that knows it is a voter.
     this.#node.role.refresh();
@@ -186,7 +190,8 @@ export class Autopilot {
     // Sampled after the read, so it is at least as recent as the state.
     const { configuration = known } = replica().status();
     const current = reconciled(before, configuration, (attempt) => this.#ageOf(attempt));
-    const state = withLeaving(current, store, this.#leaving !== undefined);
+    const unmarked = withoutRestarted(current, { observations: this.#latestObservations() });
+    const state = withLeaving(unmarked, store, this.#leaving && process);
     const view = this.#viewOf(state, configuration);
     const decision = decideAutopilot(view);
     this.#publish(statusOf(state, view, decision), view);
@@ -203,6 +208,7 @@ export class Autopilot {
     this.#state = undefined;
     this.#latest = undefined;
     this.#observations = [];
+    this.#full = [];
     this.#settled = { stores: "", sinceMs: 0 };
   }
 
@@ -215,16 +221,27 @@ export class Autopilot {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
     const reports = await runSurvey(this.#node, shortlist(this.#candidates(), this.#rejectedAtMs), timeoutMs);
     this.#surveyedAtMs = this.#node.clock.now();
+    this.#full = reports.flatMap(({ full = [] }) => full);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });
   }
 
   #candidates(): readonly Candidate[] {
-    return this.#node.directory.standbys().map(({ name, url, store, zone, machines = [] }) => {
-      return { node: name as NodeId, address: url, store: store as StoreId, zone, machines };
+    return this.#node.directory.standbys().map(({ name, url, store, zone, machines = [], neverPromote }) => {
+      return { node: name as NodeId, address: url, store: store as StoreId, zone, machines, neverPromote };
     });
   }
 
-  #viewOf({ settings, leaving, attempts }: AutopilotState, configuration: Configuration): AutopilotView {
+  #hasPromotable(): boolean {
+    return this.#node.directory.standbys().some(({ neverPromote }) => neverPromote !== true);
+  }
+
+  #latestObservations(): readonly Observation[] {
+    return this.#observations.filter(({ atMs }) => atMs === this.#surveyedAtMs);
+  }
+
+  #viewOf(state: AutopilotState, configuration: Configuration): AutopilotView {
+    const { settings, attempts } = state;
+    const observations = this.#latestObservations();
     const { clock, directory, machines } = this.#node;
     const stores = decidersOf(configuration)
       .map(({ store }) => store)
@@ -238,11 +255,12 @@ export class Autopilot {
     return {
       settings,
       configuration,
-      leaving,
+      leaving: confirmedLeaving(state, { configuration, observations }),
+      full: this.#full,
       zones: new Map(zones),
       candidates: this.#candidates(),
       machines: [...machines.keys()],
-      observations: this.#observations.filter(({ atMs }) => atMs === this.#surveyedAtMs),
+      observations,
       attempts: attempts.map((attempt) => ({ ...attempt, ageMs: this.#ageOf(attempt) })),
       settledMs: clock.now() - this.#settled.sinceMs,
     };
@@ -286,7 +304,7 @@ export class Autopilot {
     });
     this.#rejectedAtMs = new Map(rejected);
     if (this.#leaving === undefined) return;
-    if (state === "paused" || (state === "blocked" && view.candidates.length === 0)) this.#leaving.giveUpAtMs = 0;
+    if (state === "paused" || (state === "blocked" && !this.#hasPromotable())) this.#leaving.giveUpAtMs = 0;
     else if (state !== "blocked") this.#leaving.giveUpAtMs = clock.now() + hopelessMs;
   }
 
@@ -312,8 +330,7 @@ export class Autopilot {
     log.info(fields, `autopilot: starting to ${description}`);
     try {
       const removed = action.remove && memberWith(configuration, action.remove.store);
-      if (removed !== undefined && action.cause !== "leaving")
-        await directory.invite(removed, clock.now() + requestTimeoutMs);
+      if (removed !== undefined) await directory.invite(removed, clock.now() + requestTimeoutMs);
       await replica().reconfigure(autopilotRequestOf(action, configuration), () => {}, Number.POSITIVE_INFINITY);
       result = { outcome: "done" };
       log.info(fields, `autopilot: completed the change to ${description}`);

@@ -2,9 +2,11 @@ import {
   type AutopilotAction,
   type AutopilotAttempt,
   type AutopilotSettings,
+  type AutopilotView,
   type Configuration,
   attemptOutcomeOf,
   memberWith,
+  nodeHealthOf,
   voterCountOf,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
@@ -32,6 +34,8 @@ export interface AutopilotState {
   readonly settings: AutopilotSettings;
   /** The members that are leaving for good. */
   readonly leaving: readonly StoreId[];
+  /** The process that set each mark in `leaving`. Release 0.3.0 neither sets nor reads it. */
+  readonly leavingProcesses?: Readonly<Record<StoreId, string>> | undefined;
   /** Oldest first. */
   readonly attempts: readonly StoredAttempt[];
 }
@@ -60,17 +64,48 @@ export function reconciled(
     return { ...attempt, outcome, error: outcome === "failed" ? "the change was aborted or never started" : undefined };
   });
   return {
-    ...state,
+    ...keepingMarks(state, (store) => memberWith(configuration, store) !== undefined),
     settings: { ...settings, mayShrink: settings.mayShrink && !hasShrunk },
-    leaving: state.leaving.filter((store) => memberWith(configuration, store) !== undefined),
     attempts,
   };
 }
 
-/** Records whether a member is leaving. A restarted process withdraws the request of its predecessor. */
-export function withLeaving(state: AutopilotState, store: StoreId, isLeaving: boolean): AutopilotState {
-  if (state.leaving.includes(store) === isLeaving) return state;
-  return { ...state, leaving: isLeaving ? [...state.leaving, store] : state.leaving.filter((each) => each !== store) };
+/** Marks a member as leaving on behalf of `process`, or clears its mark if that is undefined. */
+export function withLeaving(state: AutopilotState, store: StoreId, process: string | undefined): AutopilotState {
+  if (process === undefined) return keepingMarks(state, (each) => each !== store);
+  const leaving = state.leaving.includes(store) ? state.leaving : [...state.leaving, store];
+  return { ...state, leaving, leavingProcesses: { ...state.leavingProcesses, [store]: process } };
+}
+
+type Surveyed = Pick<AutopilotView, "configuration" | "observations">;
+
+/** Clears the marks of members that have restarted since they set them. A suspended voter cannot do so itself (G7). */
+export function withoutRestarted(
+  state: AutopilotState,
+  { observations }: Pick<Surveyed, "observations">,
+): AutopilotState {
+  return keepingMarks(state, (store) => {
+    const marker = state.leavingProcesses?.[store];
+    return (
+      marker === undefined || observations.every(({ observer, process }) => observer !== store || process === marker)
+    );
+  });
+}
+
+/** The marks that count: the process that set the mark reported in the latest survey, or a majority missed it (G7). */
+export function confirmedLeaving(state: AutopilotState, view: Surveyed): readonly StoreId[] {
+  const hasReported = (store: StoreId): boolean => view.observations.some(({ observer }) => observer === store);
+  return withoutRestarted(state, view).leaving.filter(
+    (store) => hasReported(store) || nodeHealthOf(view, store).state === "unreachable",
+  );
+}
+
+function keepingMarks(state: AutopilotState, isKept: (store: StoreId) => boolean): AutopilotState {
+  const leaving = state.leaving.filter(isKept);
+  const processes = Object.entries(state.leavingProcesses ?? {}).filter(([store]) =>
+    leaving.includes(store as StoreId),
+  );
+  return { ...state, leaving, leavingProcesses: processes.length === 0 ? undefined : Object.fromEntries(processes) };
 }
 
 export function withAttempt(state: AutopilotState, attempt: StoredAttempt): AutopilotState {

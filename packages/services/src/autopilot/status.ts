@@ -48,6 +48,8 @@ export interface AutopilotStatus {
   }[];
 }
 
+const diskFull = "its disk is full";
+
 export const offStatus: AutopilotStatus = {
   state: "off",
   reason: "off",
@@ -77,7 +79,8 @@ export function statusOf(state: AutopilotState, view: AutopilotView, decision: A
     waitMs: "waitMs" in shown ? Math.ceil(shown.waitMs ?? 0) : undefined,
     nodes: [
       ...members.map((member) => {
-        const note = view.leaving.includes(member.store) ? "leaving" : undefined;
+        const disk = view.full?.includes(member.store) ? diskFull : undefined;
+        const note = view.leaving.includes(member.store) ? "leaving" : disk;
         return {
           name: member.node,
           role: roleOf(member),
@@ -142,6 +145,10 @@ function explain(view: AutopilotView, decision: Exclude<AutopilotDecision, { sta
       return `${later}, but no standby is available yet; start one with \`quorate start --role standby\``;
     case "witness-unreachable":
       return "the witness is unreachable, and autopilot does not replace a witness; restart it, or run `quorate member replace`";
+    case "disk-full": {
+      const names = decidersOf(configuration).flatMap(({ node, store }) => (view.full?.includes(store) ? [node] : []));
+      return `the disk of ${names.join(", ")} is full; free space there, or run \`quorate member replace\``;
+    }
     case "degraded": {
       const suspended = suspendedIn(configuration);
       return suspended
@@ -161,6 +168,8 @@ function explain(view: AutopilotView, decision: Exclude<AutopilotDecision, { sta
 
 function describeObstacle(obstacle: Obstacle | undefined): string | undefined {
   if (obstacle?.kind === "missing-machines") return `lacks the state machines ${obstacle.machines.join(", ")}`;
+  if (obstacle?.kind === "never-promote") return "started with --never-promote";
+  if (obstacle?.kind === "disk-full") return diskFull;
   if (obstacle?.kind === "conflict") return `can only replace ${obstacle.member.node}, which has its name or URL`;
   if (obstacle?.kind === "backoff")
     return `its promotion failed; eligible again in ${formatDurationMs(obstacle.waitMs)}`;

@@ -16,7 +16,7 @@ interface SurveyRequest {
 }
 
 /** Null if the observer stalled, so that its probes may have timed out by its own fault. */
-type SurveyResponse = { readonly process: string; readonly reached: readonly boolean[] } | null;
+type SurveyResponse = (Pick<SurveyReport, "process" | "full"> & { readonly reached: readonly boolean[] }) | null;
 
 /** Whether a relayed request is a survey. */
 export function isSurvey(request: Uint8Array): boolean {
@@ -37,9 +37,12 @@ export async function runSurvey(
 ): Promise<readonly SurveyReport[]> {
   const { store: self, configuration } = node.replica().status();
   const members = configuration === undefined ? [] : membersOf(configuration);
-  const targets = [...members, ...standbys.filter(({ store }) => !members.some((each) => each.store === store))].map(
-    ({ store, address }, index) => ({ store, address, isStandby: index >= members.length }),
-  );
+  const others = standbys.filter(({ store }) => !members.some((each) => each.store === store));
+  const targets = [
+    ...members.map(({ store, address }) => ({ store, address, isStandby: false })),
+    // The store of a standby that is never promoted does not report itself as blank.
+    ...others.map(({ store, address, neverPromote }) => ({ store, address, isStandby: neverPromote !== true })),
+  ];
   const request = { timeoutMs, targets };
   const encoded = Buffer.concat([Uint8Array.of(surveyFormat), Buffer.from(JSON.stringify(request))]);
   const deadline = node.clock.now() + 2 * timeoutMs;
@@ -56,7 +59,7 @@ export async function runSurvey(
     const response = responses[index];
     if (!response) return [];
     const reached = new Map(targets.map(({ store }, target) => [store, response.reached[target] === true]));
-    return [{ observer, process: response.process, reached }];
+    return [{ observer, process: response.process, reached, full: response.full ?? [] }];
   });
 }
 
@@ -82,15 +85,17 @@ export function shortlist(
 
 async function probeAll(node: BaseContext, { timeoutMs, targets }: SurveyRequest): Promise<SurveyResponse> {
   const replica = node.replica();
-  const { store: self, process = "" } = replica.status();
+  const { store: self, process = "", room = "ample" } = replica.status();
+  const full = room === "ample" ? [] : [self];
   const deadline = node.clock.now() + timeoutMs;
   const reached = await Promise.all(
     targets.map(async ({ store, address, isStandby }) => {
       if (store === self) return true;
       const answer = await replica.probe?.(address, deadline);
+      if (answer?.store === store && answer.isFull) full.push(store);
       // Only a blank store can be promoted (G4).
       return answer?.store === store && (!isStandby || answer.stage === "blank");
     }),
   );
-  return node.clock.now() > deadline + timeoutMs / 2 ? null : { process, reached };
+  return node.clock.now() > deadline + timeoutMs / 2 ? null : { process, reached, full };
 }

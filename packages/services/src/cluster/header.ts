@@ -65,6 +65,7 @@ export interface WireMember {
   readonly peerUrl: string;
   readonly role: Role | "standby";
   readonly zone?: string;
+  readonly neverPromote?: true;
 }
 
 export function wireMembers({ directory }: ClusterContext, members: readonly Member[]): WireMember[] {

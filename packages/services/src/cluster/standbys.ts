@@ -3,17 +3,29 @@ import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import type { Directory } from "../directory/directory.ts";
 import { type WireMember, membershipOf } from "./header.ts";
-import type { ChangeOptions } from "./membership.ts";
+import type { ChangeOptions, MembershipChange } from "./membership.ts";
 
 /** The registered standbys, as this node last heard of them. */
 export function wireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
-  return directory.standbys().map(({ name, store, url, zone }) => ({
+  return directory.standbys().map(({ name, store, url, zone, neverPromote }) => ({
     name,
     storeId: store,
     peerUrl: url,
     role: "standby",
     ...(zone === undefined ? {} : { zone }),
+    ...(neverPromote && { neverPromote }),
   }));
+}
+
+/** Explains why a standby that must not be promoted cannot join. Its answer to the probe would not say why. */
+export function rejectForbiddenPromotion(directory: Pick<Directory, "standbys">, change: MembershipChange): void {
+  const added = change.kind === "set" ? change.members : "peerUrl" in change ? [change] : [];
+  const standby = directory
+    .standbys()
+    .find(({ url, neverPromote }) => neverPromote && added.some(({ peerUrl }) => peerUrl === url));
+  if (standby === undefined) return;
+  const message = `standby ${standby.name} was started with --never-promote; restart it without that option, or choose another node`;
+  throw new ServiceError("INVALID_ARGUMENT", message);
 }
 
 /**

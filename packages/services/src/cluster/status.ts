@@ -146,13 +146,22 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
 }
 
 /**
- * Like {@link checkReady}, and also requires that this node has caught up and that no voter is suspended. Only then is it
- * safe to stop the next node (R29, R31).
+ * Like {@link checkReady}, and also requires that this node has caught up that no voter is suspended, and that full
+ * disks leave a failure to spare. Only then is it safe to stop the next node (R29, R31).
  */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
-  const { standings, store } = node.replica().status();
-  const suspended = currentMembership(node).members.find(({ role }) => role === "suspended");
+  const status = node.replica().status();
+  const { standings, store } = status;
+  const { members } = currentMembership(node);
+  const full = members.filter((member) => status.full?.includes(member.store)).map((member) => member.node);
+  if (full.length > 0 && failuresToleratedBy(status, []) === 0) {
+    throw new ServiceError(
+      "NOT_READY",
+      `${node.name} is serving, but the cluster is degraded: the disk of ${full.join(", ")} is full; free space there`,
+    );
+  }
+  const suspended = members.find(({ role }) => role === "suspended");
   if (suspended !== undefined) {
     throw new ServiceError(
       "NOT_READY",

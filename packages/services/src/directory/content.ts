@@ -30,11 +30,13 @@ export interface DirectoryEntry {
   readonly zone?: string | undefined;
   /** The names of the state machines that a standby hosts. */
   readonly machines?: readonly string[] | undefined;
+  /** Set for a standby that must not be promoted. The standby enforces it itself, because release 0.3.0 ignores it. */
+  readonly neverPromote?: true | undefined;
   /** The hash of the token with which the node authenticates. */
   readonly tokenHash?: string | undefined;
   /** Set by a voter that receives no heartbeats from this standby. A running standby clears it through any voter. */
   readonly isSuspect?: true;
-  /** The Unix time at which an absent node became absent. */
+  /** The cluster time at which an absent node became absent (R24). */
   readonly sinceMs?: number;
 }
 
@@ -63,7 +65,7 @@ export function isCommitted(configuration: Configuration, store: string): boolea
   return members.some((member) => member.store === store);
 }
 
-/** Whether a standby that is taken off the list keeps its token, and the current Unix time. */
+/** Whether a standby that is taken off the list keeps its token, and the current cluster time. */
 export interface Retention {
   readonly keepsToken: boolean;
   readonly nowMs: number;
@@ -76,6 +78,16 @@ export type Claim = Pick<DirectoryEntry, "store" | "url">;
 export function conflictingMembers(node: Registration, configuration: Configuration): readonly Member[] {
   return membersOf(configuration).filter(
     (member) => member.store !== node.store && (member.node === node.name) !== (member.address === node.url),
+  );
+}
+
+/** The entry that has the store or token of a node, but another name or URL. The node has moved, or is a copy. */
+export function originalOf(entries: Entries, node: Registration): DirectoryEntry | undefined {
+  return entries.find(
+    ({ kind, name, url, store, tokenHash }) =>
+      kind !== "absent" &&
+      (store === node.store || (tokenHash !== undefined && tokenHash === node.tokenHash)) &&
+      (name !== node.name || url !== node.url),
   );
 }
 
@@ -113,7 +125,7 @@ export function withRegistration(
     return [
       ...others,
       ...invitations,
-      ...(isNeeded ? [{ ...node, kind: "member", machines: undefined } as const] : []),
+      ...(isNeeded ? [{ ...node, kind: "member", machines: undefined, neverPromote: undefined } as const] : []),
     ];
   }
   // A member that has not learned of its removal would otherwise regain its rights, and overwrite its invitation (G8).
@@ -184,14 +196,15 @@ export function withInvitation(
   return bounded([...others, { kind: "absent", name, url, store, tokenHash, sinceMs: nowMs }]);
 }
 
-/** Updates the entries after membership changes, and drops those that have expired. */
-export function reconciled(entries: Entries, configuration: Configuration, nowMs: number): Entries {
+/** Updates the entries after membership changes, and drops those that have expired, if the cluster time is known. */
+export function reconciled(entries: Entries, configuration: Configuration, nowMs: number | undefined): Entries {
   if (configuration.kind === "joint") return entries;
   return entries.flatMap((entry): Entries => {
     const isMember = memberWith(configuration, entry.store as Member["store"]) !== undefined;
     if (entry.kind === "member") return isMember ? [entry] : [];
     const { name, url, store, zone, tokenHash } = entry;
     if (entry.kind === "standby") return [isMember ? { kind: "member", name, url, store, zone, tokenHash } : entry];
+    if (nowMs === undefined) return [entry];
     return nowMs - (entry.sinceMs ?? 0) < (isMember ? invitationMs : absentMsMax) ? [entry] : [];
   });
 }

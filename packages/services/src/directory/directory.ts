@@ -14,6 +14,7 @@ import {
   directoryRegister,
   encodeDirectory,
   isCommitted,
+  originalOf,
   reconciled,
   withInvitation,
   withRegistration,
@@ -145,6 +146,7 @@ export class Directory {
   async register(node: Registration, deadline: number): Promise<void> {
     const isAlive = ({ store }: DirectoryEntry): boolean => (this.#missed.get(store) ?? 0) < missedSweepsAlive;
     const { configuration: known } = this.#node.replica().status();
+    await this.#rejectCopy(node, deadline);
     const answered = await this.#probe(known ? claimsAgainst(this.#entries, node, known) : [], deadline);
     const retention = this.#retention();
     await this.#update(
@@ -178,10 +180,9 @@ export class Directory {
   async invite(member: Member, deadline: number): Promise<void> {
     const { users } = this.#node.access().userIndex;
     const memberToken = users.nodes?.find(({ store }) => store === member.store)?.hash;
-    const nowMs = this.#nowMs();
     await this.#update((entries) => {
       const tokenHash = memberToken ?? entries.find(({ store }) => store === member.store)?.tokenHash;
-      return withInvitation(entries, member, users.isEnabled ? tokenHash : undefined, nowMs);
+      return withInvitation(entries, member, users.isEnabled ? tokenHash : undefined, this.#nowMs());
     }, deadline);
   }
 
@@ -241,6 +242,20 @@ export class Directory {
     return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
   }
 
+  /** Throws if the node runs on a copy of another running node's data directory. Both would answer as one store (R12). */
+  async #rejectCopy(node: Registration, deadline: number): Promise<void> {
+    const original = originalOf(this.#entries, node);
+    if (original === undefined || node.isMember === true) return;
+    const until = Math.min(deadline, this.#node.clock.now() + probeMs);
+    const probes = [original.url, node.url].map(async (url) => await this.#node.replica().probe?.(url, until));
+    const [there, here] = await Promise.all(probes);
+    if (there?.store !== original.store) return;
+    // A node that only changed its advertised URL may still answer at the old one.
+    if (there.node === node.name && there.process === here?.process) return;
+    const cause = `the data directory of ${node.name} at ${node.url} is a copy of that of ${original.name}, which is running at ${original.url}`;
+    throw new ServiceError("STORE_MISMATCH", `${cause}; start this node with an empty data directory and its own name`);
+  }
+
   /** Resolves with whether each store answers at its URL. */
   async #probe(claims: readonly Claim[], deadline: number): Promise<ReadonlyMap<string, boolean>> {
     const replica = this.#node.replica();
@@ -263,8 +278,10 @@ export class Directory {
     return new Set(conflicts.filter(({ store }) => answered.get(store)).map(({ standby }) => standby.store));
   }
 
+  /** The time from which an entry expires. It errs on the late side, so that one slow clock cannot shorten it (R24). */
   #nowMs(): number {
-    return Math.floor(this.#node.clock.wall?.() ?? 0);
+    const { replica, clock } = this.#node;
+    return Math.floor(replica().timeAtMost?.() ?? clock.wall?.() ?? 0);
   }
 
   #scheduleSweep(): void {
@@ -291,7 +308,7 @@ export class Directory {
       entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
     const conflicting = await this.#conflictingStandbys();
     const withoutGone = this.#without((entry) => isExpired(entry) || conflicting.has(entry.store));
-    const nowMs = this.#nowMs();
+    const nowMs = replica().time?.();
     const change = (entries: Entries, configuration: Configuration): Entries => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
@@ -304,7 +321,18 @@ export class Directory {
   }
 }
 
-const fields = ["kind", "name", "url", "store", "zone", "machines", "tokenHash", "isSuspect", "sinceMs"];
+const fields = [
+  "kind",
+  "name",
+  "url",
+  "store",
+  "zone",
+  "machines",
+  "neverPromote",
+  "tokenHash",
+  "isSuspect",
+  "sinceMs",
+];
 
 /** A form in which equal directories are equal strings. */
 function textOf(entries: Entries): string {

@@ -68,6 +68,31 @@ it("gives a name and URL that two standbys claim to the one that answers there",
   expect(listedIn(cluster)).toEqual([store]);
 });
 
+it("rejects a copy of a running standby, and accepts it once the original has stopped", async () => {
+  const cluster = await VirtualCluster.of(["n1"]);
+  const { directory } = cluster.node("n1");
+  const store = await register(cluster, "s", "s");
+  Object.assign(cluster.host("copy"), { disk: cluster.host("s").disk.clone() });
+  await cluster.start("copy");
+  for (const name of ["s", "copy"]) {
+    await expect(directory.register({ name, url: "copy", store }, Infinity)).rejects.toThrow("is a copy of that of s");
+  }
+  expect(directory.standbys()).toMatchObject([{ name: "s", url: "s" }]);
+  await cluster.stop("s");
+  await directory.register({ name: "s", url: "copy", store }, Infinity);
+  expect(directory.standbys()).toMatchObject([{ name: "s", url: "copy" }]);
+});
+
+it("lets a standby change its advertised URL while it still answers at the old one", async () => {
+  const cluster = await VirtualCluster.of(["n1"]);
+  const { directory, replica } = cluster.node("n1");
+  const store = await register(cluster, "s", "s");
+  const probe = replica().probe!.bind(replica());
+  replica().probe = (_, deadline) => probe("s", deadline);
+  await directory.register({ name: "s", url: "alias", store }, Infinity);
+  expect(directory.standbys()).toMatchObject([{ url: "alias" }]);
+});
+
 it.each(["a graceful stop", "a crash"])("accepts the tokens of standbys that swap their URLs after %s", async (end) => {
   const bed = await StandbyCluster.of(["a"]);
   await bed.enableAuthentication("a");

@@ -37,6 +37,8 @@ export interface StandbyOptions {
   readonly seeds: readonly string[];
   /** The cluster that this node has registered with before. Any other is rejected. */
   readonly cluster?: string | undefined;
+  /** Whether the node must not be promoted. */
+  readonly neverPromote?: boolean | undefined;
 }
 
 /** Keeps this node's entry in the directory current (G1). It writes only when the entry is missing or wrong. */
@@ -209,8 +211,9 @@ export class Registration {
   #message(): RegisterRequest {
     const { name, role, replica, access, machines, peerKeys } = this.#node;
     const { store: storeId } = replica().status();
+    const own = { name, peerUrl: this.#url ?? "", storeId, zone: role.zone ?? "", role: role.current ?? "" };
     return {
-      node: { name, peerUrl: this.#url ?? "", storeId, zone: role.zone ?? "", role: role.current ?? "" },
+      node: this.#standby?.neverPromote === true ? { ...own, neverPromote: true } : own,
       token: access().pass ?? "",
       clusterId: role.view?.cluster ?? this.#standby?.cluster ?? "",
       machines: [...machines],

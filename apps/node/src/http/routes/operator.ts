@@ -24,7 +24,14 @@ const names = arrayOf(string());
 const role = v.picklist(["voter", "suspended", "witness", "standby"]);
 const zone = string("The node's failure domain.");
 const members = arrayOf(
-  v.object({ name: string(), storeId: string(), peerUrl: string(), role, zone: v.exactOptional(zone) }),
+  v.object({
+    name: string(),
+    storeId: string(),
+    peerUrl: string(),
+    role,
+    zone: v.exactOptional(zone),
+    neverPromote: v.exactOptional(v.literal(true)),
+  }),
 );
 const failuresTolerated = v.nullable(integer("How many more members can fail before the cluster stops serving."));
 const epoch = integer("The number of the cluster's configuration.");
@@ -122,7 +129,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
     probe("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
     probe(
       "healthz",
-      "Check that the node is ready and has caught up, and that no voter is suspended, as a rolling restart requires",
+      "Check that the node is ready and has caught up, and that no suspended voter or full disk degrades the cluster, as a rolling restart requires",
       checkWhole,
       "healthy",
     ),
@@ -166,6 +173,9 @@ export const statusRoutes: readonly Route[] = [
       joining: members,
       standbys: members,
       failuresTolerated,
+      unreachable: arrayOf(string("The store ID of a member that this node cannot reach.")),
+      diskFull: arrayOf(string("The store ID of a member whose disk is too full for new data.")),
+      usesRoles: v.boolean(),
     }),
     operation: clusterOperations.listMembers,
     input: () => undefined,

@@ -5,6 +5,7 @@ import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
 import { logUnreachable } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
+import { warnIfFormedWithout } from "./formed.ts";
 import { foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import { LogThrottle } from "../../base/log-throttle.ts";
@@ -136,7 +137,12 @@ async function formTogether(
   const own = peerClientAt(bootstrap.address, signal, encrypt);
   const obstacle = new LogThrottle();
   try {
-    await Promise.all([keepTrying(), logUnreachable(listed, bootstrap), warnIfMisplaced(own, bootstrap)]);
+    await Promise.all([
+      keepTrying(),
+      logUnreachable(listed, bootstrap),
+      warnIfMisplaced(own, bootstrap),
+      warnIfFormedWithout(peers, others, bootstrap),
+    ]);
   } finally {
     for (const peer of [own, ...peers]) peer.close();
   }

@@ -46,6 +46,7 @@ export function storeMismatch(
     "If the data directory was wiped or lost, replace the member; it copies its data from the other members:",
     `  ${startCommandLine(self, options)}`,
     `  quorate member replace ${self.name} ${self.name} --peer-urls ${self.address} --endpoints ${endpoints.join(",")}`,
+    "If no majority of the members is running, or this was the only voter, run `quorate doctor` instead.",
     `If ${self.name} is running elsewhere, start this node with another --name.`,
   ].join("\n");
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
@@ -72,6 +73,7 @@ function startCommandLine(self: Self, options: StartOptions): string {
   for (const file of options.machineFiles) words.push("--machines", file);
   if (options.role === "witness") words.push("--role", options.role);
   if (options.zone !== undefined) words.push("--zone", options.zone);
+  if (options.failoverTimeoutMs !== undefined) words.push("--failover-timeout", `${options.failoverTimeoutMs}ms`);
   if (options.insecure) words.push("--insecure");
   words.push(...tlsArguments(options.tls));
   if (options.allowedHosts.length > 0) words.push("--allowed-hosts", options.allowedHosts.join(","));

@@ -21,7 +21,12 @@ export interface PeerClient {
   /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
   members(): Promise<MemberListResponseReceived>;
   /** Returns that node's identity. Rejects with {@link PeerRequestError}. */
-  whoIsThere(): Promise<{ readonly storeId: string; readonly member: string; readonly level?: number }>;
+  whoIsThere(): Promise<{
+    readonly storeId: string;
+    readonly member: string;
+    readonly level?: number;
+    readonly stage?: string;
+  }>;
   /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
   admit(
     name: string,
@@ -141,7 +146,8 @@ function peerClientOver(
       new Promise((resolve, reject) => {
         const call = maintenance.status({}, metadata(), within(listMs), (error, response) => {
           if (error !== null || response === undefined) return reject(askError(url, error));
-          resolve({ storeId: response.storeId, member: response.header?.member ?? "", level: Number(response.level) });
+          const { storeId, header, level, stage } = response;
+          resolve({ storeId, member: header?.member ?? "", level: Number(level), stage });
         });
         cancelOn(signal, call);
       }),

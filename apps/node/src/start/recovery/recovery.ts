@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isReplaceable, memberWith, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
-import { type Damage, type Membership, damageNote, memberNote, removedNote } from "../member-note.ts";
+import { type Damage, type Membership, damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
 
 /** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
 const keptMax = 3;
@@ -30,10 +30,13 @@ export class Irreplaceable extends Error {
 
 /**
  * Records that the store is damaged, so that the next start replaces it. Throws {@link Irreplaceable} if it cannot be
- * replaced.
+ * replaced. `blank` identifies the store if it is open and belongs to no cluster.
  */
-export async function noteDamage(directory: string, reason: string): Promise<Damage> {
-  const lost = lostIn(await damageNote.read(directory)) ?? (await memberNote.read(directory));
+export async function noteDamage(directory: string, reason: string, blank?: Blank): Promise<Damage> {
+  const lost =
+    lostIn(await damageNote.read(directory)) ??
+    (await memberNote.read(directory)) ??
+    (await promotedSinceCopy(directory, blank));
   if (lost === undefined) {
     throw new Irreplaceable(
       "quorate-member.json is missing or unreadable, so the store cannot be replaced automatically. If the cluster has " +
@@ -101,6 +104,22 @@ export async function rememberMember(node: string, directory: string, status: Re
   };
   if (!isDeepStrictEqual(await memberNote.read(directory), note)) await memberNote.write(directory, note);
   if ((await damageNote.read(directory)) !== undefined) await damageNote.remove(directory);
+}
+
+interface Blank {
+  readonly node: string;
+  readonly store: string;
+}
+
+/**
+ * The lost member if a standby's directory was copied before its promotion. The copy has no data, so moving it aside
+ * loses nothing. The members replace it only if they have a quorum without it.
+ */
+async function promotedSinceCopy(directory: string, blank: Blank | undefined): Promise<Membership | undefined> {
+  const note = await standbyNote.read(directory);
+  if (note === undefined || blank === undefined) return undefined;
+  const { cluster, url: address, seeds: others } = note;
+  return { node: blank.node, cluster, stores: [blank.store], address, others, isDispensable: true };
 }
 
 /** The lost member when a replacement store is itself damaged. The cluster may have either store id. */

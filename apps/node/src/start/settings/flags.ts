@@ -15,6 +15,7 @@ export type FlagName =
   | "role"
   | "zone"
   | "leave-on-stop"
+  | "never-promote"
   | "initial-cluster"
   | "initial-cluster-token"
   | "restore"
@@ -22,6 +23,7 @@ export type FlagName =
   | "machines"
   | "request-timeout"
   | "reconfig-timeout"
+  | "failover-timeout"
   | "max-value-bytes"
   | "insecure"
   | "allowed-hosts"
@@ -84,6 +86,11 @@ export const flags: readonly Flag[] = [
     description: "on SIGTERM or SIGINT, first hand this node's vote to a standby; requires autopilot",
   },
   {
+    name: "never-promote",
+    value: undefined,
+    description: "with --role standby, keep this node from becoming a member, by autopilot or by command",
+  },
+  {
     name: "initial-cluster",
     value: "<members>",
     description: "on first start, create a cluster of n1=URL,n2=URL…; use the same list on every node",
@@ -114,6 +121,11 @@ export const flags: readonly Flag[] = [
     name: "reconfig-timeout",
     value: "<duration>",
     description: "abort a membership change if a new member is unresponsive for this long (default: 10s)",
+  },
+  {
+    name: "failover-timeout",
+    value: "<duration>",
+    description: "with a witness, suspend a voter that is unresponsive for this long, 100ms to 1m (default: 1s)",
   },
   { name: "max-value-bytes", value: "<size>", description: "maximum size of a value, up to 2MiB (default: 1MiB)" },
   { name: "insecure", value: undefined, description: "allow listening on non-loopback addresses without TLS" },

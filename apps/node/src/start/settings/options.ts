@@ -38,12 +38,16 @@ export interface StartOptions {
   readonly zone?: string | undefined;
   /** Whether a stop signal means that the node will not return. */
   readonly leavesOnStop?: boolean | undefined;
+  /** Whether this standby must not become a member. */
+  readonly neverPromote?: boolean | undefined;
   /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
   /** Absolute paths. */
   readonly machineFiles: readonly string[];
   readonly requestTimeoutMs: number;
   readonly reconfigTimeoutMs: number;
+  /** Undefined selects the round timeout (W8). */
+  readonly failoverTimeoutMs?: number | undefined;
   readonly valueBytesMax: number;
   /** Whether the node listens on a non-loopback address without TLS. */
   readonly insecure: boolean;
@@ -104,6 +108,7 @@ const schema = v.partial(
     role: oneOf(["voter", "standby", "witness"]),
     zone: parsed(parseZone),
     "leave-on-stop": yes,
+    "never-promote": yes,
     "initial-cluster": listOf(parsed(parseTarget)),
     "initial-cluster-token": v.pipe(
       text,
@@ -115,6 +120,10 @@ const schema = v.partial(
     machines: listOf(path),
     "request-timeout": duration,
     "reconfig-timeout": duration,
+    "failover-timeout": v.pipe(
+      duration,
+      v.check((ms) => ms >= 100 && ms <= 60_000, "must be between 100ms and 1m"),
+    ),
     "max-value-bytes": v.pipe(
       size,
       v.check((bytes) => bytes <= valueBytesLimit, "must be at most 2MiB"),
@@ -174,12 +183,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
       `${formatUrl(unfounded)} requires a certificate; pass --cert-file and --key-file, or --auto-tls`,
     );
   }
-  if (read["leave-on-stop"] === true && read.role === "witness") {
-    throw new UsageError(
-      "--leave-on-stop requires a voter or a standby, got --role witness; " +
-        "omit the flag, and use `quorate member replace` to move the witness",
-    );
-  }
+  checkRoleFlags(read);
   const node = read.name ?? sanitised(host);
   const bootstrapMode = bootstrapModeOf({
     form: read.form ?? false,
@@ -203,10 +207,12 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     role: read.role,
     zone: read.zone,
     leavesOnStop: read["leave-on-stop"],
+    neverPromote: read["never-promote"],
     restore: read.restore && backupFiles(read.restore, read["passphrase-file"]),
     machineFiles: (read.machines ?? []).map((file) => resolve(file)),
     requestTimeoutMs: read["request-timeout"] ?? 5_000,
     reconfigTimeoutMs: read["reconfig-timeout"] ?? 10_000,
+    failoverTimeoutMs: read["failover-timeout"],
     valueBytesMax: read["max-value-bytes"] ?? 1024 ** 2,
     insecure,
     tls,
@@ -216,6 +222,18 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     logFormat: read["log-format"] ?? "json",
     slowMs: read["warning-unary-request-duration"] ?? 300,
   };
+}
+
+function checkRoleFlags(read: v.InferOutput<typeof schema>): void {
+  if (read["leave-on-stop"] === true && read.role === "witness") {
+    throw new UsageError(
+      "--leave-on-stop requires a voter or a standby, got --role witness; " +
+        "omit the flag, and use `quorate member replace` to move the witness",
+    );
+  }
+  if (read["never-promote"] === true && read.role !== "standby") {
+    throw new UsageError(`--never-promote requires --role standby, got ${read.role ?? "voter"}`);
+  }
 }
 
 function backupFiles(files: readonly string[], passphraseFile: string | undefined): BackupFiles {

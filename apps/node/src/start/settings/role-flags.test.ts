@@ -11,6 +11,8 @@ it.each([
   [{ role: "standby", form: true }, "--role standby requires --join"],
   [{ role: "standby", standby: true }, "serves nothing until it is added"],
   [{ role: "witness", name: "a", "initial-cluster": "a=http://a:1" }, "--role witness requires --join or --standby"],
+  [{ "never-promote": true }, "--never-promote requires --role standby, got voter"],
+  [{ "failover-timeout": "2m" }, 'must be between 100ms and 1m, got "2m"'],
   [{ role: "witness", standby: true, "leave-on-stop": true }, "--leave-on-stop requires a voter or a standby"],
   [{ role: "learner" }, "must be one of voter, standby, witness"],
   [{ zone: "eu west" }, "--zone: must be 1 to 63 letters"],

@@ -1,7 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { memberWith, membersOf } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
 import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
+import { standbyNote } from "../member-note.ts";
 
 /** How long an embedding program's own calls, and then the update of the directory, may delay a standby's shutdown. */
 const withdrawMs = 1_000;
@@ -12,6 +15,7 @@ const leaveMs = 60_000;
 interface Surroundings {
   readonly grpc: Pick<GrpcServer, "drain">;
   readonly host: Pick<Host, "begun">;
+  readonly dataDirectory: string;
 }
 
 /** Tells the cluster that this node is stopping. A voter that will not return hands its vote to a standby (G7). */
@@ -22,12 +26,27 @@ export async function depart(services: Services, surroundings: Surroundings, isL
   if (!isLeaving) return;
   // The program's pending calls need this node to be a member.
   await Promise.race([surroundings.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
-  if (await autopilot.leave(clock.now() + leaveMs)) return;
+  const before = services.replica().status();
+  if (await autopilot.leave(clock.now() + leaveMs)) return await prepareReturn(services, surroundings, before);
   const next =
     role.current === "witness"
       ? "autopilot never replaces a witness, so use `quorate member replace`"
       : "`quorate autopilot status` shows the reason";
   log.warn(`${name} could not hand over its vote, and remains a member; ${next}`);
+}
+
+/** Lets a restart make this former voter a standby, even if no member can confirm its invitation by then (G8). */
+async function prepareReturn(
+  { replica, log }: Services,
+  { dataDirectory }: Surroundings,
+  { cluster, configuration, store }: ReplicaStatus,
+): Promise<void> {
+  const url = configuration && memberWith(configuration, store)?.address;
+  const { configuration: current, stage } = replica().status();
+  if (cluster === undefined || url === undefined || current === undefined || stage.kind !== "retired") return;
+  await standbyNote
+    .write(dataDirectory, { cluster, url, seeds: membersOf(current).map(({ address }) => address) })
+    .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-standby.json"));
 }
 
 /** Takes a standby off the list, so that nothing promotes it. */

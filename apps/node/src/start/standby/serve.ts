@@ -37,7 +37,7 @@ export interface Contacts {
 /**
  * Registers a node with a blank store and lets it relay calls (G1, G2). Calls `onReady` when it first can serve, and
  * resolves when a membership change has made it a member. Rejects with a {@link StartRefusal} if its first registration
- * can never succeed.
+ * can never succeed, or if its data directory is a copy.
  */
 export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onReady: () => void): Promise<void> {
   const { services, replica, options, address, signal, log } = node;
@@ -50,7 +50,7 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
   await saveMemberToken(directory, access);
   const failures = new RegistrationFailures(node, () => contacts.cluster === undefined && role.view === undefined);
   relay.registration.onError = (error, url) => failures.add(error, url);
-  relay.registration.becomeStandby({ url: address, ...contacts });
+  relay.registration.becomeStandby({ url: address, ...contacts, neverPromote: options.neverPromote });
   let saved: StandbyNote | undefined;
   let isReady = false;
   const keepNote = async (): Promise<void> => {
@@ -91,10 +91,12 @@ class RegistrationFailures {
   }
 
   add({ reason, message }: ServiceError, url: string): void {
-    const { options, log, diagnose } = this.#node;
+    const { options, log, diagnose, services } = this.#node;
     if (reason === "NAME_EXISTS") this.#takenSince ??= performance.now();
     const isTaken = reason === "NAME_EXISTS" && performance.now() - (this.#takenSince ?? 0) > takenMsMax;
-    if (this.#isFirst() && (isTaken || permanentReasons.has(reason))) {
+    // A copy of a running standby's data directory has registered before, as the original.
+    const isCopy = reason === "STORE_MISMATCH" && services.role.current === "standby";
+    if (isCopy || (this.#isFirst() && (isTaken || permanentReasons.has(reason)))) {
       this.refusal = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
     }
     if (this.#logged.get(url) === reason || this.refusal !== undefined) return;

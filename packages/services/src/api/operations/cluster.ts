@@ -11,8 +11,8 @@ import { deadlineOf } from "../../base/deadline.ts";
 import { invalid } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
 import { type WireMember, headerOf, knownMembership, wireMembers } from "../../cluster/header.ts";
-import { unregisterStandby, wireStandbys } from "../../cluster/standbys.ts";
-import { failuresToleratedBy } from "../../cluster/tolerance.ts";
+import { rejectForbiddenPromotion, unregisterStandby, wireStandbys } from "../../cluster/standbys.ts";
+import { failuresToleratedBy, unreachableFrom } from "../../cluster/tolerance.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { integer } from "./fields.ts";
 
@@ -27,6 +27,9 @@ interface MemberList extends Readonly<Record<"members" | "joining" | "standbys",
   readonly epoch: number;
   readonly joint: boolean;
   readonly failuresTolerated: number | null;
+  readonly unreachable: readonly string[];
+  readonly diskFull: readonly string[];
+  readonly usesRoles: boolean;
 }
 
 export const listMembers: Operation<unknown, MemberList> = {
@@ -36,6 +39,7 @@ export const listMembers: Operation<unknown, MemberList> = {
   async run(context) {
     const { epoch, joint, members, joining } = knownMembership(context);
     const { clusterId } = headerOf(context);
+    const [status, unreached] = [context.replica().status(), context.host.unreached()];
     return {
       clusterId,
       epoch,
@@ -43,7 +47,10 @@ export const listMembers: Operation<unknown, MemberList> = {
       members: wireMembers(context, members),
       joining: wireMembers(context, joining),
       standbys: wireStandbys(context.directory),
-      failuresTolerated: failuresToleratedBy(context.replica().status(), context.host.unreached()) ?? null,
+      failuresTolerated: failuresToleratedBy(status, unreached) ?? null,
+      unreachable: unreachableFrom(status, unreached),
+      diskFull: status.full ?? [],
+      usesRoles: context.directory.version > 0,
     };
   },
 };
@@ -121,6 +128,7 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
       const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);
       const options = { expectedEpoch, dryRun, allowDegraded };
       const wanted = decode(request);
+      rejectForbiddenPromotion(context.directory, wanted);
       const requestDeadline = deadlineOf(context.clock, context.requestTimeoutMs, stream.timeoutMs);
       const configuration =
         (wanted.kind === "remove"

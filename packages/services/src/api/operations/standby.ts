@@ -136,7 +136,8 @@ function registrationIn({ node, token, machines }: RegisterRequestReceived): Reg
     );
   }
   const isMember = node.role !== "" && node.role !== "standby";
-  return { name, url: urlOf(node), store, zone: zone || undefined, machines, tokenHash: hashOf(token), isMember };
+  const declared = { zone: zone || undefined, machines, neverPromote: node.neverPromote || undefined };
+  return { name, url: urlOf(node), store, ...declared, tokenHash: hashOf(token), isMember };
 }
 
 function urlOf({ peerUrl }: MemberReceived): string {

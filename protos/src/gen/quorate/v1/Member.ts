@@ -7,6 +7,8 @@ export interface Member {
   'peerUrl'?: (string);
   'role'?: (string);
   'zone'?: (string);
+  'neverPromote'?: (boolean);
+  '_neverPromote'?: "neverPromote";
 }
 
 export interface Member__Output {
@@ -15,4 +17,6 @@ export interface Member__Output {
   'peerUrl': (string);
   'role': (string);
   'zone': (string);
+  'neverPromote'?: (boolean);
+  '_neverPromote'?: "neverPromote";
 }

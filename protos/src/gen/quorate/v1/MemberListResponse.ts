@@ -10,6 +10,9 @@ export interface MemberListResponse {
   'joint'?: (boolean);
   'standbys'?: (_quorate_v1_Member)[];
   'failuresTolerated'?: (number);
+  'unreachable'?: (string)[];
+  'diskFull'?: (string)[];
+  'usesRoles'?: (boolean);
   '_failuresTolerated'?: "failuresTolerated";
 }
 
@@ -20,5 +23,8 @@ export interface MemberListResponse__Output {
   'joint': (boolean);
   'standbys': (_quorate_v1_Member__Output)[];
   'failuresTolerated'?: (number);
+  'unreachable': (string)[];
+  'diskFull': (string)[];
+  'usesRoles': (boolean);
   '_failuresTolerated'?: "failuresTolerated";
 }

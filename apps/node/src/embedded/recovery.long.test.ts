@@ -1,0 +1,148 @@
+import { cpSync, rmSync } from "node:fs";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { freePort } from "../net/ports.test-support.ts";
+import { addAdministrator, testNodes } from "./cluster.test-support.ts";
+import type { OpenNode } from "./open.ts";
+
+const patiently = { timeout: 30_000, interval: 25 };
+
+const untilRole = (node: OpenNode, role: string): Promise<void> =>
+  vi.waitFor(
+    async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]),
+    patiently,
+  );
+
+const text = async (node: OpenNode, key: string): Promise<string> =>
+  Buffer.from((await node.get(key))?.value ?? []).toString();
+
+/** Waits for a log message, and returns the groups of its match. */
+const logged = (log: () => string, pattern: RegExp): Promise<string[]> =>
+  vi.waitFor(() => {
+    expect(log()).toMatch(pattern);
+    return pattern.exec(log())?.slice(1) ?? [];
+  }, patiently);
+
+it("restarts a voter that left as a standby, with the same options, even before the members", async () => {
+  const { start, logOf } = testNodes();
+  const a = await start("a");
+  const b = await start("b", { join: [a.url] });
+  const s = await start("s", { join: [a.url], role: "standby" });
+  await a.put("k", "1");
+  await a.autopilot.set({});
+  await b.close({ leave: true });
+  await untilRole(s, "voter");
+  await Promise.all([a.close(), s.close()]);
+  const restarting = start("b", { join: [a.url] });
+  await logged(() => logOf("b"), /it becomes a standby once the members have confirmed that/);
+  const [again] = await Promise.all([restarting, start("a"), start("s", { join: [a.url], role: "standby" })]);
+  await untilRole(again, "standby");
+  expect(await text(again, "k")).toBe("1");
+});
+
+it("tells a reimaged host that the initial cluster runs without it, and the command adds it", async () => {
+  const { start, directoryOf, logOf } = testNodes();
+  const peers = { a: `http://127.0.0.1:${await freePort()}`, b: `http://127.0.0.1:${await freePort()}` };
+  const startPeer = (name: "a" | "b") => start(name, { peers, listen: peers[name] });
+  const [a, b] = await Promise.all([startPeer("a"), startPeer("b")]);
+  expect(logOf("a") + logOf("b")).not.toContain("already running");
+  await b.put("k", "1");
+  await b.removeMember("a");
+  await a.close();
+  rmSync(directoryOf("a"), { recursive: true });
+  const starting = startPeer("a");
+  const [name = "", url = "", endpoints] = await logged(
+    () => logOf("a"),
+    /`quorate member add (\S+) --peer-urls (\S+) --endpoints (\S+)`/,
+  );
+  expect(endpoints).toBe(b.url);
+  await b.addMember(name, url);
+  expect(await text(await starting, "k")).toBe("1");
+});
+
+it("replaces the store of a promoted standby that starts from a copy taken before its promotion", async () => {
+  const { start, directoryOf, logOf } = testNodes();
+  const a = await start("a");
+  await start("b", { join: [a.url] });
+  const options = { join: [a.url], role: "standby" } as const;
+  await (await start("s", options)).close();
+  cpSync(directoryOf("s"), directoryOf("copy"), { recursive: true });
+  const s = await start("s", options);
+  await a.addMember("s", s.url);
+  await s.put("k", "1");
+  const { storeId } = await s.status();
+  await s.close();
+  // An embedded node cannot restart its process, so the program opens it again.
+  const fromCopy = () => start("s", { ...options, dir: directoryOf("copy") });
+  const first = fromCopy()
+    .then((node) => node.closed)
+    .catch(() => undefined);
+  await logged(() => logOf("s"), /the store is damaged/);
+  await first;
+  const replaced = await fromCopy();
+  await untilRole(replaced, "voter");
+  expect((await replaced.status()).storeId).not.toBe(storeId);
+  expect(await text(replaced, "k")).toBe("1");
+});
+
+it("refuses a copy of a running standby, which joins with an empty directory", async () => {
+  const { start, directoryOf } = testNodes();
+  const a = await start("a");
+  const options = { join: [a.url], role: "standby" } as const;
+  await (await start("s", options)).close();
+  cpSync(directoryOf("s"), directoryOf("t"), { recursive: true });
+  const s = await start("s", options);
+  await expect(start("t", options)).rejects.toThrow("start this node with an empty data directory and its own name");
+  expect((await a.members()).standbys).toMatchObject([{ name: "s", peerUrl: s.url }]);
+  rmSync(directoryOf("t"), { recursive: true });
+  await start("t", options);
+  expect((await a.members()).standbys).toMatchObject([{ name: "s" }, { name: "t" }]);
+});
+
+it.each([false, true])(
+  "tells the witness of a former cluster how to join the new one (authentication: %s)",
+  async (isSecured) => {
+    const { start, directoryOf, logOf } = testNodes();
+    const old = await start("a");
+    const witness = await start("w", { join: [old.url], role: "witness" });
+    await Promise.all([old.close(), witness.close()]);
+    rmSync(directoryOf("a"), { recursive: true });
+    const a = await start("a");
+    await a.put("k", "1");
+    const token = isSecured ? await addAdministrator(a) : undefined;
+    if (isSecured) await a.auth.change({ enabled: true });
+    const waiting = new AbortController();
+    onTestFinished(() => waiting.abort());
+    const stranded = start("w", { join: [a.url], role: "witness", signal: waiting.signal }).then(
+      (node) => node.close(),
+      () => {},
+    );
+    const [url = ""] = await logged(
+      () => logOf("w"),
+      /restart it with an empty --data-dir and --join (\S+) --role witness/,
+    );
+    waiting.abort();
+    await stranded;
+    rmSync(directoryOf("w"), { recursive: true });
+    const joined = await start("w", { join: [url], role: "witness", token });
+    await untilRole(joined, "witness");
+    expect(await text(joined, "k")).toBe("1");
+  },
+);
+
+it("promotes a standby with neverPromote only after a restart without the option", async () => {
+  const { start } = testNodes();
+  const a = await start("a");
+  const options = { join: [a.url], role: "standby" } as const;
+  const s = await start("s", { ...options, neverPromote: true });
+  await expect(a.addMember("s", s.url)).rejects.toThrow("restart it without that option");
+  // The directory does not know this URL, just as release 0.3.0 does not know the option.
+  await expect(a.addMember("s", s.url.replace("127.0.0.1", "localhost"))).rejects.toThrow("must have a blank");
+  await a.autopilot.set({ voters: 2 });
+  const nodes = [{ name: "a" }, { name: "s", health: "reachable", note: "started with --never-promote" }];
+  await vi.waitFor(
+    async () => expect(await a.autopilot.status()).toMatchObject({ reason: "no-standby", nodes }),
+    patiently,
+  );
+  await s.close();
+  await untilRole(await start("s", options), "voter");
+});

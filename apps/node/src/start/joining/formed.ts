@@ -1,0 +1,49 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Target } from "@quorate/membership";
+import { type Bootstrap, selfOf } from "./context.ts";
+import { standingIn } from "./identity.ts";
+import { type PeerClient, PeerRequestError } from "./peer-client.ts";
+
+const pollMs = 1_000;
+
+/**
+ * Warns once if the cluster of `--initial-cluster` already runs without this node, as after its replacement. The node
+ * keeps waiting, so that the command in the warning adds it without a restart.
+ */
+export async function warnIfFormedWithout(
+  peers: readonly PeerClient[],
+  others: readonly Target[],
+  bootstrap: Bootstrap,
+): Promise<void> {
+  const { options, address, replica, signal, log } = bootstrap;
+  for (;;) {
+    const answers = await Promise.all(peers.map((peer) => standingAt(peer, bootstrap)));
+    const urls = others.filter((_, index) => answers[index] !== undefined).map((other) => other.address);
+    if (urls.length > 0 && replica.status().stage.kind === "blank") {
+      const { name } = options;
+      const target = `--peer-urls ${address} --endpoints ${urls.join(",")}`;
+      const unsure = answers.includes("absent")
+        ? ""
+        : `, or \`quorate member replace ${name} ${name} ${target}\` if it is still listed`;
+      log.warn(
+        `the cluster of --initial-cluster is already running without this store; to add ${name} as a voter, run ` +
+          `\`quorate member add ${name} ${target}\`${unsure}. To make it a standby, restart it with ` +
+          `--role standby --join ${urls.join(",")} instead of --initial-cluster`,
+      );
+      return;
+    }
+    await sleep(pollMs, undefined, { signal });
+  }
+}
+
+/** Undefined unless the peer is a member of a cluster that has finished its bootstrap, and may not list this node. */
+async function standingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
+  try {
+    if ((await peer.whoIsThere()).stage !== "member") return undefined;
+    return standingIn(await peer.members(), selfOf(bootstrap)).kind === "unknown" ? "absent" : undefined;
+  } catch (error) {
+    if (!(error instanceof PeerRequestError)) throw error;
+    // Authentication can only be enabled after the bootstrap.
+    return error.reason === "UNAUTHENTICATED" ? "hidden" : undefined;
+  }
+}
