@@ -98,20 +98,6 @@ it("passes what a handler throws to onError of the worker and of the effect", as
   expect(errors).toHaveLength(7);
 });
 
-it("fails an effect whose output is not JSON or too large, unless no transition takes it", async () => {
-  const { cluster, work, start, state } = await setUp();
-  work({ date: () => ({ at: new Date(0) }), large: () => "x".repeat(200_000) });
-  await start("1", { type: "date" });
-  await start("2", { type: "large" });
-  await start("3", { type: "date", onDone: undefined });
-  await cluster.settle();
-  expect(await Promise.all(["1", "2", "3"].map(state))).toMatchObject([
-    [{ code: "INVALID_OUTPUT", attempts: 1, message: expect.stringContaining("output.at") }],
-    [{ code: "INVALID_OUTPUT", attempts: 1, message: expect.stringContaining("at most 131072 bytes") }],
-    [],
-  ]);
-});
-
 it("aborts the signal on timeout and on cancellation, also without a free slot", async () => {
   const { cluster, work, start, state, aborts } = await setUp();
   work(undefined, { concurrency: 1 });

@@ -10,6 +10,8 @@ export const abortGraceMs = 5_000;
 /** A result is sent again until the attempt's timeout, and for at least this long, because a rerun costs more. */
 const reportMsMin = 60_000;
 const reportPauseMs = 1_000;
+/** Lets a handler that dispatches to others, as that of `@quorate/xstate` does, find those that the user has replaced. */
+const handlersKey = Symbol.for("quorate.handlers");
 
 /** The worker that runs an attempt. */
 export interface AttemptOwner {
@@ -80,7 +82,7 @@ export class Attempt {
       // A node of release 0.3.0 reports no version.
       const version = Number(this.effect.version) || own;
       const migrate = version < own ? migrations.get(type) : undefined;
-      const context = { effectId, signal, attempt, id, ...(version < own && { version }) };
+      const context = { effectId, signal, attempt, id, ...(version < own && { version }), [handlersKey]: handlers };
       output = await handlers.get(type)?.(migrate === undefined ? input : await migrate(input, version), context);
     } catch (error) {
       if (signal.aborted) return undefined;
@@ -91,11 +93,11 @@ export class Attempt {
     }
     try {
       this.#done = returned(usesOutput ? output : undefined);
-      return this.#done;
     } catch (error) {
       this.#warn(error);
-      return undeliverable(error);
+      this.#done = undeliverable(error);
     }
+    return this.#done;
   }
 
   async #report(first: Outcome): Promise<void> {
@@ -133,6 +135,6 @@ export class Attempt {
 
 /** What to report instead of an outcome that the node refuses. */
 function reduced(outcome: Outcome, error: unknown): Outcome | undefined {
-  if (outcome.kind === "done") return undeliverable(error);
+  if (outcome.kind === "done") return outcome.isPlaceholder ? undefined : undeliverable(error);
   return outcome.dataJson === "" ? undefined : { ...outcome, dataJson: "" };
 }

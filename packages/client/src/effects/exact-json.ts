@@ -1,8 +1,8 @@
 import { describeValue, invalid } from "../input/validate.ts";
 
 /**
- * Encodes a value that JSON preserves exactly, apart from undefined properties. A transition must receive what its
- * handler returned, so a Date or a class instance is an error. `name` starts the path in that error.
+ * Encodes a value that JSON preserves exactly, apart from undefined properties. Anything else is an error, which
+ * keeps the sockets and requests that errors refer to out of their data. `name` starts the path in that error.
  */
 export function exactJson(root: unknown, name: string): string {
   const paths = new Map<unknown, string>();

@@ -14,26 +14,36 @@ export interface Failed {
 }
 
 /** How an attempt ended. */
-export type Outcome = { readonly kind: "done"; readonly outputJson: string } | Failed;
+export type Outcome = { readonly kind: "done"; readonly outputJson: string; readonly isPlaceholder?: true } | Failed;
 
 const messageLengthMax = 1_000;
+const causeLengthMax = 200;
 const codeBytesMax = 256;
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
+/**
+ * A node of release 0.3.0 knows no reserved output, but lists one that is not a valid input as a failure. It accepts 250
+ * levels in a request and only 200 in an input, so even a schema that allows any value cannot pass this one to `onDone`.
+ */
+const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 
-/** The outcome of a handler that returned. Throws if the output is not JSON or too large. */
+/** The outcome of a handler that returned. Throws if `JSON.stringify` does, or if the output is too large. */
 export function returned(output: unknown): Outcome {
-  if (output === undefined) return { kind: "done", outputJson: "" };
-  const outputJson = exactJson(output, "output");
+  const outputJson = (JSON.stringify(output) as string | undefined) ?? "";
   const bytes = Buffer.byteLength(outputJson);
   if (bytes > outputBytesMax) throw invalid(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);
   return { kind: "done", outputJson };
 }
 
-/** The outcome of a handler whose output cannot be delivered. A retry would repeat its side effects to no purpose. */
-export function undeliverable(error: unknown): Failed {
-  const message = `the output of the handler was not accepted: ${threw(error).message}`;
-  return { kind: "failed", message, code: "INVALID_OUTPUT", dataJson: "", permanent: true };
+/**
+ * The outcome of a handler whose output cannot be stored. It is not an error, because a retry or `onError` could repeat
+ * the handler's side effects (R34). The node lists this reserved output as a failure.
+ */
+export function undeliverable(error: unknown): Outcome {
+  const cause = cutText(threw(error).message, causeLengthMax).toWellFormed();
+  const message = `the handler succeeded, but its output cannot be stored: ${cause}`;
+  const report = { "quorate.failure": { code: "INVALID_OUTPUT", message }, "the output cannot be stored": tooDeep };
+  return { kind: "done", outputJson: JSON.stringify([report]), isPlaceholder: true };
 }
 
 /** The outcome of an attempt that exceeded its timeout. */
