@@ -114,20 +114,8 @@ describe("by default", () => {
     const hosted = new Hosted(fromXState(machine)).run("send", go);
     expect(hosted.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
     const types = [...hosted.effects.values()].map(({ type }) => type);
-    expect(types).toEqual(["action:ship", "action:m:on.GO:0", "xstate.log", "load"]);
+    expect(types).toEqual(["action:ship", "xstate.inline", "xstate.log", "load"]);
     const returning = new Hosted(fromXState(machine, { actions: "return" })).run("send", go);
     expect([returning.actions.length, returning.effects.size]).toEqual([5, 1]);
-  });
-
-  it.each([
-    { entry: () => undefined },
-    { exit: [() => undefined] },
-    { on: { GO: { actions: () => undefined } } },
-    { after: { 10: { actions: () => undefined } } },
-    { always: { guard: () => false, actions: () => undefined } },
-  ])("a machine without invoke must opt in to a worker for a nameless inline action in %o", (a) => {
-    const chart = createMachine({ id: "m", initial: "a", states: { a } });
-    expect(() => fromXState(chart)).toThrow(/m\.a has an inline action without a name.*actions: "worker"/);
-    expect(Object.keys(fromXState(chart, { actions: "worker" }).handlers ?? {})).toHaveLength(2);
   });
 });

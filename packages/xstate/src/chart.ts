@@ -1,5 +1,6 @@
 import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from "xstate";
-import { checkReturnable, kindOf, unsupported } from "./unsupported.ts";
+import { type Reaction, hash, reactionOf, wordsOf } from "./identity.ts";
+import { kindOf, unsupported } from "./unsupported.ts";
 
 /** A custom action's implementation. */
 export type ActionFunction = (args: object, params: unknown) => unknown;
@@ -18,11 +19,32 @@ export type Source = {
   | { readonly kind: "unsupported"; readonly problem: string }
 );
 
+/** An entry of a state's `after`. */
+export interface Delay extends Reaction {
+  readonly node: AnyStateNode;
+  readonly delay: string;
+  /** The type of its event, which is also the id of its timer. */
+  readonly type: string;
+}
+
+/** An entry of a state's `invoke`. */
+export interface Invoke extends Reaction {
+  readonly node: AnyStateNode;
+  readonly id: string;
+  readonly source: Source;
+  /** The names of the logic of all the state's invokes. */
+  readonly siblings: readonly string[];
+  /** Identifies inline logic. */
+  readonly code: string | undefined;
+  readonly systemId: string | undefined;
+  readonly syncSnapshot: boolean;
+}
+
 const typeLengthMax = 128;
 
 /**
  * Names the actors and actions of a machine, so that a node and a worker in different processes agree on them. A name
- * depends only on the function's place in the definition: its source text and `name` differ between build tools.
+ * depends only on the function's place in the definition. `InlineCode` verifies those that an edit can give to other code.
  */
 export class Chart {
   readonly machine: AnyStateMachine;
@@ -30,6 +52,10 @@ export class Chart {
   readonly sources: Source[] = [];
   /** The custom actions, by effect type. */
   readonly actions: Map<string, ActionFunction> = new Map();
+  /** The promise actors and actions whose effect type contains an index. */
+  readonly inline: Map<string, { readonly kind: "promise" | "action"; readonly code: unknown }> = new Map();
+  readonly delays: readonly Delay[];
+  readonly invoked: Invoke[] = [];
   readonly #actionTypes = new Map<unknown, string>();
   readonly #prefix: string;
   readonly #parent: Chart | undefined;
@@ -38,6 +64,7 @@ export class Chart {
   constructor(machine: AnyStateMachine, prefix = "", parent?: Chart) {
     this.machine = machine;
     this.nodes = [...nodesFrom(machine.root)];
+    this.delays = this.nodes.flatMap(delaysOf);
     this.#prefix = prefix;
     this.#parent = parent;
     const { actors, actions } = machine.implementations;
@@ -48,7 +75,7 @@ export class Chart {
       for (const [place, listed] of actionLists(node)) {
         // Only inline functions are counted, so that adding any other action renames none.
         for (const [index, action] of listed.filter(isCustom).entries()) {
-          this.#addAction(`${node.id}:${place}:${index}`, action);
+          this.#addAction(`${node.id}:${place}:${index}`, action, true);
         }
       }
     }
@@ -67,19 +94,31 @@ export class Chart {
     return found;
   }
 
-  /** Throws a TypeError for anything unsupported that is visible in the definition, or in that of a child it starts. */
-  check(returnsActions: boolean, checked: Set<Chart> = new Set()): void {
-    if (checked.has(this)) return;
+  /** The active states of a stored snapshot. Throws if the machine lacks one of them. */
+  activeIn(snapshot: object): readonly AnyStateNode[] {
+    return this.machine.resolveState({ value: (snapshot as { readonly value: never }).value, context: {} })._nodes;
+  }
+
+  /**
+   * Returns this chart and those that its definition starts. Throws a TypeError if one of them starts anything
+   * unsupported. With `problems`, the errors of `spawnChild` actions are added to it instead.
+   */
+  check(problems: string[] | undefined, checked: Set<Chart> = new Set()): ReadonlySet<Chart> {
     checked.add(this);
     for (const node of this.nodes) {
       const listed = actionLists(node).flatMap(([, actions]) => actions);
-      if (returnsActions) for (const action of listed.filter(isCustom)) checkReturnable(action.name, node.id);
-      const spawned = listed.map((action) => this.#resolved(action)).filter(isSpawnChild);
+      const spawned = listed.map((action) => this.resolved(action)).filter(isSpawnChild);
       for (const { src } of [...node.invoke, ...spawned]) {
-        const source = this.source(src, node.id);
-        if (source.kind === "machine") source.chart.check(returnsActions, checked);
+        try {
+          const source = this.source(src, node.id);
+          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.check(undefined, checked);
+        } catch (error) {
+          if (problems === undefined) throw error;
+          problems.push((error as Error).message);
+        }
       }
     }
+    return checked;
   }
 
   /** Finds logic by XState's name for it or by identity. Throws a TypeError, naming `where`, unless it is durable. */
@@ -103,7 +142,8 @@ export class Chart {
     return isNamed ? this.#effectType(`action:${name}`) : this.#actionTypes.get(action);
   }
 
-  #resolved(action: unknown): unknown {
+  /** The implementation of an action in the definition, if it has one. */
+  resolved(action: unknown): unknown {
     if (typeof action === "function") return action;
     return this.machine.implementations.actions[
       typeof action === "string" ? action : (action as { type: string })?.type
@@ -116,14 +156,29 @@ export class Chart {
       if (typeof src === "string") continue;
       this.#addSource(`${node.id}:invoke:${id}`, node.invoke[index]?.src as string, src as AnyActorLogic);
     }
+    const sources = node.invoke.map(({ src }) => this.sources.find(({ reference }) => reference === src));
+    const siblings = sources.flatMap((source) => source?.name ?? []);
+    for (const [index, { id, systemId, input, onSnapshot }] of node.invoke.entries()) {
+      const source = sources[index];
+      if (source === undefined) continue;
+      const events = ["done.actor", "error.actor", "snapshot"].map((kind) => `xstate.${kind}.${id}`);
+      const transitions = events.flatMap((type) => node.transitions.get(type) ?? []);
+      const machine = source.kind === "machine" ? source.chart.machine : undefined;
+      const reaction = reactionOf(transitions, [input, Object.keys(machine?.states ?? {})]);
+      const code = source.name === source.reference ? undefined : hash(machine?.id ?? wordsOf(source.logic.config));
+      this.invoked.push({ node, id, source, siblings, code, systemId, syncSnapshot: !!onSnapshot, ...reaction });
+    }
   }
 
   #addSource(name: string, reference: string, logic: AnyActorLogic | undefined): void {
     if (logic === undefined) return;
     const [kind, named] = [kindOf(logic), { name, reference, logic }];
     if (typeof kind === "object") this.sources.push({ ...named, kind: "unsupported", problem: kind.problem });
-    else if (kind === "promise") this.sources.push({ ...named, kind, effectType: this.#effectType(name) });
-    else if (kind === "reducer") this.sources.push({ ...named, kind });
+    else if (kind === "promise") {
+      const effectType = this.#effectType(name);
+      this.sources.push({ ...named, kind, effectType });
+      if (hasInvokeIndex(`${this.#prefix}${name}`)) this.inline.set(effectType, { kind, code: logic.config });
+    } else if (kind === "reducer") this.sources.push({ ...named, kind });
     else {
       const chart = this.#enclosing(logic) ?? new Chart(logic as AnyStateMachine, `${this.#prefix}${name}>`, this);
       this.sources.push({ ...named, kind, chart });
@@ -136,9 +191,10 @@ export class Chart {
     return this.#parent === undefined ? undefined : this.#parent.#enclosing(logic);
   }
 
-  #addAction(name: string, action: ActionFunction): void {
+  #addAction(name: string, action: ActionFunction, isInline = false): void {
     const type = this.#effectType(`action:${name}`);
     this.actions.set(type, action);
+    if (isInline || hasInvokeIndex(this.#prefix)) this.inline.set(type, { kind: "action", code: action });
     if (!this.#actionTypes.has(action)) this.#actionTypes.set(action, type);
   }
 
@@ -154,7 +210,7 @@ export class Chart {
 }
 
 /** XState's built-in actions, such as `assign`, are functions with a `resolve` property. */
-function isCustom(action: unknown): action is ActionFunction {
+export function isCustom(action: unknown): action is ActionFunction {
   return typeof action === "function" && !("resolve" in action);
 }
 
@@ -162,7 +218,20 @@ function isSpawnChild(action: unknown): action is { readonly src: unknown } {
   return typeof action === "function" && "type" in action && action.type === "xstate.spawnChild";
 }
 
-function actionLists(node: AnyStateNode): (readonly [place: string, actions: readonly unknown[]])[] {
+function hasInvokeIndex(name: string): boolean {
+  return /:invoke:\d+(>|$)/.test(name);
+}
+
+function delaysOf(node: AnyStateNode): Delay[] {
+  return Object.keys(node.config.after ?? {}).map((key) => {
+    const delay = Number.isNaN(Number(key)) ? key : String(Number(key));
+    const type = `xstate.after.${delay}.${node.id}`;
+    return { node, delay, type, ...reactionOf(node.transitions.get(type) ?? []) };
+  });
+}
+
+/** The lists of actions in a state, by their place in it. */
+export function actionLists(node: AnyStateNode): (readonly [place: string, actions: readonly unknown[]])[] {
   const of = (transitions: readonly { readonly actions: readonly unknown[] }[]) =>
     transitions.flatMap(({ actions }) => actions);
   return [
@@ -177,11 +246,4 @@ function actionLists(node: AnyStateNode): (readonly [place: string, actions: rea
 function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
   yield node;
   for (const child of Object.values(node.states)) yield* nodesFrom(child);
-}
-
-/** FNV-1a, as eight hexadecimal digits. */
-function hash(text: string): string {
-  let value = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++) value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);
-  return (value >>> 0).toString(16).padStart(8, "0");
 }

@@ -7,8 +7,9 @@ import {
 } from "@quorate/machine";
 import type { AnyEventObject } from "xstate";
 import type { ActionFunction, Chart } from "./chart.ts";
+import { inlineType } from "./inline.ts";
 import { encode, revive, reviveError } from "./values.ts";
-import type { Policy } from "./work.ts";
+import type { InlineCall, Policy } from "./work.ts";
 
 /** An event that an action sent from a worker, to be delivered when the action has finished. */
 export interface SentEvent {
@@ -20,6 +21,9 @@ export interface SentEvent {
 export type EmitHandler<Emitted> = (event: Emitted, effect: EffectContext) => unknown;
 
 const effectKey = Symbol.for("quorate.xstate.effect");
+/** `client.work` passes all of its handlers under this key, including those that replace the machine's own. */
+const handlersKey = Symbol.for("quorate.handlers");
+const failureKey = "quorate.failure";
 
 /**
  * Returns the effect for which a worker runs a promise actor or an action, given that function's `self` argument. Its
@@ -36,11 +40,13 @@ export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<neve
     if (handlers.has(type)) throw new TypeError(`two actors or actions have the effect type ${JSON.stringify(type)}`);
     const { retryErrors = false } = policy.optionsOf(type);
     handlers.set(type, async (input, effect) => {
+      let output: unknown;
       try {
-        return await handler(input, effect);
+        output = await handler(input, effect);
       } catch (thrown) {
         throw failure(thrown, code, retryErrors);
       }
+      return storable(output);
     });
   };
   for (const chart of root.all()) {
@@ -63,13 +69,48 @@ export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<neve
       await onEmit(revive(event, (reference) => reference) as never, effect);
     });
   }
+  if (handlers.size > 0) handlers.set(inlineType, inlineHandler(policy, handlers));
   return Object.fromEntries(handlers);
 }
+
+/** Runs the inline function that an effect names, wherever it is now. Never runs another one (R30). */
+function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandler>): EffectHandler<InlineCall> {
+  return async ({ code, attempts, input }, effect) => {
+    const all = (effect as { readonly [handlersKey]?: typeof own })[handlersKey] ?? own;
+    const type = inline.find(code) ?? (own.has(code.type) ? undefined : code.type);
+    const handler = type === undefined ? undefined : all.get(type);
+    if (handler !== undefined) return await handler(input, effect);
+    const message = `the inline function ${code.type} was changed or removed, so this attempt did not run it; retry with a worker that has its source`;
+    // During a deployment, another worker may have it. The last attempt must not reach the machine's `onError`.
+    if (effect.attempt < attempts) throw Object.assign(new Error(message), { code: "CODE_CHANGED" });
+    return [{ [failureKey]: { code: "CODE_CHANGED", message } }];
+  };
+}
+
+/** Converts an output as `JSON.stringify` does, but keeps errors. The code has succeeded, so this never throws (R34). */
+function storable(output: unknown): unknown {
+  try {
+    const text = JSON.stringify(encode(output, missing("returning an actor reference"))) as string | undefined;
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch (error) {
+    const message = `the handler succeeded, but its output cannot be stored: ${describe(error).slice(0, 200)}`;
+    return [{ [failureKey]: { code: "INVALID_OUTPUT", message: message.toWellFormed() } }];
+  }
+}
+
+/** Returns the output of an effect. Throws for the reserved one that reports a failure, which a 0.3.0 node passes on. */
+export function checkedOutput<Output>(output: Output): Output {
+  const first = (Array.isArray(output) && output.length === 1 ? output[0] : undefined) as Reported | null | undefined;
+  if (first?.[failureKey] !== undefined) throw new TypeError(first[failureKey].message);
+  return output;
+}
+
+type Reported = { readonly [failureKey]?: { readonly message: string } };
 
 function promiseHandler(create: (args: object) => unknown): EffectHandler {
   return async (input, effect) => {
     const self = { [effectKey]: effect, send: missing("self.send"), getSnapshot: missing("self.getSnapshot") };
-    const output = await create({
+    return await create({
       input: revive(input, (reference) => reference),
       signal: effect.signal,
       self,
@@ -77,7 +118,6 @@ function promiseHandler(create: (args: object) => unknown): EffectHandler {
       // Only the root's events have listeners.
       emit: () => undefined,
     });
-    return encode(output, missing("returning an actor reference"));
   };
 }
 
@@ -134,6 +174,8 @@ function describe(thrown: unknown): string {
 
 /** The encoded `event.error` for a failed effect: what the promise threw, or an Error if it never finished. */
 export function errorOf({ message, code, data }: EffectError): unknown {
+  // The worker of release 0.3.0 reports an output that cannot be stored as an error.
+  if (code === "INVALID_OUTPUT" && data === undefined) throw new TypeError(message);
   const fields = (typeof data === "object" && !Array.isArray(data) ? data : undefined) as object | null | undefined;
   const own = (fields as { readonly details?: { readonly xstate?: { readonly thrown?: unknown } } })?.details?.xstate;
   return own === undefined ? reviveError({ ...fields, message, ...(code === undefined ? {} : { code }) }) : own.thrown;

@@ -5,7 +5,9 @@ import {
   type SetAlarm,
   type StartedEffect,
   type TransitionRun,
+  migrated,
   runTransition,
+  versionOf,
 } from "@quorate/machine";
 import type { AnyMachineSnapshot } from "xstate";
 import type { SentAction } from "./work.ts";
@@ -51,7 +53,7 @@ export class Hosted {
   readonly alarms = this.#schedule.timers;
   readonly #running = new Map<string, AbortController>();
   readonly #finished: (() => void)[] = [];
-  readonly #machine: AnyMachine;
+  #machine: AnyMachine;
   #state: string | undefined;
   #seed = 0;
 
@@ -62,6 +64,21 @@ export class Hosted {
 
   get state(): AnyMachineSnapshot {
     return JSON.parse(this.#state ?? "null") as AnyMachineSnapshot;
+  }
+
+  /** Replaces the code, and migrates the state if its version is higher. */
+  deploy(machine: AnyMachine): this {
+    const result = migrated(machine, this.#state ?? "", versionOf(this.#machine));
+    if (result.kind === "rejected") throw new Error(result.message);
+    [this.#machine, this.#state] = [machine, result.state];
+    return this;
+  }
+
+  /** Removes from the state what releases before 0.4.0 did not store. */
+  asRelease(): this {
+    const added = ["delays", "invoke"];
+    this.#state = JSON.stringify(this.state, (key, value: unknown) => (added.includes(key) ? undefined : value));
+    return this;
   }
 
   /** Runs a transition, and throws if it is rejected. */

@@ -10,6 +10,9 @@ await import("./promises.test.ts");
 await import("./children.test.ts");
 await import("./actions.test.ts");
 await import("./unsupported.test.ts");
+await import("./edits.test.ts");
+await import("./inline.test.ts");
+await import("./warnings.test.ts");
 await import("./differential.long.test.ts");
 await import("./differential-actors.long.test.ts");
 

@@ -1,5 +1,6 @@
 import type { AnyActorRef, AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from "xstate";
-import type { Chart, Source } from "./chart.ts";
+import type { Chart, Invoke, Source } from "./chart.ts";
+import { type StoredInvoke, activeInvokes, storedInvoke } from "./invokes.ts";
 import type { StoredTimers, Timers } from "./timers.ts";
 import { unsupported } from "./unsupported.ts";
 import { copyOf } from "./values.ts";
@@ -13,6 +14,8 @@ export interface Member {
   readonly systemId: string | undefined;
   readonly syncSnapshot: boolean | undefined;
   timers: Timers;
+  /** The stored children that the chart has no place for. */
+  detached: Readonly<Record<string, StoredChild>>;
   /** "restored" and "started" both mean running: since before this transition, or since during it. */
   phase: "created" | "restored" | "started" | "stopped";
   /** Whether the actor was running before this transition. */
@@ -36,6 +39,10 @@ export interface StoredChild extends StoredTimers {
   readonly sessionId?: string;
   /** The actor's id, unless it is the key under which the child is stored. */
   readonly id?: string | undefined;
+  /** False for a spawned actor. Absent in snapshots of release 0.3.0. */
+  readonly invoke?: StoredInvoke | false;
+  /** Set while no active state has the child's invoke. */
+  readonly isDetached?: true | undefined;
 }
 
 /** Whether an actor can still receive events. XState leaves the children of a failed machine running; these stop. */
@@ -83,7 +90,13 @@ export function persist(member: Member, encode: (value: unknown) => unknown): Pe
   }
   // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
   const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });
-  const children = isRunning(member) ? member.children.flatMap((child) => entryOf(child, snapshot, encode)) : [];
+  const invokes = activeInvokes(source.chart, snapshot._nodes);
+  const children = isRunning(member)
+    ? [
+        ...member.children.flatMap((child) => entryOf(child, snapshot, invokes, encode)),
+        ...Object.entries(member.detached),
+      ]
+    : [];
   const persisted = { ...bare, context: snapshot.context, children: Object.fromEntries(children) };
   return convertValues(
     withHistory(persisted, (id) => ({ id })),
@@ -91,7 +104,12 @@ export function persist(member: Member, encode: (value: unknown) => unknown): Pe
   ) as Persisted;
 }
 
-function entryOf(child: Member, { children }: AnyMachineSnapshot, encode: (value: unknown) => unknown) {
+function entryOf(
+  child: Member,
+  { children }: AnyMachineSnapshot,
+  invokes: ReadonlyMap<string, Invoke>,
+  encode: (value: unknown) => unknown,
+) {
   const { actor, source, systemId, syncSnapshot } = child;
   const { id, sessionId } = actor;
   // A child keeps running when a later one takes its key, as happens to all that `spawnChild` starts without an id.
@@ -99,10 +117,12 @@ function entryOf(child: Member, { children }: AnyMachineSnapshot, encode: (value
   const hasEnded = ["done", "error"].includes(actor.getSnapshot().status);
   if (!isRunning(child) && !(hasEnded && listed !== undefined)) return [];
   const key = listed ?? sessionId;
+  const invoke = invokes.get(key);
   const stored: StoredChild = {
     src: source.name,
     sessionId,
     id: id === key ? undefined : id,
+    invoke: invoke?.source === source && storedInvoke(invoke),
     systemId,
     syncSnapshot: syncSnapshot || undefined,
     snapshot: persist(child, encode),

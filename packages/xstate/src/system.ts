@@ -1,6 +1,15 @@
 import type { Alarm } from "@quorate/machine";
-import { type AnyActorLogic, type AnyActorRef, type AnyActorScope, type AnyEventObject, createActor } from "xstate";
+import {
+  type AnyActorLogic,
+  type AnyActorRef,
+  type AnyActorScope,
+  type AnyEventObject,
+  type AnyStateNode,
+  createActor,
+} from "xstate";
 import type { Chart, Source } from "./chart.ts";
+import { Delays } from "./delays.ts";
+import { rebind } from "./invokes.ts";
 import {
   type Member,
   type Persisted,
@@ -21,6 +30,16 @@ import type { ChosenAction, Work } from "./work.ts";
 export interface StoredSystem extends Persisted, StoredTimers {
   readonly isStarted: boolean;
   readonly sequence?: number | undefined;
+}
+
+/** What a transition provides to its actors. */
+interface Circumstances {
+  readonly id: string;
+  readonly input: unknown;
+  readonly random: () => number;
+  readonly work: Work;
+  /** If set, spawning unsupported logic calls it instead of failing the transition. */
+  readonly onInert: ((problem: string) => void) | undefined;
 }
 
 /** The parts of XState's actors and actor system that its types do not expose. The tests run on both ends of the peer range. */
@@ -55,6 +74,7 @@ export class System {
   readonly #alarms = new Map<string, Alarm | null>();
   readonly #work: Work;
   readonly #random: () => number;
+  readonly #onInert: ((problem: string) => void) | undefined;
   readonly #root: Member;
   #sequence: number;
   #isRestoring: boolean;
@@ -65,13 +85,10 @@ export class System {
   #hasFailed = false;
 
   /** Restores the actors of `stored`, or starts the machine with `input` if there is none. */
-  constructor(
-    chart: Chart,
-    stored: StoredSystem | undefined,
-    given: { readonly id: string; readonly input: unknown; readonly random: () => number; readonly work: Work },
-  ) {
+  constructor(chart: Chart, stored: StoredSystem | undefined, given: Circumstances) {
     this.#work = given.work;
     this.#random = given.random;
+    this.#onInert = given.onInert;
     this.#sequence = stored?.sequence ?? 0;
     this.#isRestoring = stored !== undefined;
     const root = createActor(chart.machine, {
@@ -103,11 +120,17 @@ export class System {
     this.#deliver(this.#root, event);
   }
 
-  /** Delivers the event of an alarm, unless its sender has stopped. */
+  /** Delivers the event of an alarm. */
   sendDelayed(delayed: DelayedEvent): void {
-    const from = this.#members.get(delayed["quorate.from"]?.sessionId ?? rootSessionId);
-    if (from === undefined || !isRunning(from)) return;
-    this.sendTo({ sessionId: delayed["quorate.to"] ?? from.actor.sessionId }, from.timers.received(delayed));
+    const from = this.#awaited(delayed["quorate.from"]?.sessionId ?? rootSessionId, `the timer ${delayed.type}`);
+    const event = from.timers.received(delayed);
+    if (event !== undefined) this.sendTo({ sessionId: delayed["quorate.to"] ?? from.actor.sessionId }, event);
+  }
+
+  /** Delivers the encoded event with the result of a promise to its actor. */
+  settle(sessionId: string, event: AnyEventObject): void {
+    this.#awaited(sessionId, "the result");
+    this.sendTo({ sessionId }, event);
   }
 
   /** Delivers an encoded event to an actor, if it is still running. */
@@ -125,6 +148,7 @@ export class System {
       const { actor, source, phase, wasRunning } = member;
       const runs = isRunning(member);
       if (!runs) member.timers.cancelAll();
+      else if (source.kind === "machine") member.timers.keepOnly(actor.getSnapshot()._nodes);
       if (source.kind !== "promise") continue;
       const { input, status } = actor.getSnapshot();
       if (runs && phase === "started") this.#work.startPromise(actor, source.effectType, input);
@@ -133,6 +157,15 @@ export class System {
     const sequence = this.#sequence === 0 ? undefined : this.#sequence;
     const state = { ...persist(this.#root, this.#encode), isStarted: true, ...this.#root.timers.stored, sequence };
     return { state, alarms: this.#alarms };
+  }
+
+  /** An actor that stops cancels its work. If it is missing, an edit or `migrate` has removed it, and the work must fail. */
+  #awaited(sessionId: string, work: string): Member {
+    const member = this.#members.get(sessionId);
+    if (member !== undefined && isRunning(member)) return member;
+    throw unsupported(
+      `${work} belongs to the actor ${sessionId}, which no active state invokes any more; restore its invoke and retry, or discard it if it is obsolete`,
+    );
   }
 
   #deliver(member: Member | undefined, event: AnyEventObject): void {
@@ -184,10 +217,11 @@ export class System {
       this.#intercept(internals.system);
     } else {
       const { chart } = parent.source as Source & { readonly kind: "machine" };
-      source = this.#guarded(parent, () => chart.source(internals.src, chart.machine.id));
+      source =
+        this.#inert(chart, internals.src) ?? this.#guarded(parent, () => chart.source(internals.src, chart.machine.id));
     }
     const { systemId, syncSnapshot } = internals.options;
-    const timers = this.#timers({}, actor);
+    const timers = this.#timers({}, actor, source, []);
     const member: Member = {
       actor,
       source,
@@ -196,6 +230,7 @@ export class System {
       systemId,
       syncSnapshot,
       timers,
+      detached: {},
       phase: "created",
       wasRunning: false,
     };
@@ -205,8 +240,18 @@ export class System {
     internals.logic = this.#recording(member);
   }
 
-  #timers(stored: StoredTimers, { sessionId }: Reference): Timers {
-    return new Timers(stored, this.#alarms, this.#random, sessionId === rootSessionId ? undefined : sessionId);
+  /** Release 0.2.0 let `spawn` create any named actor, and never started it. */
+  #inert(chart: Chart, src: unknown): Source | undefined {
+    const source = chart.sources.find(({ reference }) => reference === src);
+    if (source?.kind !== "unsupported" || this.#onInert === undefined) return undefined;
+    this.#onInert(`the spawned actor ${JSON.stringify(src)} never starts: it is ${source.problem}`);
+    return source;
+  }
+
+  #timers(stored: StoredTimers, { sessionId }: Reference, source: Source, active: readonly AnyStateNode[]): Timers {
+    const delays = source.kind === "machine" ? new Delays(source.chart, stored.delays, active) : undefined;
+    const child = sessionId === rootSessionId ? undefined : sessionId;
+    return new Timers(stored, this.#alarms, this.#random, { child, delays });
   }
 
   #intercept(system: Internals["system"]): void {
@@ -259,6 +304,7 @@ export class System {
         }
         if (this.#fatal !== undefined) return snapshot;
         if (event.type === "xstate.stop") member.phase = "stopped";
+        if (kind === "unsupported") return snapshot;
         const next = this.#guarded(member, () => logic.transition(snapshot, event, scope(given)));
         if (member === this.#root && next.status === "error") this.#hasFailed = true;
         return next;
@@ -273,10 +319,16 @@ export class System {
     // A `migrate` function may have dropped the counter.
     this.#sequence = Math.max(this.#sequence, Number(sessionId.slice(2)) || 0);
     this.#members.set(sessionId, member);
-    member.timers = this.#timers(stored, actor);
     member.wasRunning = snapshot.status === "active";
+    const active = source.kind === "machine" && member.wasRunning ? source.chart.activeIn(snapshot) : [];
+    member.timers = this.#timers(stored, actor, source, active);
     if (isBareError(snapshot)) return { ...snapshot };
-    const restored = source.kind === "machine" ? restorable(source.chart, snapshot) : { ...snapshot };
+    let restored: object = { ...snapshot };
+    if (source.kind === "machine") {
+      const { children, detached } = rebind(source.chart, snapshot.children ?? {}, active);
+      member.detached = detached;
+      restored = restorable(source.chart, { ...snapshot, children });
+    }
     return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
   }
 
@@ -294,6 +346,12 @@ export class System {
       // An actor that has already stopped may be known only from a reference in the context.
       stopChild: (child) => this.#isStub(child) || given.stopChild(child),
       actionExecutor: (action) => {
+        if (action.type === "xstate.spawnChild" && source.kind === "machine") {
+          // Unlike `spawn`, this has always failed for unsupported logic.
+          this.#guarded(member, () =>
+            source.chart.source((action.params as { src: unknown }).src, source.chart.machine.id),
+          );
+        }
         if (systemActions.has(action.type)) return given.actionExecutor(action);
         const chosen = action as ChosenAction;
         if (action.type !== "xstate.emit") return given.actionExecutor({ ...action, exec: record(chosen) });
@@ -323,6 +381,6 @@ export class System {
 }
 
 function asChild(stored: StoredSystem): StoredChild {
-  const { isStarted: _, sequence: _sequence, timers, ...snapshot } = stored;
-  return { src: "", sessionId: rootSessionId, snapshot, timers };
+  const { isStarted: _, sequence: _sequence, timers, delays, ...snapshot } = stored;
+  return { src: "", sessionId: rootSessionId, snapshot, timers, delays };
 }

@@ -1,5 +1,6 @@
 import type { Alarm } from "@quorate/machine";
-import type { AnyEventObject } from "xstate";
+import type { AnyEventObject, AnyStateNode } from "xstate";
+import { type Delays, type StoredDelay, isDelay } from "./delays.ts";
 
 /** Per id: how many delayed events are pending, and the name of the alarm that `cancel(id)` removes, if any. */
 export type PendingTimers = Readonly<Record<string, Timer>>;
@@ -16,6 +17,8 @@ interface Timer {
 export interface StoredTimers {
   /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
   readonly timers?: PendingTimers | undefined;
+  /** The `after` timers of the active states. */
+  readonly delays?: readonly StoredDelay[] | undefined;
   /** The names of a child's alarms, which are cancelled when it stops. */
   readonly alarms?: readonly string[] | undefined;
 }
@@ -40,9 +43,19 @@ export class Timers {
   readonly #changes: Map<string, Alarm | null>;
   readonly #random: () => number;
   readonly #child: string | undefined;
+  readonly #delays: Delays | undefined;
 
-  /** `changes` collects the alarm changes of all actors. `child` is the actor's session id, unless it is the root. */
-  constructor(stored: StoredTimers, changes: Map<string, Alarm | null>, random: () => number, child?: string) {
+  /**
+   * `changes` collects the alarm changes of all actors. `child` is the actor's session id, unless it is the root. Only
+   * a machine has `delays`.
+   */
+  constructor(
+    stored: StoredTimers,
+    changes: Map<string, Alarm | null>,
+    random: () => number,
+    { child, delays }: { readonly child: string | undefined; readonly delays: Delays | undefined },
+  ) {
+    this.#delays = delays;
     this.#pending = new Map(Object.entries(stored.timers ?? {}));
     this.#names = new Set(stored.alarms);
     this.#changes = changes;
@@ -54,14 +67,18 @@ export class Timers {
   get stored(): StoredTimers {
     return {
       timers: this.#pending.size === 0 ? undefined : Object.fromEntries(this.#pending),
+      delays: this.#delays?.stored,
       alarms: this.#names.size === 0 ? undefined : [...this.#names],
     };
   }
 
   set(event: DelayedEvent, afterMs: number, id: string | undefined): void {
-    // The state that sets an `after` timer cancels it on exit, so there is never a second one to keep track of.
-    if (id === undefined || id.startsWith("xstate.after.")) {
-      return this.#add(id ?? `xstate.raise.${this.#random()}`, afterMs, event);
+    if (id === undefined) return this.#add(`xstate.raise.${this.#random()}`, afterMs, event);
+    if (this.#delays !== undefined && isDelay(id)) {
+      // XState may enter an active state again without exiting it.
+      this.cancel(id);
+      const type = this.#delays.start(id, this.#random);
+      return this.#add(type, afterMs, type === id ? event : { type });
     }
     const { count = 0 } = this.#pending.get(id) ?? {};
     const latest = count === 0 ? id : `${id}.${this.#random()}`;
@@ -70,25 +87,37 @@ export class Timers {
   }
 
   cancel(id: string): void {
+    if (this.#delays !== undefined && isDelay(id)) {
+      for (const alarm of this.#delays.cancel(id)) this.#remove(alarm);
+      return;
+    }
     const { latest } = this.#pending.get(id) ?? { latest: id };
     if (latest === undefined) return;
     this.#remove(latest);
     this.#release(id);
   }
 
+  /** Cancels the `after` timers of all other states. */
+  keepOnly(active: readonly AnyStateNode[]): void {
+    for (const alarm of this.#delays?.keepOnly(active) ?? []) this.#remove(alarm);
+  }
+
   /** Cancels the timers of an actor that has stopped. The root has no list of its alarms; it ignores those that fire. */
   cancelAll(): void {
-    for (const name of this.#names) this.#remove(name);
+    for (const name of [...this.#names, ...(this.#delays?.clear() ?? [])]) this.#remove(name);
     for (const { latest } of this.#pending.values()) if (latest !== undefined) this.#remove(latest);
     this.#pending.clear();
   }
 
-  /** Notes the delivery of an event, and returns the event as the machine raised it. */
-  received(delayed: DelayedEvent): AnyEventObject {
-    const { "quorate.timer": id, "quorate.from": from, "quorate.to": _, ...event } = delayed;
+  /** Notes that an alarm has fired, and returns the event as the current chart would have raised it, if one is due. */
+  received(delayed: DelayedEvent): AnyEventObject | undefined {
+    const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, ...event } = delayed;
     if (id !== undefined) this.#release(id);
     if (from !== undefined) this.#names.delete(from.alarm);
-    return event;
+    if (this.#delays === undefined || !isDelay(event.type) || (id ?? to) !== undefined) return event;
+    const { type, remaining = [] } = this.#delays.fire(event.type);
+    for (const [alarm, afterMs] of remaining) this.#add(alarm, afterMs, { type: alarm });
+    return type === undefined ? undefined : { type };
   }
 
   #add(alarm: string, afterMs: number, event: DelayedEvent): void {

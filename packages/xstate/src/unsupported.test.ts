@@ -35,7 +35,9 @@ describe("fromXState rejects", () => {
     ["m.a spawns inline logic", { exit: spawnChild(load) }],
   ])("a definition where %s", (message, a) => {
     const config = { id: "m", initial: "idle", states: { idle: {}, a } };
-    expect(() => fromXState(createMachine(config as never, { actors: { ticker } }))).toThrow(message);
+    expect(() => fromXState(createMachine(config as never, { actors: { ticker } }), { actions: "return" })).toThrow(
+      message,
+    );
   });
 
   it.each([

@@ -46,14 +46,3 @@ function creatorOf(logic: AnyActorLogic): string | undefined {
     return "fromCallback";
   }
 }
-
-/** JavaScript names an anonymous function after the property that holds it. XState calls the others "(anonymous)". */
-const placeholders: ReadonlySet<string> = new Set(["", "(anonymous)", "entry", "exit", "actions"]);
-
-/** Throws unless an inline action has a name under which it can be returned to the caller. */
-export function checkReturnable(name: string, where: string): void {
-  if (!placeholders.has(name)) return;
-  throw unsupported(
-    `${where} has an inline action without a name, which cannot be returned to the caller; pass { actions: "worker" } to fromXState and run client.work, or write { type: "name" }`,
-  );
-}

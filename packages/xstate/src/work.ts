@@ -8,7 +8,8 @@ import {
 } from "@quorate/machine";
 import { type AnyEventObject, isMachineSnapshot } from "xstate";
 import type { Chart } from "./chart.ts";
-import { checkReturnable, unsupported } from "./unsupported.ts";
+import { type InlineCode, type InlineName, inlineType } from "./inline.ts";
+import { unsupported } from "./unsupported.ts";
 import { type Reference, encode } from "./values.ts";
 
 /** An action that is returned to the sender of the event, which is responsible for executing it. */
@@ -34,6 +35,17 @@ export interface Policy {
   readonly runsActions: boolean;
   readonly runsEmit: boolean;
   readonly optionsOf: (effectType: string) => XStateEffectOptions;
+  readonly inline: InlineCode;
+  /** Whether the effects of inline code are matched by its source, rather than by its position. */
+  readonly matchesSource: boolean;
+}
+
+/** The input of an effect of inline code. */
+export interface InlineCall {
+  readonly code: InlineName;
+  /** The effect's number of attempts. */
+  readonly attempts: number;
+  readonly input?: unknown;
 }
 
 /** The parts of XState's executable action that the adapter reads. */
@@ -109,9 +121,6 @@ export class Work {
     const isBuiltIn = name === "xstate.log" || name === "xstate.emit";
     const runs = name === "xstate.emit" ? this.runsEmit : this.#policy.runsActions && exec !== undefined;
     if (!runs) {
-      if (exec !== undefined && exec !== chart.machine.implementations.actions[name]) {
-        checkReturnable(name, chart.machine.id);
-      }
       this.returned.push(params === undefined ? { type: name } : { type: name, params: system.encode(params) as Json });
       return;
     }
@@ -129,7 +138,10 @@ export class Work {
 
   #start(name: string, effect: Effect): void {
     const { timeoutMs, retry } = this.#policy.optionsOf(effect.type);
-    this.effects.set(name, { ...effect, timeoutMs, retry });
+    const code = this.#policy.matchesSource ? this.#policy.inline.nameOf(effect.type) : undefined;
+    const { attempts } = checkEffectTiming({ retry }, "effects");
+    const inline = code && { type: inlineType, input: { code, attempts, input: effect.input } satisfies InlineCall };
+    this.effects.set(name, { ...effect, ...inline, timeoutMs, retry });
   }
 }
 

@@ -135,7 +135,7 @@ describe("data of release 0.2.0", () => {
   it("continues with its alarms", () => {
     const state = JSON.stringify({ ...stored, value: "green", context: { cycles: 3 } });
     const hosted = new Hosted(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
-    expect(hosted.state).toEqual({ ...stored, value: "yellow", context: { cycles: 3 } });
+    expect(hosted.state).toMatchObject({ ...stored, value: "yellow", context: { cycles: 3 } });
   });
 
   it("may hold spawned actors that never ran", () => {

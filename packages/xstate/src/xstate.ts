@@ -14,10 +14,12 @@ import {
 } from "@quorate/machine";
 import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
 import { Chart } from "./chart.ts";
-import { type EmitHandler, type SentEvent, errorOf, handlersOf } from "./handlers.ts";
+import { type EmitHandler, type SentEvent, checkedOutput, errorOf, handlersOf } from "./handlers.ts";
+import { InlineCode } from "./inline.ts";
 import { type StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
+import { Warnings } from "./warnings.ts";
 import { type Policy, type SentAction, Work, type XStateEffectOptions, effectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
@@ -36,13 +38,15 @@ export interface StoredSnapshot<Machine extends AnyStateMachine> {
   readonly isStarted: boolean;
   /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
   readonly timers?: PendingTimers;
+  /** Bookkeeping for the `after` timers of the active states; absent if there are none. */
+  readonly delays?: readonly object[];
   /** Numbers the instance's child actors and queued actions; absent until the first. */
   readonly sequence?: number;
 }
 
 /** The output of an event: the new snapshot and the actions to execute. */
 export interface XStateOutput<Machine extends AnyStateMachine>
-  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers" | "sequence"> {
+  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers" | "delays" | "sequence"> {
   /** The actions that the event triggered and that no worker runs, in order. */
   readonly actions: readonly SentAction[];
 }
@@ -87,9 +91,14 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   readonly effects?: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined;
   /** Runs in a worker for each event that the machine emits. Without it, they are returned in `output.actions`. */
   readonly onEmit?: EmitHandler<EmittedFrom<Machine>> | undefined;
+  /**
+   * How a worker finds the inline action or promise actor of a pending effect. With "position" it need not have the same
+   * source, but may run another function after an edit. Default: "source".
+   */
+  readonly matchInline?: "source" | "position" | undefined;
 }
 
-const optionNames = ["name", "input", "version", "migrate", "actions", "effects", "onEmit"];
+const optionNames = ["name", "input", "version", "migrate", "actions", "effects", "onEmit", "matchInline"];
 
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
 
@@ -106,7 +115,11 @@ export function fromXState<Machine extends AnyStateMachine>(
   const { name = machine.id, version, migrate, onEmit } = options;
   const chart = new Chart(machine);
   const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
-  chart.check(!policy.runsActions);
+  const warnings = new Warnings(name, policy);
+  // Release 0.2.0 loaded such a machine whatever it spawned.
+  const problems = chart.invokes || options.actions !== undefined ? undefined : [];
+  warnings.check(chart.check(problems), policy, problems ?? []);
+  const onInert = problems && ((problem: string) => warnings.warn(problem));
   const handlers = handlersOf(chart, policy, onEmit);
   const step: Step = (state, context, act, input = options.input) => {
     // A copy, because reading `id` throws if the caller has none.
@@ -114,7 +127,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     const work = new Work(policy);
     // A machine that has ended ignores everything.
     if (state.isStarted && state.status !== "active") return resultOf(state, work, new Map());
-    const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work });
+    const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work, onInert });
     act?.(system);
     const finished = system.finish();
     return resultOf(finished.state, work, finished.alarms);
@@ -122,11 +135,11 @@ export function fromXState<Machine extends AnyStateMachine>(
   const { initial, problem } = initialOf(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
-    ...(migrate === undefined ? {} : { migrate }),
+    ...(migrate === undefined ? {} : { migrate: keepingWork(migrate) }),
     ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
     name,
     initial,
-    transitions: transitionsOf(step, problem),
+    transitions: transitionsOf(step, problem, warnings),
   } as never) as FromXState<Machine>;
 }
 
@@ -138,7 +151,22 @@ type Step = (
   input?: unknown,
 ) => TransitionStep<StoredSystem>;
 
-function policyOf(chart: Chart, { actions, effects, onEmit }: FromXStateOptions<AnyStateMachine>): Policy {
+/** A `migrate` that builds a new state usually omits the bookkeeping, without which pending work would be lost. */
+function keepingWork(migrate: (state: StoredSystem, version: number) => unknown): unknown {
+  if (typeof migrate !== "function") return migrate;
+  return (state: StoredSystem, version: number) => {
+    const { children, timers, delays, sequence } = state;
+    const made = migrate(state, version);
+    if (typeof made !== "object" || made === null || !("value" in made)) return made;
+    return { children, timers, delays, sequence, ...made };
+  };
+}
+
+function policyOf(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Policy {
+  const { actions, effects, onEmit, matchInline = "source" } = options;
+  if (matchInline !== "source" && matchInline !== "position") {
+    throw new TypeError(`matchInline must be "source" or "position", got ${JSON.stringify(matchInline)}`);
+  }
   if (actions !== undefined && actions !== "worker" && actions !== "return") {
     throw new TypeError(`actions must be "worker" or "return", got ${JSON.stringify(actions)}`);
   }
@@ -147,11 +175,17 @@ function policyOf(chart: Chart, { actions, effects, onEmit }: FromXStateOptions<
   }
   // Earlier releases rejected `invoke`, so no program that relies on returned actions gets the default "worker".
   const runsActions = actions === undefined ? chart.invokes : actions === "worker";
-  return { runsActions, runsEmit: onEmit !== undefined, optionsOf: effectOptions(effects) };
+  return {
+    runsActions,
+    runsEmit: onEmit !== undefined,
+    optionsOf: effectOptions(effects),
+    inline: new InlineCode(chart),
+    matchesSource: matchInline === "source",
+  };
 }
 
 function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, unknown>): TransitionStep<StoredSystem> {
-  const { isStarted: _, timers: _timers, sequence: _sequence, ...shown } = state;
+  const { isStarted: _, timers: _timers, delays: _delays, sequence: _sequence, ...shown } = state;
   return {
     state,
     output: { ...shown, actions: work.returned },
@@ -167,7 +201,7 @@ function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, u
 function initialOf(machine: AnyStateMachine, step: Step, hasInput: boolean): { initial: object; problem?: string } {
   const unstarted = { status: "active", isStarted: false };
   try {
-    const { timers: _, sequence: _sequence, ...state } = step(unstarted, { random: () => 0 }).state;
+    const { timers: _, delays: _delays, sequence: _sequence, ...state } = step(unstarted, { random: () => 0 }).state;
     const encoded = encodeJson(state, "initial");
     // A missing input can produce NaN. In any other case, `defineMachine` reports the value that is not JSON.
     if (encoded.kind === "not-json" && readsInput(machine)) throw new TypeError(encoded.message);
@@ -196,7 +230,7 @@ function readsInput({ config: { context } }: AnyStateMachine): boolean {
   return isRead;
 }
 
-function transitionsOf(step: Step, problem: string | undefined): object {
+function transitionsOf(step: Step, problem: string | undefined, warnings: Warnings): object {
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
@@ -214,8 +248,11 @@ function transitionsOf(step: Step, problem: string | undefined): object {
     return step(state, context, undefined, input ?? undefined);
   };
   const internal = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
-    const apply: Apply<Input> = (state, input, context) =>
-      step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
+    const apply: Apply<Input> = (state, input, context) => {
+      const result = step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
+      warnings.lost((result.output as XStateOutput<AnyStateMachine>).actions);
+      return result;
+    };
     return { internal: true, input: anyValue, apply };
   };
   return {
@@ -223,13 +260,13 @@ function transitionsOf(step: Step, problem: string | undefined): object {
     start: { input: anyValue, apply: start },
     delayed: { ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)), input: typed("event") },
     resolved: internal((system, data, sessionId) =>
-      system.sendTo({ sessionId }, { type: "xstate.promise.resolve", data }),
+      system.settle(sessionId, { type: "xstate.promise.resolve", data: checkedOutput(data) }),
     ),
     rejected: internal<EffectError>((system, error, sessionId) =>
-      system.sendTo({ sessionId }, { type: "xstate.promise.reject", data: errorOf(error) }),
+      system.settle(sessionId, { type: "xstate.promise.reject", data: errorOf(error) }),
     ),
     acted: internal<{ readonly send?: readonly SentEvent[] } | undefined>((system, output) => {
-      for (const { to, event } of output?.send ?? []) system.sendTo(to, event);
+      for (const { to, event } of checkedOutput(output)?.send ?? []) system.sendTo(to, event);
     }),
   };
 }

@@ -1,0 +1,215 @@
+import type { AnyStateNode } from "xstate";
+import type { Chart, Delay } from "./chart.ts";
+import {
+  type Reaction,
+  type StateName,
+  haveSameTargets,
+  isNear,
+  locate,
+  nameFromId,
+  nameOf,
+  pair,
+} from "./identity.ts";
+import { unsupported } from "./unsupported.ts";
+
+/** The timer of an `after` in an active state, described by the chart that last ran the instance. */
+export interface StoredDelay extends StateName, Reaction {
+  /** The key in `after`. */
+  readonly delay: string;
+  /** The name of the alarm, unless it is the type of XState's event for this state and delay. */
+  readonly alarm?: string | undefined;
+  readonly hasFired?: true | undefined;
+  /**
+   * Set if a release before 0.4.0 entered the state, so that the name of the alarm is a guess. The entry outlasts the
+   * state, because an alarm with another name could not be cancelled.
+   */
+  readonly inherited?: "active" | "exited" | undefined;
+}
+
+/** What a fired alarm leads to: the type of the event to deliver, or alarms to set. Neither if it is obsolete. */
+export interface Firing {
+  readonly type?: string;
+  readonly remaining?: readonly (readonly [alarm: string, afterMs: number])[];
+}
+
+interface Entry {
+  stored: StoredDelay;
+  /** The active state that the timer belongs to, if it is known. */
+  readonly node: AnyStateNode | undefined;
+  /** Undefined if the current chart has no counterpart. */
+  readonly current: Delay | undefined;
+}
+
+const prefix = "xstate.after.";
+
+/** Whether this is the type of the event of an `after`, which is also the id of its timer. */
+export function isDelay(type: string): boolean {
+  return type.startsWith(prefix);
+}
+
+/**
+ * Connects the `after` timers of one actor with their alarms. XState names a timer after its delay and its state, so an
+ * edit of the chart changes the name while the alarm is pending (R30).
+ */
+export class Delays {
+  readonly #chart: Chart;
+  #entries: Entry[];
+  /** The delays of the restored states that no stored timer belongs to. */
+  readonly #unrecorded: readonly Delay[] = [];
+
+  /** `active` are the states of a restored actor. */
+  constructor(chart: Chart, stored: readonly StoredDelay[] | undefined, active: readonly AnyStateNode[]) {
+    this.#chart = chart;
+    const delays = chart.delays.filter(({ node }) => active.includes(node));
+    if (stored === undefined) {
+      this.#entries = delays.map((current) => entryOf(current, { inherited: "active" }));
+      return;
+    }
+    const olds = stored.map((each) => ({ ...each, node: locate(chart.nodes, each), stored: each }));
+    const pairs = pair(
+      olds.filter(({ inherited }) => inherited !== "exited"),
+      delays,
+      criteria,
+    );
+    this.#unrecorded = delays.filter((each) => ![...pairs.values()].includes(each));
+    this.#entries = olds.flatMap((old) => {
+      const [current, { hasFired, inherited }] = [pairs.get(old), old];
+      if (current !== undefined) return entryOf(current, { alarm: alarmOf(old), hasFired, inherited });
+      if (hasFired && inherited === undefined) return [];
+      return { stored: old.stored, node: active.find((node) => node === old.node), current };
+    });
+  }
+
+  /** To be stored with the actor. */
+  get stored(): readonly StoredDelay[] | undefined {
+    return this.#entries.length === 0 ? undefined : this.#entries.map(({ stored }) => stored);
+  }
+
+  /** Records a new timer, and returns the name of its alarm. The caller has cancelled any previous one. */
+  start(type: string, random: () => number): string {
+    const current = this.#chart.delays.find((delay) => delay.type === type);
+    if (current === undefined) return type;
+    const isTaken = this.#live().some(({ stored }) => alarmOf(stored) === type);
+    const alarm = isTaken ? `${type}.${random()}` : type;
+    this.#entries.push(entryOf(current, { alarm }));
+    return alarm;
+  }
+
+  /** Forgets a timer, and returns the alarms to cancel. */
+  cancel(type: string): string[] {
+    const names = this.#end(({ stored, current }) => (current?.type ?? typeOf(stored)) === type);
+    return names.length > 0 || this.#live().some(({ stored }) => alarmOf(stored) === type) ? names : [type];
+  }
+
+  /** Forgets the timers of states that were exited, including those that the chart no longer cancels. */
+  keepOnly(active: readonly AnyStateNode[]): string[] {
+    return this.#end(({ node }) => node !== undefined && !active.includes(node));
+  }
+
+  /** Forgets everything about an actor that has stopped, and returns the alarms to cancel. */
+  clear(): string[] {
+    const names = this.#end(() => true);
+    this.#entries = [];
+    return names;
+  }
+
+  /** Notes that an alarm has fired. Throws a TypeError if the chart has no transition for it. */
+  fire(alarm: string): Firing {
+    const named = this.#entries.filter(({ stored }) => alarmOf(stored) === alarm);
+    const entry = named.find(({ stored }) => stored.inherited !== "exited");
+    if (entry !== undefined) return this.#fired(entry, alarm);
+    if (named.length > 0) return {};
+    // A failed alarm of an earlier release is retried after its delay was restored.
+    return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireInherited(alarm);
+  }
+
+  /** An alarm of an earlier release and an earlier chart. Its name is all that is known about it. */
+  #fireInherited(alarm: string): Firing {
+    const { delay, ...name } = parsed(alarm, this.#chart.nodes);
+    const { nodes } = this.#chart;
+    const node = locate(nodes, name);
+    const inherited = this.#entries.filter(({ stored }) => stored.inherited !== undefined);
+    const sameState = inherited.filter(({ stored }) => node !== undefined && locate(nodes, stored) === node);
+    const sameDelay = (node === undefined ? inherited : sameState).filter(({ stored }) => stored.delay === delay);
+    const near = sameDelay.filter((each) => each.node !== undefined && isNear(name, each.node));
+    const candidates = [sameDelay, near].find(({ length }) => length === 1) ?? sameState;
+    if (candidates.some(({ stored }) => stored.inherited === "exited")) return {};
+    const open = candidates.filter(({ stored, current }) => !stored.hasFired && current !== undefined);
+    const remaining = open.map(({ stored }) => [alarmOf(stored), Number(stored.delay) - Number(delay)] as const);
+    // This delay was either lengthened or removed. In both cases, the longer ones must fire at their own times.
+    if (open.length > 0 && remaining.every(([, afterMs]) => afterMs > 0)) return { remaining };
+    return this.#fired(open.length === 1 ? open[0] : undefined, alarm);
+  }
+
+  #fired(entry: Entry | undefined, alarm: string): Firing {
+    if (entry?.current === undefined) {
+      const known = this.#live().flatMap(({ current }) => current?.type ?? []);
+      const advice = known.length === 0 ? "" : `, or send the event that replaces it (${known.join(" or ")})`;
+      throw unsupported(
+        `the timer ${alarm} matches no delay in the active states of ${this.#chart.machine.id}; restore the delay and retry${advice}, or discard it if it is obsolete`,
+      );
+    }
+    entry.stored = { ...entry.stored, hasFired: true };
+    return { type: entry.current.type };
+  }
+
+  #live(): Entry[] {
+    return this.#entries.filter(({ stored }) => stored.inherited !== "exited");
+  }
+
+  #end(hasEnded: (entry: Entry) => boolean): string[] {
+    const ended = this.#live().filter(hasEnded);
+    this.#entries = this.#entries.flatMap((entry) => {
+      if (!ended.includes(entry)) return entry;
+      const { state, path, delay, alarm, inherited } = entry.stored;
+      const stored = { state, path, delay, alarm, inherited: "exited" } as const;
+      return inherited === undefined ? [] : { stored, node: undefined, current: undefined };
+    });
+    return ended.map(({ stored }) => alarmOf(stored));
+  }
+}
+
+type Old = StoredDelay & { readonly node: AnyStateNode | undefined };
+
+/**
+ * What a timer does identifies it better than its delay: after `{ 1: a, 4: b }` becomes `{ 4: a, 8: b }`, the delay 4 is
+ * another timer. A state that still exists was left by `migrate`, so only an identical timer continues its own.
+ */
+const criteria: readonly ((old: Old, now: Delay) => boolean)[] = [
+  (old, now) => old.node === now.node && old.hash === now.hash && old.delay === now.delay,
+  (old, now) => old.node === now.node && old.hash === now.hash,
+  (old, now) => old.node === now.node && haveSameTargets(old, now) && old.delay === now.delay,
+  (old, now) => old.node === now.node && haveSameTargets(old, now),
+  (old, now) => old.node === now.node && old.delay === now.delay,
+  (old, now) => old.node === now.node,
+  (old, now) => old.hash === now.hash && old.delay === now.delay && isNear(old, now.node),
+  (old, now) => old.hash === now.hash && old.delay === now.delay,
+  (old, now) => old.node === undefined && old.hash === now.hash,
+  (old, now) => old.node === undefined && haveSameTargets(old, now),
+  (old, now) => old.node === undefined && old.delay === now.delay && isNear(old, now.node),
+  (old, now) => old.node === undefined && old.delay === now.delay,
+];
+
+function entryOf(current: Delay, progress: Pick<StoredDelay, "alarm" | "hasFired" | "inherited">): Entry {
+  const { node, type, delay, targets, hash } = current;
+  const alarm = progress.alarm === type ? undefined : progress.alarm;
+  return { stored: { ...nameOf(node), delay, targets, hash, ...progress, alarm }, node, current };
+}
+
+function typeOf({ delay, state }: StoredDelay): string {
+  return `${prefix}${delay}.${state}`;
+}
+
+function alarmOf(stored: StoredDelay): string {
+  return stored.alarm ?? typeOf(stored);
+}
+
+/** Both the delay and the id of the state may contain dots. */
+function parsed(type: string, nodes: readonly AnyStateNode[]): StateName & { readonly delay: string } {
+  const rest = type.slice(prefix.length);
+  const [, delay = "", state = ""] = /^(\d+\.\d+|[^.]*)\.(.*)$/s.exec(rest) ?? [];
+  const known = /^\d/.test(rest) ? undefined : nodes.find(({ id }) => id.includes(".") && rest.endsWith(`.${id}`));
+  return known === undefined
+    ? { ...nameFromId(state), delay }
+    : { ...nameOf(known), delay: rest.slice(0, -known.id.length - 1) };
+}

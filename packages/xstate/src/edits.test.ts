@@ -1,0 +1,207 @@
+import { describe, expect, it } from "vitest";
+import { assign, createMachine, fromPromise, spawnChild } from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const actors = { charge: fromPromise(async () => "charged"), quote: fromPromise(async () => "quoted") };
+const ends = { paid: {}, expired: {}, reminded: {} };
+const save = (key: string) => ({
+  actions: assign({ [key]: ({ event }: { event: { output?: unknown } }) => event.output } as never),
+});
+
+/** A machine that starts in the first of `states`. With `value`, it migrates instances to that state. */
+function order(states: object, { id = "order", value }: { id?: string; value?: unknown } = {}) {
+  const config = { id, context: {}, initial: Object.keys(states)[0], states: { ...states, ...ends } };
+  const migration = value === undefined ? {} : { version: 2, migrate: (state: object) => ({ ...state, value }) };
+  return fromXState(createMachine(config as never, { actors }), { name: "order", ...migration } as never);
+}
+
+const waiting = (after: object) => ({
+  waiting: { after, on: { PAY: "paid", AGAIN: { target: "waiting", reenter: true } } },
+});
+
+describe.each(["this release", "an earlier release"])("in an instance of %s", (release) => {
+  const isOld = release !== "this release";
+  const started = (states: object): Hosted => {
+    const hosted = new Hosted(order(states)).run("start");
+    return isOld ? hosted.asRelease() : hosted;
+  };
+
+  it.each([
+    ["a longer delay", order(waiting({ 5000: "expired" }))],
+    ["a shorter delay", order(waiting({ 3000: "expired" }))],
+    ["a named delay", order(waiting({ patience: "expired" }))],
+    ["an added delay", order(waiting({ 1000: "reminded", 4000: "expired" }))],
+    ["a renamed state", order({ open: { after: { 4000: "expired" } } }, { value: "open" })],
+    ["a state with a new id", order({ waiting: { id: "w", after: { 4000: "expired" } } })],
+    [
+      "a moved state",
+      order(
+        { open: { initial: "waiting", states: { waiting: { after: { 4000: "#order.expired" } } } } },
+        { value: { open: "waiting" } },
+      ),
+    ],
+    ["another machine id and delay", order(waiting({ 5000: "expired" }), { id: "purchase" })],
+  ])("a timer survives %s", (_, edited) => {
+    const hosted = started(waiting({ 4000: "expired" })).deploy(edited);
+    hosted.pass(3_999);
+    expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
+    hosted.pass(1_001);
+    expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
+  });
+
+  it("a timer survives two edits in a row", () => {
+    const hosted = started(waiting({ 4000: "expired" })).deploy(order(waiting({ 3000: "expired" })));
+    hosted
+      .run("send", { type: "OTHER" })
+      .deploy(order({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
+    hosted.deploy(order(waiting({ 2000: "expired" }), { id: "purchase", value: "waiting" })).pass(4_000);
+    expect(hosted.state.value).toBe("expired");
+  });
+
+  it("an edited timer ends with its state, and does not shorten the next visit", () => {
+    const edited = order(waiting({ 5000: "expired" }));
+    const paid = started(waiting({ 4000: "expired" }))
+      .deploy(edited)
+      .run("send", { type: "PAY" });
+    paid.pass(10_000);
+    const again = started(waiting({ 4000: "expired" })).deploy(edited);
+    again.pass(3_000);
+    again.run("send", { type: "AGAIN" }).pass(4_999);
+    expect([paid.state.value, again.state.value]).toEqual(["paid", "waiting"]);
+    again.pass(1);
+    expect(again.state.value).toBe("expired");
+  });
+
+  it("a removed timer does not fire another one early", () => {
+    const hosted = started(waiting({ 1000: "reminded", 4000: "expired" })).deploy(order(waiting({ 4000: "expired" })));
+    if (isOld) hosted.pass(3_999);
+    else expect(() => hosted.pass(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
+    expect(hosted.state.value).toBe("waiting");
+    hosted.pass(4_000);
+    expect(hosted.state.value).toBe("expired");
+  });
+
+  it.each([
+    ["was removed", order(waiting({}))],
+    [
+      "is in a state that migrate has left",
+      order({ ...waiting({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
+    ],
+  ])("a timer that %s fails, and a retry works after the chart is restored", (_, edited) => {
+    const hosted = started(waiting({ 4000: "expired" }))
+      .deploy(edited)
+      .run("send", { type: "OTHER" });
+    const alarm = { type: "xstate.after.4000.order.waiting" };
+    expect(hosted.try("delayed", alarm)).toMatchObject({
+      isMistake: true,
+      message: expect.stringContaining("restore the delay"),
+    });
+    const state = JSON.stringify({ ...hosted.state, value: "waiting" });
+    expect(new Hosted(order(waiting({ 4000: "expired" })), state).run("delayed", alarm).state.value).toBe("expired");
+  });
+
+  it.each([
+    ["a named actor", () => "charge"],
+    ["an inline actor", () => fromPromise(async () => "charged inline")],
+  ])("the result of %s survives a renamed state and another machine id", async (_, src) => {
+    const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
+    for (const edited of [
+      order({ paying: invoke() }, { value: "paying" }),
+      order({ charging: invoke() }, { id: "b" }),
+    ]) {
+      const hosted = await started({ charging: invoke() }).deploy(edited).work();
+      expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
+    }
+  });
+
+  it("results reach their own transitions after the invokes were reordered or given ids", async () => {
+    const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
+    for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
+      const hosted = await started({ busy: { invoke } })
+        .deploy(order({ busy: { invoke: edited } }))
+        .work();
+      expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
+    }
+  });
+
+  it("a renamed state cancels its promise when it is exited", () => {
+    const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
+    const hosted = started({ charging: state }).deploy(order({ paying: state }, { value: "paying" }));
+    expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
+  });
+
+  it("the result of a removed invoke fails instead of reaching another, until the invoke is restored", () => {
+    const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
+    const hosted = started(states).deploy(order({ busy: { invoke: { src: "quote", onDone: "expired" } } }));
+    const effect = { name: "x:1", id: "e" };
+    expect(hosted.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
+      isMistake: true,
+      message: expect.stringContaining("restore its invoke"),
+    });
+    expect(hosted.deploy(order(states)).run("resolved", 1, effect).state.value).toBe("paid");
+  });
+
+  it("an inline child machine keeps its timer and its promise when it and its parent are edited", async () => {
+    const child = (id: string, ms: number) => {
+      const states = {
+        a: { after: { [ms]: "b" } },
+        b: { invoke: { src: fromPromise(async () => 1), onDone: "c" } },
+        c: { type: "final" as const },
+      };
+      return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
+    };
+    const hosted = started({ shipping: child("parcel", 4000) });
+    hosted.deploy(order({ sending: child("parcel", 5000) }, { value: "sending" })).pass(5_000);
+    await hosted.deploy(order({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).work();
+    expect(hosted.state.value).toBe("paid");
+  });
+});
+
+it("tells timers apart by their transitions when one takes the delay of another", () => {
+  const remind = { actions: assign({ isReminded: true }) };
+  const hosted = new Hosted(order(waiting({ 1000: remind, 4000: "expired" }))).run("start");
+  hosted.deploy(order(waiting({ 4000: remind, 8000: "expired" }))).pass(1_000);
+  expect(hosted.state).toMatchObject({ value: "waiting", context: { isReminded: true } });
+  hosted.pass(3_000);
+  expect(hosted.state.value).toBe("expired");
+});
+
+it("fails a timer of an earlier release that could be either of two delays", () => {
+  const hosted = new Hosted(order(waiting({ 4000: "reminded", 9000: "expired" }))).run("start").asRelease();
+  hosted.deploy(order(waiting({ 3000: "reminded", 9000: "expired" })));
+  expect(() => hosted.pass(4_000)).toThrow("send the event that replaces it (xstate.after.3000.order.waiting or");
+  expect(hosted.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
+});
+
+it("tells inline actors apart by their source, and the same actor by its transitions", async () => {
+  const invoke = [
+    { src: fromPromise(async () => "a"), onDone: save("a") },
+    { src: fromPromise(async () => "b"), onDone: save("b") },
+    ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
+  ];
+  const hosted = new Hosted(order({ busy: { invoke } })).run("start");
+  hosted.deploy(order({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
+  hosted.effects.delete("x:3");
+  expect((await hosted.work()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
+});
+
+it("does not give a spawned actor to an invoke that was added", async () => {
+  const entry = spawnChild("charge", { id: "10.0.0.1" });
+  const hosted = new Hosted(order({ busy: { entry } })).run("start");
+  await hosted.deploy(order({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).work();
+  expect(hosted.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
+});
+
+it("keeps pending work if migrate builds a new state", async () => {
+  const chart = (key: string) =>
+    createMachine(
+      { id: "m", initial: key, states: { [key]: { invoke: { src: "charge", onDone: "paid" } }, paid: {} } },
+      { actors },
+    );
+  const migrate = () => ({ value: "b", context: {}, status: "active", isStarted: true }) as const;
+  const hosted = new Hosted(fromXState(chart("a")))
+    .run("start")
+    .deploy(fromXState(chart("b"), { version: 2, migrate }));
+  expect((await hosted.work()).state.value).toBe("paid");
+});

@@ -1,0 +1,81 @@
+import type { EffectHandler } from "@quorate/machine";
+import { beforeEach, describe, expect, it } from "vitest";
+import { createMachine, fromPromise } from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { wordsOf } from "./identity.ts";
+import { fromXState } from "./xstate.ts";
+
+const ran: string[] = [];
+beforeEach(() => void ran.splice(0));
+const ship = () => ran.push("ship");
+const refund = () => ran.push("refund");
+const closure = (what: string) => () => ran.push(what);
+
+function order(states: object, options: object = {}) {
+  const chart = createMachine({ id: "order", initial: Object.keys(states)[0], states } as never);
+  return fromXState(chart, { actions: "worker", effects: { retry: { attempts: 1 } }, ...options });
+}
+
+describe.each([
+  ["action", (list: (() => unknown)[]) => ({ entry: list })],
+  [
+    "promise actor",
+    (list: (() => unknown)[]) => ({ invoke: list.map((run) => ({ src: fromPromise(run as never), onError: {} })) }),
+  ],
+])("a pending inline %s", (_, stateOf) => {
+  const pending = (list: (() => unknown)[]) => new Hosted(order({ paid: stateOf(list) })).run("start");
+
+  it.each([
+    ["another was inserted before it", [ship], { paid: stateOf([refund, ship]) }],
+    ["its state was renamed", [ship], { settled: stateOf([ship]), paid: stateOf([refund]) }],
+    [
+      "a closure with the same source was added elsewhere",
+      [closure("ship")],
+      { paid: stateOf([closure("ship")]), b: stateOf([closure("refund")]) },
+    ],
+  ])("runs its own function after %s", async (_edit, before, after) => {
+    await pending(before).work(order(after));
+    expect(ran).toEqual(["ship"]);
+  });
+
+  it("keeps its order after a swap", async () => {
+    await pending([ship, refund]).work(order({ paid: stateOf([refund, ship]) }));
+    expect(ran).toEqual(["ship", "refund"]);
+  });
+
+  it.each([
+    ["was replaced", [ship], [refund]],
+    ["was removed", [ship], []],
+    ["cannot be told from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
+  ])("fails if its function %s", async (_edit, before, after) => {
+    await expect(pending(before).work(order({ paid: stateOf(after) }))).rejects.toThrow("was changed or removed");
+    expect(ran).toEqual([]);
+  });
+
+  it("runs the function at its position with matchInline", async () => {
+    const hosted = new Hosted(order({ paid: stateOf([ship]) }, { matchInline: "position" })).run("start");
+    expect([...hosted.effects.values()][0]?.type).toMatch(/order\.paid:\w+:0$/);
+    await hosted.work(order({ paid: stateOf([refund]) }));
+    expect(ran).toEqual(["refund"]);
+  });
+});
+
+it("leaves an effect whose function it lacks to other workers, until the last attempt", async () => {
+  const { effects } = new Hosted(order({ paid: { entry: ship } }, { effects: {} })).run("start");
+  const handler = order({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
+  const attempt = async (number: number) =>
+    await handler(JSON.parse([...effects.values()][0]?.input ?? ""), { attempt: number } as never);
+  await expect(attempt(4)).rejects.toMatchObject({ code: "CODE_CHANGED" });
+  expect(await attempt(5)).toMatchObject([{ "quorate.failure": { code: "CODE_CHANGED" } }]);
+});
+
+it("recognizes a function in the output of different compilers", () => {
+  const builds = [
+    "async ({ context }          ) => { /* why */ await send('http://a', { rate }, 1_000, undefined) // later\n }",
+    'async({context})=>{await (0, mail_1.send)("http://a",{rate:mail_1.rate},1e3,void 0);}',
+    'async function ({ context }) { await (0,__vi_import_0__.send)("http://a", { rate: import_mail.rate }, 1000, void 0) }',
+  ];
+  expect(new Set(builds.map(wordsOf)).size).toBe(1);
+  const others = ["() => pay(cents)", "() => pay(-cents)", "() => pay2(cents)", "() => pay('//a')", "() => pay('//b')"];
+  expect(new Set(others.map(wordsOf)).size).toBe(others.length);
+});

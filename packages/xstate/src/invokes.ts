@@ -1,0 +1,168 @@
+import type { AnyStateNode } from "xstate";
+import type { Chart, Invoke } from "./chart.ts";
+import {
+  type Reaction,
+  type StateName,
+  haveSameTargets,
+  isNear,
+  locate,
+  nameFromId,
+  nameOf,
+  pair,
+} from "./identity.ts";
+import type { StoredChild } from "./snapshots.ts";
+
+// Connects stored children with the `invoke` entries of the current chart (R30). XState names an invoked actor after its
+// state and its index, so after an edit its result would reach no transition, or that of another actor. Pure.
+
+/** The `invoke` that started a child, described by the chart that last ran the instance. */
+export interface StoredInvoke extends StateName, Reaction {
+  /** Identifies inline logic. */
+  readonly code?: string | undefined;
+}
+
+type Children = Readonly<Record<string, StoredChild>>;
+
+/** The children to restore, and those that the chart has no place for. */
+export interface Rebound {
+  readonly children: Children;
+  /** They stay in the state but do not run, so their results and timers become failures that can be retried. */
+  readonly detached: Children;
+}
+
+/** The invokes of the active states, by the id of their actor. */
+export function activeInvokes(chart: Chart, active: readonly AnyStateNode[]): ReadonlyMap<string, Invoke> {
+  return new Map(chart.invoked.filter(({ node }) => active.includes(node)).map((invoke) => [invoke.id, invoke]));
+}
+
+/** The stored form of an invoke. */
+export function storedInvoke({ node, targets, hash, code }: Invoke): StoredInvoke {
+  return { ...nameOf(node), targets, hash, code };
+}
+
+/** Gives each invoked child the id and the logic of its counterpart in the active states. */
+export function rebind(chart: Chart, stored: Children, active: readonly AnyStateNode[]): Rebound {
+  const olds = Object.entries(stored).flatMap(([key, child]) => oldOf(chart, key, child, stored) ?? []);
+  const [children, detached] = [new Map(Object.entries(stored)), new Map<string, StoredChild>()];
+  for (const { key } of olds) children.delete(key);
+  const pairs = new Map<Old, Invoke>();
+  // A detached child may return to its invoke only if no other has been started for it since.
+  for (const isDetached of [undefined, true]) {
+    const free = [...activeInvokes(chart, active).values()].filter(({ id }) => !children.has(id));
+    const group = olds.filter(({ child }) => child.isDetached === isDetached);
+    for (const [old, invoke] of pair(group, free, criteria)) {
+      const { id, source, systemId, syncSnapshot } = invoke;
+      pairs.set(old, invoke);
+      children.set(id, { ...old.child, id, src: source.name, systemId, syncSnapshot });
+    }
+  }
+  for (const { key, id, child, isInvoked, isDefined } of olds.filter((old) => !pairs.has(old))) {
+    const isStateful = "value" in child.snapshot || "context" in child.snapshot;
+    // Restoring a machine or a reducer without its logic fails with advice, rather than losing its state.
+    if (!child.isDetached && (isDefined ? !isInvoked : isStateful) && !children.has(key)) children.set(key, child);
+    else if (child.snapshot.status === "active")
+      detached.set(String(child.sessionId), { ...child, id, isDetached: true });
+  }
+  // The order of the children decides that of their events.
+  const order = new Map(Object.values(stored).map(({ sessionId }, index) => [sessionId, index]));
+  const rank = ([, { sessionId }]: readonly [string, StoredChild]): number => order.get(sessionId) ?? 0;
+  return {
+    children: Object.fromEntries([...children].toSorted((one, other) => rank(one) - rank(other))),
+    detached: Object.fromEntries(detached),
+  };
+}
+
+/** A stored child that an invoke may have started. */
+interface Old extends Partial<StoredInvoke> {
+  readonly key: string;
+  readonly id: string;
+  readonly child: StoredChild;
+  readonly node: AnyStateNode | undefined;
+  /** False if it may have been spawned, which release 0.3.0 did not record. */
+  readonly isInvoked: boolean;
+  /** Whether the chart has logic with the stored name. */
+  readonly isDefined: boolean;
+  /** For inline logic without a `code`: its id, or its index and the number of its kind in the state. */
+  readonly position?: string | undefined;
+}
+
+const inlineName = /^(.*):invoke:(.*)$/s;
+const defaultId = /^\d+\.(.*)$/s;
+
+function oldOf(chart: Chart, key: string, child: StoredChild, all: Children): Old | undefined {
+  const { id = key, invoke, src, isDetached } = child;
+  const isSpawned = invoke === false || (id !== key && !isDetached) || /^x:\d+$/.test(id);
+  if (child.sessionId === undefined || isSpawned) return undefined;
+  const common = { key, id, child, isDefined: chart.sources.some(({ name }) => name === src) };
+  if (invoke !== undefined) return { ...common, ...invoke, node: locate(chart.nodes, invoke), isInvoked: true };
+  const inline = inlineName.exec(src)?.[1];
+  const state = inline ?? defaultId.exec(id)?.[1];
+  const name = state === undefined ? undefined : nameFromId(state);
+  const node = name && locate(chart.nodes, name);
+  const isInvoked = (inline ?? node) !== undefined || state?.startsWith(`${chart.machine.id}.`) === true;
+  const names = Object.values(all).map((each) => each.src);
+  return { ...common, ...name, node, isInvoked, position: positionOf(src, names) };
+}
+
+function positionOf(name: string, names: readonly string[]): string | undefined {
+  const [, state, last] = inlineName.exec(name) ?? [];
+  if (last === undefined || !/^\d+$/.test(last)) return last;
+  return `${last}/${names.filter((each) => /^(.*):invoke:\d+$/s.exec(each)?.[1] === state).length}`;
+}
+
+function hasSameLogic(old: Old, now: Invoke): boolean {
+  if (old.code !== undefined) return old.code === now.code;
+  if (old.position === undefined) return old.child.src === now.source.name;
+  return old.position === positionOf(now.source.name, now.siblings) && fits(old, now);
+}
+
+/** Whether other logic can take over the child's snapshot. */
+function fits({ child: { snapshot } }: Old, { source }: Invoke): boolean {
+  if (source.kind !== "machine") return !("value" in snapshot) && "context" in snapshot === (source.kind !== "promise");
+  try {
+    return "value" in snapshot && source.chart.activeIn(snapshot).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+type Criterion = (old: Old, now: Invoke) => boolean;
+
+const isNearby: Criterion = (old, now) => old.path !== undefined && isNear({ state: "", path: old.path }, now.node);
+
+const sameLogic: readonly Criterion[] = [
+  (old, now) => old.id === now.id && old.hash === now.hash,
+  (old, now) => old.node === now.node && old.hash === now.hash,
+  (old, now) => old.node === now.node && haveSameTargets(old, now),
+  (old, now) => old.id === now.id,
+  (old, now) => old.node === now.node && Number.parseInt(old.id, 10) === Number.parseInt(now.id, 10),
+  (old, now) => old.node === now.node,
+  (old, now) => old.hash === now.hash && isNearby(old, now),
+  (old, now) => old.hash === now.hash,
+  isNearby,
+  () => true,
+];
+
+/** The logic was edited or renamed, or `migrate` has given the child the names of its new place. */
+const otherLogic: readonly Criterion[] = [
+  (old, now) => old.id === now.id && !defaultId.test(now.id),
+  (old, now) => old.node === now.node && old.hash === now.hash && old.id === now.id,
+  (old, now) => old.node === now.node && old.hash === now.hash,
+  (old, now) => old.node === now.node && old.code !== undefined && haveSameTargets(old, now),
+  (old, now) => old.node === undefined && old.hash === now.hash,
+  (old, now) => old.id === now.id && old.node !== now.node && old.child.src === now.source.name,
+  (old, now) => old.id === now.id && old.hash === undefined && !old.isDefined,
+];
+
+const criteria: readonly Criterion[] = [
+  ...sameLogic.map(
+    (holds): Criterion =>
+      (old, now) =>
+        holds(old, now) && hasSameLogic(old, now),
+  ),
+  ...otherLogic.map(
+    (holds): Criterion =>
+      (old, now) =>
+        holds(old, now) && fits(old, now),
+  ),
+];

@@ -1,0 +1,78 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { assign, createMachine, enqueueActions, fromCallback, raise, sendTo, spawnChild } from "xstate";
+import { Hosted } from "./hosted.test-support.ts";
+import { fromXState } from "./xstate.ts";
+
+const never = (): never => {
+  throw new Error("this must not run");
+};
+let count = 0;
+
+function load(a: object, b: object = {}, options: object = {}) {
+  const warnings: string[] = [];
+  const warn = vi.spyOn(console, "warn").mockImplementation((text: string) => warnings.push(text));
+  onTestFinished(() => warn.mockRestore());
+  const config = { id: "m", context: {}, initial: "a", states: { a, b, c: { entry: "mail" } } };
+  const chart = createMachine(config as never, { actions: { mail: never }, actors: { ticker: fromCallback(never) } });
+  return { hosted: new Hosted(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
+}
+const go = { type: "GO" };
+
+describe("a machine written for release 0.2.0", () => {
+  it("returns its inline actions under JavaScript's names for them, with one warning", () => {
+    const enqueued = enqueueActions(({ enqueue }) => enqueue(() => never()));
+    const { hosted, warnings } = load(
+      { exit: [() => never()], on: { GO: { target: "b", actions: () => never() } } },
+      { entry: () => never(), on: { GO: { actions: enqueued } } },
+    );
+    const types = hosted
+      .run("send", go)
+      .run("send", go)
+      .actions.map(({ type }) => type);
+    expect([types, hosted.effects.size]).toEqual([["(anonymous)", "actions", "entry", "(anonymous)"], 0]);
+    expect(warnings).toEqual([expect.stringMatching(/m\.a \(exit\).*m\.b \(entry\) are not run.*actions: "worker"/)]);
+  });
+
+  it("loads with a spawnChild that cannot run, and fails only its event", () => {
+    const { hosted, warnings } = load({ on: { GO: { actions: spawnChild("ticker") } } });
+    expect(hosted.run("start").try("send", go)).toMatchObject({ isMistake: true });
+    expect(warnings).toEqual([expect.stringContaining("m.a starts a fromCallback actor")]);
+  });
+
+  it("may spawn a callback actor, which never starts", () => {
+    const spawning = assign(({ spawn }) => ({ ref: spawn("ticker" as never, { id: "t" } as never) }));
+    const { hosted, warnings } = load(
+      { on: { GO: { target: "b", actions: spawning } } },
+      { on: { GO: { target: "c", actions: sendTo("t", go) } } },
+    );
+    expect(hosted.run("send", go).run("send", go).state.value).toBe("c");
+    expect(warnings).toEqual([expect.stringContaining('"ticker" never starts')]);
+  });
+});
+
+describe("an action that no caller receives", () => {
+  it.each([
+    ["a delayed transition", { after: { 10: { actions: "mail" } } }, {}],
+    ["the exit of its state", { exit: "mail", after: { 10: "b" } }, {}],
+    ["the entry of its target", { after: { 10: "c" } }, {}],
+    ["a state below its target", { after: { 10: "b" } }, { initial: "x", states: { x: { entry: "mail" } } }],
+    ["an eventless transition after it", { after: { 10: "b" } }, { always: "c" }],
+    ["a delayed raise", { entry: raise(go, { delay: 10 }), on: { GO: "c" } }, {}],
+  ])("is named at load if it is in %s", (_, a, b) => {
+    expect(load(a, b).warnings).toEqual([expect.stringMatching(/"mail" in m\..*\{ actions: "worker" \}/)]);
+    expect(load(a, b, { actions: "worker" }).warnings).toEqual([]);
+  });
+
+  it("is named when it is chosen, if the definition does not show it", () => {
+    const { hosted, warnings } = load({ after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } } });
+    expect(warnings).toEqual([]);
+    hosted.run("start").pass(10);
+    expect(warnings).toEqual([expect.stringContaining('"mail" follow a delay')]);
+  });
+
+  it("is not one of an event, or a built-in one", () => {
+    expect(load({ on: { GO: "c" }, after: { 10: { target: "b", actions: assign({ late: true }) } } }).warnings).toEqual(
+      [],
+    );
+  });
+});
