@@ -55,7 +55,7 @@ export class Chart {
   /** The promise actors and actions whose effect type contains an index. */
   readonly inline: Map<string, { readonly kind: "promise" | "action"; readonly code: unknown }> = new Map();
   readonly delays: readonly Delay[];
-  readonly invoked: Invoke[] = [];
+  readonly #invoked: Invoke[] = [];
   readonly #actionTypes = new Map<unknown, string>();
   readonly #prefix: string;
   readonly #parent: Chart | undefined;
@@ -92,6 +92,17 @@ export class Chart {
     for (const source of this.sources)
       if (source.kind === "machine" && !found.has(source.chart)) source.chart.all(found);
     return found;
+  }
+
+  /** The invokes of these states, by the id of their actor. */
+  invokedIn(active: readonly AnyStateNode[]): ReadonlyMap<string, Invoke> {
+    return new Map(this.#invoked.filter(({ node }) => active.includes(node)).map((invoke) => [invoke.id, invoke]));
+  }
+
+  /** Whether any state has a transition for this type of event, or one with a wildcard. */
+  handles(type: string): boolean {
+    const matches = (key: string): boolean => key === type || (key.endsWith("*") && type.startsWith(key.slice(0, -2)));
+    return this.nodes.some(({ transitions }) => [...transitions.keys()].some(matches));
   }
 
   /** The active states of a stored snapshot. Throws if the machine lacks one of them. */
@@ -166,7 +177,7 @@ export class Chart {
       const machine = source.kind === "machine" ? source.chart.machine : undefined;
       const reaction = reactionOf(transitions, [input, Object.keys(machine?.states ?? {})]);
       const code = source.name === source.reference ? undefined : hash(machine?.id ?? wordsOf(source.logic.config));
-      this.invoked.push({ node, id, source, siblings, code, systemId, syncSnapshot: !!onSnapshot, ...reaction });
+      this.#invoked.push({ node, id, source, siblings, code, systemId, syncSnapshot: !!onSnapshot, ...reaction });
     }
   }
 

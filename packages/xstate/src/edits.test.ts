@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { assign, createMachine, fromPromise, spawnChild } from "xstate";
+import { assign, createMachine, fromPromise, raise, spawnChild } from "xstate";
 import { Hosted } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const actors = { charge: fromPromise(async () => "charged"), quote: fromPromise(async () => "quoted") };
 const ends = { paid: {}, expired: {}, reminded: {} };
 const save = (key: string) => ({
-  actions: assign({ [key]: ({ event }: { event: { output?: unknown } }) => event.output } as never),
+  actions: assign({ [key]: ({ event }: { event: { output?: unknown } }) => event.output }),
 });
 
 /** A machine that starts in the first of `states`. With `value`, it migrates instances to that state. */
@@ -184,6 +184,26 @@ it("tells inline actors apart by their source, and the same actor by its transit
   hosted.deploy(order({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
   hosted.effects.delete("x:3");
   expect((await hosted.work()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
+});
+
+it("fails a delayed event whose transitions were all removed", () => {
+  const entry = raise({ type: "LATE" }, { delay: 10 });
+  const hosted = new Hosted(order({ a: { entry, on: { LATE: "expired" } } })).run("start");
+  hosted.deploy(order({ a: { on: { OVERDUE: "expired" } } }));
+  expect(() => hosted.pass(10)).toThrow('no state handles the delayed event "LATE"');
+});
+
+it("keeps history when the machine's id changes", () => {
+  const states = {
+    form: {
+      initial: "a",
+      states: { a: { on: { NEXT: "b" } }, b: {}, last: { type: "history" } },
+      on: { HELP: "help" },
+    },
+    help: { on: { BACK: "form.last" } },
+  };
+  const hosted = new Hosted(order(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
+  expect(hosted.deploy(order(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({ form: "b" });
 });
 
 it("does not give a spawned actor to an invoke that was added", async () => {

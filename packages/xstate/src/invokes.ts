@@ -1,25 +1,10 @@
 import type { AnyStateNode } from "xstate";
 import type { Chart, Invoke } from "./chart.ts";
-import {
-  type Reaction,
-  type StateName,
-  haveSameTargets,
-  isNear,
-  locate,
-  nameFromId,
-  nameOf,
-  pair,
-} from "./identity.ts";
-import type { StoredChild } from "./snapshots.ts";
+import { haveSameTargets, isNear, locate, nameFromId, pair } from "./identity.ts";
+import type { StoredChild, StoredInvoke } from "./snapshots.ts";
 
 // Connects stored children with the `invoke` entries of the current chart (R30). XState names an invoked actor after its
 // state and its index, so after an edit its result would reach no transition, or that of another actor. Pure.
-
-/** The `invoke` that started a child, described by the chart that last ran the instance. */
-export interface StoredInvoke extends StateName, Reaction {
-  /** Identifies inline logic. */
-  readonly code?: string | undefined;
-}
 
 type Children = Readonly<Record<string, StoredChild>>;
 
@@ -30,16 +15,6 @@ export interface Rebound {
   readonly detached: Children;
 }
 
-/** The invokes of the active states, by the id of their actor. */
-export function activeInvokes(chart: Chart, active: readonly AnyStateNode[]): ReadonlyMap<string, Invoke> {
-  return new Map(chart.invoked.filter(({ node }) => active.includes(node)).map((invoke) => [invoke.id, invoke]));
-}
-
-/** The stored form of an invoke. */
-export function storedInvoke({ node, targets, hash, code }: Invoke): StoredInvoke {
-  return { ...nameOf(node), targets, hash, code };
-}
-
 /** Gives each invoked child the id and the logic of its counterpart in the active states. */
 export function rebind(chart: Chart, stored: Children, active: readonly AnyStateNode[]): Rebound {
   const olds = Object.entries(stored).flatMap(([key, child]) => oldOf(chart, key, child, stored) ?? []);
@@ -48,7 +23,7 @@ export function rebind(chart: Chart, stored: Children, active: readonly AnyState
   const pairs = new Map<Old, Invoke>();
   // A detached child may return to its invoke only if no other has been started for it since.
   for (const isDetached of [undefined, true]) {
-    const free = [...activeInvokes(chart, active).values()].filter(({ id }) => !children.has(id));
+    const free = [...chart.invokedIn(active).values()].filter(({ id }) => !children.has(id));
     const group = olds.filter(({ child }) => child.isDetached === isDetached);
     for (const [old, invoke] of pair(group, free, criteria)) {
       const { id, source, systemId, syncSnapshot } = invoke;

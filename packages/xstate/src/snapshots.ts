@@ -1,6 +1,6 @@
 import type { AnyActorRef, AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from "xstate";
 import type { Chart, Invoke, Source } from "./chart.ts";
-import { type StoredInvoke, activeInvokes, storedInvoke } from "./invokes.ts";
+import { type Reaction, type StateName, locate, nameFromId, nameOf } from "./identity.ts";
 import type { StoredTimers, Timers } from "./timers.ts";
 import { unsupported } from "./unsupported.ts";
 import { copyOf } from "./values.ts";
@@ -43,6 +43,12 @@ export interface StoredChild extends StoredTimers {
   readonly invoke?: StoredInvoke | false;
   /** Set while no active state has the child's invoke. */
   readonly isDetached?: true | undefined;
+}
+
+/** The `invoke` that started a child, described by the chart that last ran the instance. */
+export interface StoredInvoke extends StateName, Reaction {
+  /** Identifies inline logic. */
+  readonly code?: string | undefined;
 }
 
 /** Whether an actor can still receive events. XState leaves the children of a failed machine running; these stop. */
@@ -90,7 +96,7 @@ export function persist(member: Member, encode: (value: unknown) => unknown): Pe
   }
   // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
   const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });
-  const invokes = activeInvokes(source.chart, snapshot._nodes);
+  const invokes = source.chart.invokedIn(snapshot._nodes);
   const children = isRunning(member)
     ? [
         ...member.children.flatMap((child) => entryOf(child, snapshot, invokes, encode)),
@@ -131,6 +137,10 @@ function entryOf(
   return [[key, stored] as const];
 }
 
+function storedInvoke({ node, targets, hash, code }: Invoke): StoredInvoke {
+  return { ...nameOf(node), targets, hash, code };
+}
+
 /** Converts a machine's stored snapshot to what XState restores. Each child gets its whole entry as its `snapshot`. */
 export function restorable(chart: Chart, persisted: Persisted): object {
   const children = Object.entries(persisted.children ?? {}).flatMap(([key, child]) => {
@@ -145,17 +155,17 @@ export function restorable(chart: Chart, persisted: Persisted): object {
     return [[key, { ...child, src: source.reference, snapshot: child }] as const];
   });
   const snapshot = { ...persisted, children: Object.fromEntries(children) };
-  return withHistory(snapshot, (id) => chart.nodes.find((node) => node.id === id));
+  return withHistory(snapshot, (id) => locate(chart.nodes, nameFromId(id)));
 }
 
 /**
  * Replaces the state nodes in a snapshot's history, and drops those that `convert` does not know. They are stored as
  * `{ id }`, as recent versions of XState do; 5.19 neither writes nor reads that form.
  */
-function withHistory(snapshot: object, convert: (id: string) => object | undefined): object {
+function withHistory(snapshot: object, convert: (id: string) => { readonly id: string } | undefined): object {
   const { historyValue = {} } = snapshot as Persisted;
   const entries = Object.entries(historyValue)
-    .map(([key, nodes]) => [key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)
+    .map(([key, nodes]) => [convert(key)?.id ?? key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)
     .filter(([, nodes]) => nodes.length > 0);
   return { ...snapshot, historyValue: Object.fromEntries(entries) };
 }

@@ -8,7 +8,7 @@ import {
   createActor,
 } from "xstate";
 import type { Chart, Source } from "./chart.ts";
-import { Delays } from "./delays.ts";
+import { Delays, isDelay } from "./delays.ts";
 import { rebind } from "./invokes.ts";
 import {
   type Member,
@@ -124,7 +124,14 @@ export class System {
   sendDelayed(delayed: DelayedEvent): void {
     const from = this.#awaited(delayed["quorate.from"]?.sessionId ?? rootSessionId, `the timer ${delayed.type}`);
     const event = from.timers.received(delayed);
-    if (event !== undefined) this.sendTo({ sessionId: delayed["quorate.to"] ?? from.actor.sessionId }, event);
+    if (event === undefined) return;
+    const sessionId = delayed["quorate.to"] ?? from.actor.sessionId;
+    if (delayed["quorate.handled"] && handles(this.#members.get(sessionId), event) === false) {
+      throw unsupported(
+        `no state handles the delayed event ${JSON.stringify(event.type)} any more; restore its transition and retry, or discard it if it is obsolete`,
+      );
+    }
+    this.sendTo({ sessionId }, event);
   }
 
   /** Delivers the encoded event with the result of a promise to its actor. */
@@ -270,8 +277,9 @@ export class System {
       schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
         if (!this.#isStub(target)) this.#member(target);
         const encoded = this.#guarded(undefined, () => this.#encode(event)) as DelayedEvent;
+        const isHandled = !isDelay(event.type) && handles(this.#byActor.get(target), event);
         const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
-        this.#member(source).timers.set(routed, delay, id);
+        this.#member(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
       },
       cancel: (source: AnyActorRef, id: string) => this.#member(source).timers.cancel(id),
     });
@@ -378,6 +386,11 @@ export class System {
     const isRejection = (error as { readonly kind?: unknown } | undefined)?.kind === "quorate-refusal";
     if (member?.parent === undefined || isRejection || isUnsupported(error)) this.#fail(error);
   }
+}
+
+/** Whether the receiver's chart knows an event; undefined unless it is a machine. */
+function handles(receiver: Member | undefined, { type }: AnyEventObject): boolean | undefined {
+  return receiver?.source.kind === "machine" ? receiver.source.chart.handles(type) : undefined;
 }
 
 function asChild(stored: StoredSystem): StoredChild {

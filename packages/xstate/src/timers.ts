@@ -31,6 +31,8 @@ export interface DelayedEvent extends AnyEventObject {
   readonly "quorate.from"?: { readonly sessionId: string; readonly alarm: string };
   /** The session id of the receiver, unless that is the sender. */
   readonly "quorate.to"?: string;
+  /** Set if the receiver had a transition for the event when it was scheduled. */
+  readonly "quorate.handled"?: true;
 }
 
 /**
@@ -111,7 +113,7 @@ export class Timers {
 
   /** Notes that an alarm has fired, and returns the event as the current chart would have raised it, if one is due. */
   received(delayed: DelayedEvent): AnyEventObject | undefined {
-    const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, ...event } = delayed;
+    const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, "quorate.handled": _, ...event } = delayed;
     if (id !== undefined) this.#release(id);
     if (from !== undefined) this.#names.delete(from.alarm);
     if (this.#delays === undefined || !isDelay(event.type) || (id ?? to) !== undefined) return event;

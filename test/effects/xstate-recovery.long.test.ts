@@ -1,0 +1,106 @@
+import { testCluster } from "@quorate/testing";
+import { fromXState } from "@quorate/xstate";
+import { expect, it, onTestFinished } from "vitest";
+import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, sendTo } from "xstate";
+
+// Situations in which persisted statecharts and workflow engines commonly lose work or retry forever.
+
+const go = { type: "GO" };
+
+async function run(config: object, actors: object = {}, options: object = {}) {
+  const machine = fromXState(createMachine({ id: "m", context: {}, ...config } as never, { actors }), options);
+  const cluster = await testCluster({ machines: [machine] });
+  onTestFinished(() => cluster.close());
+  const instance = cluster.client.machine("m", "1");
+  if (machine.handlers !== undefined) cluster.client.work(machine, {}, { onError: () => undefined });
+  await instance.execute("start");
+  return {
+    cluster,
+    send: (event: object) => instance.execute("send", event),
+    state: async () => (await instance.get()).state,
+    async failures() {
+      const all = [];
+      for await (const failure of cluster.client.failures.list()) all.push(failure);
+      return all;
+    },
+  };
+}
+
+const keep = (field: string) => ({
+  actions: assign({ [field]: ({ event }: { event: Record<string, unknown> }) => event[field] }),
+});
+
+it("fires a delay and a delayed raise beyond the range of setTimeout once, and not early", async () => {
+  const ms = 2 ** 31 + 60_000;
+  const count = { actions: assign({ count: ({ context }) => (context["count"] ?? 0) + 1 }) };
+  const { cluster, state } = await run({ entry: raise(go, { delay: ms }), after: { [ms]: count }, on: { GO: count } });
+  await cluster.advance(ms - 1_000);
+  expect(await state()).not.toHaveProperty("context.count");
+  await cluster.advance("1m");
+  expect(await state()).toMatchObject({ context: { count: 2 } });
+});
+
+it("finds a spawned grandchild by its system id, and delivers its promise's result", async () => {
+  const b = {
+    invoke: { src: fromPromise(async () => 1), onDone: { actions: sendTo(({ system }) => system.get("parent"), go) } },
+  };
+  const grandchild = createMachine({ initial: "a", states: { a: { on: { GO: "b" } }, b } } as never);
+  const child = createMachine({
+    invoke: { src: grandchild, systemId: "deep" },
+    on: { GO: { actions: sendParent({ type: "DONE" }) } },
+  });
+  const { cluster, send, state } = await run(
+    {
+      entry: assign({ ref: ({ spawn }) => spawn("child" as never, { systemId: "parent" } as never) }),
+      on: { GO: { actions: sendTo(({ system }) => system.get("deep"), go) }, DONE: keep("type") },
+    },
+    { child },
+  );
+  for (const event of [{ type: "OTHER" }, go]) await send(event);
+  await cluster.settle();
+  expect(await state()).toMatchObject({ context: { type: "DONE" } });
+});
+
+it("lists a result whose transition starts work that is too large, too much or not JSON, without running it again", async () => {
+  const many = enqueueActions(({ enqueue }) => {
+    for (let id = 0; id < 101; id++) enqueue.spawnChild("next" as never, { id: String(id) });
+  });
+  for (const b of [
+    { invoke: { src: "next", input: "x".repeat(300_000) } },
+    { invoke: { src: "next", input: 1n } },
+    { entry: many },
+  ]) {
+    let runs = 0;
+    const actors = { first: fromPromise(async () => ++runs), next: fromPromise(async () => 0) };
+    const { cluster, failures } = await run(
+      { initial: "a", states: { a: { invoke: { src: "first", onDone: "b" } }, b } },
+      actors,
+    );
+    await cluster.advance("2h");
+    expect([runs, await failures()]).toMatchObject([1, [{ transition: "resolved" }]]);
+  }
+});
+
+it.each([
+  ["a huge error", new Error("x".repeat(3_000_000))],
+  ["a huge object", { body: "x".repeat(3_000_000) }],
+  ["a bigint", 1n],
+])("passes %s to onError right after the last attempt", async (_, thrown) => {
+  // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- users' promises reject with any value
+  const src = fromPromise(() => Promise.reject(thrown));
+  const effects = { retryErrors: true, retry: { attempts: 2, delayMs: 60_000 } };
+  const { cluster, state } = await run({ invoke: { src, onError: keep("error") } }, {}, { effects });
+  await cluster.advance("62s");
+  expect(await state()).toHaveProperty("context.error");
+});
+
+it("stores an output as it was returned, although it is changed later", async () => {
+  const output = { count: 1 };
+  const src = fromPromise(async () => {
+    setImmediate(() => output.count++);
+    return output;
+  });
+  const { cluster, state } = await run({ invoke: { src, onDone: keep("output") } });
+  await cluster.settle();
+  expect(await state()).toMatchObject({ context: { output: { count: 1 } } });
+});
