@@ -18,7 +18,7 @@ async function run(config: object, actors: object = {}, options: object = {}) {
     cluster,
     send: (event: object) => instance.execute("send", event),
     state: async () => (await instance.get()).state,
-    async failures() {
+    failures: async () => {
       const all = [];
       for await (const failure of cluster.client.failures.list()) all.push(failure);
       return all;
@@ -103,4 +103,32 @@ it("stores an output as it was returned, although it is changed later", async ()
   const { cluster, state } = await run({ invoke: { src, onDone: keep("output") } });
   await cluster.settle();
   expect(await state()).toMatchObject({ context: { output: { count: 1 } } });
+});
+
+it("migrates a delayed event and the input of an actor from an earlier version", async () => {
+  const echo = fromPromise(async ({ input }) => input);
+  const chart = (type: string) =>
+    createMachine(
+      {
+        id: "m",
+        context: {},
+        entry: raise({ type }, { delay: 60_000, id: "timer" }),
+        invoke: { src: "echo", input: 1, onDone: keep("output") },
+        on: { [type]: keep("type") },
+      } as never,
+      { actors: { echo } },
+    );
+  const next = fromXState(chart("NEW"), {
+    version: 2,
+    migrate: (state) => state,
+    migrateEvent: () => ({ type: "NEW" }),
+    migrateEffectInput: { echo: (cents: number) => ({ cents }) },
+  });
+  await using cluster = await testCluster({ machines: [fromXState(chart("OLD"))] });
+  await cluster.client.machine("m", "1").execute("start");
+  await cluster.deploy([next]);
+  cluster.client.work(next);
+  await cluster.advance("2m");
+  const { state } = await cluster.client.machine(next, "1").get();
+  expect([state.context, state.timers]).toEqual([{ type: "NEW", output: { cents: 1 } }, undefined]);
 });

@@ -14,6 +14,7 @@ import {
 } from "@quorate/machine";
 import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
 import { Chart } from "./chart.ts";
+import { isDelay } from "./delays.ts";
 import { type EmitHandler, type SentEvent, checkedOutput, errorOf, handlersOf } from "./handlers.ts";
 import { InlineCode } from "./inline.ts";
 import { type StoredSystem, System } from "./system.ts";
@@ -77,9 +78,14 @@ export type FromXState<Machine extends AnyStateMachine> = MachineDefinition<
 
 /** Options for {@link fromXState}. */
 export interface FromXStateOptions<Machine extends AnyStateMachine>
-  extends Pick<MachineOptions<StoredSnapshot<Machine>, unknown, unknown>, "version" | "migrate"> {
+  extends Pick<
+    MachineOptions<StoredSnapshot<Machine>, unknown, unknown>,
+    "version" | "migrate" | "migrateEffectInput"
+  > {
   /** The machine's name. Default: the id of the XState machine. */
   readonly name?: string | undefined;
+  /** Converts a delayed event, or one in a message, that was created for an earlier `version`. */
+  readonly migrateEvent?: ((event: AnyEventObject, version: number) => EventFromLogic<Machine>) | undefined;
   /** The XState input of instances that are started without one. */
   readonly input?: InputFrom<Machine> | undefined;
   /**
@@ -98,7 +104,18 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   readonly matchInline?: "source" | "position" | undefined;
 }
 
-const optionNames = ["name", "input", "version", "migrate", "actions", "effects", "onEmit", "matchInline"];
+const optionNames = [
+  "name",
+  "input",
+  "version",
+  "migrate",
+  "migrateEvent",
+  "migrateEffectInput",
+  "actions",
+  "effects",
+  "onEmit",
+  "matchInline",
+];
 
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
 
@@ -112,7 +129,10 @@ export function fromXState<Machine extends AnyStateMachine>(
 ): FromXState<Machine> {
   if (!isMachine(machine)) throw new TypeError("machine must be the result of XState's createMachine");
   checkOptions(options, optionNames, "the options of fromXState");
-  const { name = machine.id, version, migrate, onEmit } = options;
+  const { name = machine.id, version, migrate, migrateEvent, migrateEffectInput, onEmit } = options;
+  if (migrateEvent !== undefined && typeof migrateEvent !== "function") {
+    throw new TypeError(`migrateEvent must be a function, got ${typeof migrateEvent}`);
+  }
   const chart = new Chart(machine);
   const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
   const warnings = new Warnings(name, policy);
@@ -138,8 +158,9 @@ export function fromXState<Machine extends AnyStateMachine>(
     ...(migrate === undefined ? {} : { migrate: keepingWork(migrate) }),
     ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
     name,
+    migrateEffectInput,
     initial,
-    transitions: transitionsOf(step, problem, warnings),
+    transitions: transitionsOf(step, problem, warnings, migrateEvent),
   } as never) as FromXState<Machine>;
 }
 
@@ -159,6 +180,18 @@ function keepingWork(migrate: (state: StoredSystem, version: number) => unknown)
     const made = migrate(state, version);
     if (typeof made !== "object" || made === null || !("value" in made)) return made;
     return { children, timers, delays, sequence, ...made };
+  };
+}
+
+type MigrateEvent = (event: AnyEventObject, version: number) => object;
+
+/** Hides the routing properties of a delayed event, and the events of `after`, from `migrateEvent`. */
+function keepingRoute(migrateEvent: MigrateEvent): MigrateEvent {
+  return (delayed, version) => {
+    if (isDelay(delayed.type)) return delayed;
+    const part = (isRoute: boolean) =>
+      Object.fromEntries(Object.entries(delayed).filter(([key]) => key.startsWith("quorate.") === isRoute));
+    return { ...migrateEvent(part(false) as AnyEventObject, version), ...part(true) };
   };
 }
 
@@ -230,7 +263,12 @@ function readsInput({ config: { context } }: AnyStateMachine): boolean {
   return isRead;
 }
 
-function transitionsOf(step: Step, problem: string | undefined, warnings: Warnings): object {
+function transitionsOf(
+  step: Step,
+  problem: string | undefined,
+  warnings: Warnings,
+  migrateEvent: MigrateEvent | undefined,
+): object {
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
@@ -256,9 +294,13 @@ function transitionsOf(step: Step, problem: string | undefined, warnings: Warnin
     return { internal: true, input: anyValue, apply };
   };
   return {
-    send: { input: typed("event"), apply: send },
+    send: { input: typed("event"), apply: send, migrateInput: migrateEvent },
     start: { input: anyValue, apply: start },
-    delayed: { ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)), input: typed("event") },
+    delayed: {
+      ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)),
+      input: typed("event"),
+      migrateInput: migrateEvent && keepingRoute(migrateEvent),
+    },
     resolved: internal((system, data, sessionId) =>
       system.settle(sessionId, { type: "xstate.promise.resolve", data: checkedOutput(data) }),
     ),

@@ -1,6 +1,7 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
 const folder = "packages/services/src/effects";
+const xstate = "packages/xstate/src";
 const [results, poll] = [`${folder}/results.ts`, `${folder}/poll.ts`];
 const [resultTests, pollTests] = [`${folder}/results.long.test.ts`, `${folder}/poll.long.test.ts`];
 
@@ -96,6 +97,43 @@ export const effects: readonly Mutant[] = [
     breaks: "an effect that crashes workers shares its last attempt with the effects that were claimed with it",
     rewrites: [{ file: `${folder}/poll.ts`, from: "hasSuspect ? [] : queuesOf", to: "queuesOf" }],
     killer: scripted(pollTests, "one last attempt at a time"),
+  },
+  {
+    name: "unstorable-output-calls-on-error",
+    rule: "R34",
+    breaks: "a handler that succeeded with an output that cannot be stored reaches onError",
+    rewrites: [
+      { file: results, from: "isPermanent && code === invalidOutputCode", to: "false && code === invalidOutputCode" },
+    ],
+    killer: scripted(resultTests, "does not reach onError"),
+  },
+  {
+    name: "unstorable-output-rejected",
+    rule: "R34",
+    breaks: "an output that cannot be stored is rejected, so its attempt times out and the handler runs again",
+    rewrites: [{ file: `${folder}/output.ts`, from: "value = unstorableOutput(error);", to: "throw error;" }],
+    killer: scripted(resultTests, "if its output cannot be stored"),
+  },
+  {
+    name: "edited-delay-loses-timer",
+    rule: "R30",
+    breaks: "the timer of an XState delay that was edited fires an event that no state handles",
+    rewrites: [{ file: `${xstate}/delays.ts`, from: "{ type: entry.current.type }", to: "{ type: alarm }" }],
+    killer: scripted(`${xstate}/edits.test.ts`, "a timer survives"),
+  },
+  {
+    name: "removed-invoke-drops-result",
+    rule: "R30",
+    breaks: "the result of an XState promise whose invoke was removed is dropped without a failure",
+    rewrites: [{ file: `${xstate}/system.ts`, from: '    this.#awaited(sessionId, "the result");\n', to: "" }],
+    killer: scripted(`${xstate}/edits.test.ts`, "the result of a removed invoke"),
+  },
+  {
+    name: "inline-code-found-by-position",
+    rule: "R30",
+    breaks: "a pending inline action runs the function that now has its position",
+    rewrites: [{ file: `${xstate}/handlers.ts`, from: "inline.find(code) ??", to: "code.type ??" }],
+    killer: scripted(`${xstate}/inline.test.ts`, "runs its own function"),
   },
   {
     name: "worker-sees-forbidden-effect",

@@ -90,3 +90,17 @@ it("returns the claims of an embedded worker when its node closes, and serves a 
   expect((await db.machine(order, id).get()).state).toEqual([7]);
   expect(JSON.stringify(await post("poll", { types: "email" }))).toContain('\\"types\\" must be an array');
 });
+
+it("lists the output of a REST worker as a failure if JSON would change it", async () => {
+  await using db = await (await opener())();
+  await db.machine(order, "1").execute("place");
+  const post = (call: string, body: string) =>
+    fetch(`${db.httpUrl}/v1/effects/order/${call}`, { method: "POST", body });
+  const polled = (await (await post("poll", '{"types":["email"]}')).json()) as { effects: [{ effectId: string }] };
+  const fields = `"effectId":"${polled.effects[0].effectId}","output":{"id":9007199254740993}`;
+  expect((await post("complete", `{"id":1,${fields}}`)).status).toBe(400);
+  expect(await (await post("complete", `{"id":"1",${fields}}`)).json()).toEqual({ accepted: true });
+  const failures = [];
+  for await (const failure of db.failures.list()) failures.push(failure);
+  expect(failures).toMatchObject([{ code: "INVALID_OUTPUT", message: expect.stringContaining("9007199254740993") }]);
+});

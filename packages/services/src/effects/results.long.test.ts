@@ -1,3 +1,4 @@
+import { services } from "@quorate/protos/codecs";
 import { describe, expect, it } from "vitest";
 import { Jobs } from "./effects.test-support.ts";
 
@@ -71,15 +72,39 @@ describe("the result of an effect", () => {
     expect(await jobs.pending("1")).toHaveLength(100);
   });
 
-  it("is refused with its cause if it is not JSON or too large", async () => {
+  it("becomes a failure without onError if its output cannot be stored, unless no transition takes it", async () => {
+    const jobs = await Jobs.start();
+    const outputs = [`"${"x".repeat(128 * 1024)}"`, "NaN", "9007199254740993", '{"a":1,"a":2}'];
+    for (const [index, outputJson] of [...outputs, "NaN"].entries()) {
+      await jobs.begin(`${index}`, { x: index < outputs.length ? {} : { onDone: "meta", meta: 1 } });
+      const { id, effectId } = await jobs.take();
+      const request = { machine: "job", id, effectId, outputJson };
+      expect(await jobs.nodes.call("a", services.Effect.Complete, request)).toMatchObject({ accepted: true });
+      expect([await jobs.pending(id), await jobs.state(id)]).toEqual([[], index < outputs.length ? [] : ["x", 1]]);
+    }
+    expect(await jobs.failures()).toMatchObject(outputs.map(() => ({ code: "INVALID_OUTPUT" })));
+  });
+
+  it("does not reach onError if a worker of release 0.3.0 cannot send its output", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: {} });
     const effect = await jobs.take();
-    await expect(jobs.complete("a", effect, "x".repeat(128 * 1024))).rejects.toMatchObject({
-      reason: "VALUE_TOO_LARGE",
-    });
     await expect(jobs.fail("a", effect, { dataJson: "{" })).rejects.toThrow("the data is not valid JSON");
-    expect(await jobs.pending("1")).toMatchObject([{ claim: effect.claim }]);
+    await jobs.fail("a", effect, { code: "INVALID_OUTPUT", permanent: true });
+    expect([await jobs.state("1"), await jobs.failures()]).toMatchObject([[], [{ code: "INVALID_OUTPUT" }]]);
+  });
+
+  it("becomes a failure before its attempt times out, if its full instance cannot store it", async () => {
+    const jobs = await Jobs.start();
+    await jobs.begin("1", { x: { onDone: "start" }, other: { type: "other", input: "i".repeat(200_000) } });
+    const [effect, output] = [await jobs.take(), { effects: { p: { type: "next", input: "o".repeat(100_000) } } }];
+    await expect(jobs.complete("a", effect, output)).rejects.toMatchObject({ reason: "OVERLOADED" });
+    await jobs.sleep(28_000);
+    expect(await jobs.complete("a", effect, output)).toBe(true);
+    expect([await jobs.pending("1"), await jobs.failures()]).toMatchObject([
+      [{ name: "other" }],
+      [{ reason: "OVERLOADED" }],
+    ]);
   });
 });
 

@@ -17,6 +17,7 @@ import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
+import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import { isWorkerAlive } from "./worker-lease.ts";
 
@@ -51,16 +52,21 @@ interface Report {
 export async function completeEffect(
   node: EffectContext,
   register: string,
-  { effectId, output, version }: Report & { readonly effectId: string; readonly output: string | undefined },
+  { effectId, output, cause, version }: Report & Output & { readonly effectId: string },
   deadline: number,
 ): Promise<boolean> {
   const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
   if (effect === undefined || effect.result !== undefined) return false;
   if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
   const reported = withResultVersion(node, register, effect, version);
-  const result = { effect: reported, transition: effect.onDone, input: output, isCurrent: hasNoResult };
+  const { onDone } = effect;
+  const takesOutput =
+    onDone !== undefined && node.machines.get(instanceOf(register).machine)?.transitions[onDone] !== false;
+  const isFailure = cause !== undefined && takesOutput;
+  const done = { effect: reported, transition: onDone, input: output, isCurrent: hasNoResult };
+  const result = isFailure ? { ...done, transition: undefined, cause } : done;
   const isAccepted = await finishOrStore(node, register, result, deadline);
-  if (isAccepted) node.workCounters.effects.done++;
+  if (isAccepted) node.workCounters.effects[isFailure ? "failed" : "done"]++;
   return isAccepted;
 }
 
@@ -175,7 +181,9 @@ async function endAttempt(
   const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
   const cause =
     code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
-  const result = { effect, transition: effect.onError, input, isCurrent, ...(!effect.onError && { cause }) };
+  // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
+  const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
+  const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
   // An expiry is found again by the next check, and must leave the effect open to a late output until then.
   const isExpiry = code === timeoutCode || code === lostCode;
   const isEnded = await (isExpiry ? finish : finishOrStore)(
@@ -221,8 +229,10 @@ async function finishOrStore(
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
     if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
-    // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not.
-    if (error.reason !== "MACHINE_OUTDATED") throw error;
+    // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not,
+    // and an attempt that is about to time out would run the handler again.
+    const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
+    if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
     const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
     return await recordFailure(
       node,

@@ -1,6 +1,6 @@
 import { type AccessRule, effectOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { jsonBody } from "../request-body.ts";
+import { type Body, jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
 import { arrayOf, boolean, described, integer, string, ttl } from "../schemas.ts";
 
@@ -14,6 +14,27 @@ const accepted = v.object({
 });
 /** The instance is named in the body, which is read only for a caller that may write some instance. */
 const precheck = effectOperations.worker as AccessRule<unknown>;
+
+/** An output that JSON would change, such as a 64-bit integer, must not fail the request: its handler has succeeded. */
+function withAnyOutput<Content>(body: Body<Content>): Body<Content> {
+  const read = (bytes: Uint8Array): Content => {
+    try {
+      return body.read(bytes);
+    } catch (error) {
+      let fields: unknown;
+      try {
+        fields = JSON.parse(Buffer.from(bytes).toString());
+      } catch {
+        throw error;
+      }
+      if (typeof fields !== "object" || fields === null || !("output" in fields)) throw error;
+      // An error in another field is thrown again.
+      const output = effectOperations.unstorableOutput(error as Error);
+      return body.read(Buffer.from(JSON.stringify({ ...fields, output })));
+    }
+  };
+  return { ...body, read };
+}
 
 /** The routes for workers. */
 export const effectRoutes: readonly Route[] = [
@@ -75,9 +96,11 @@ export const effectRoutes: readonly Route[] = [
     summary: "Report the output of an effect, and run its onDone transition",
     method: "POST",
     path: "/v1/effects/:machine/complete",
-    body: jsonBody(
-      { id, effectId, version, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
-      { id: "1", effectId: "ID", output: "sent" },
+    body: withAnyOutput(
+      jsonBody(
+        { id, effectId, version, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
+        { id: "1", effectId: "ID", output: "sent" },
+      ),
     ),
     statuses: { 200: "The effect is no longer pending." },
     result: accepted,

@@ -4,6 +4,7 @@ import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../auth/required-permissions.ts";
 import { invalid } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
+import { outputOf } from "../../effects/output.ts";
 import { type Claimed, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
 import { completeEffect, failEffect } from "../../effects/results.ts";
 import { workerKey } from "../../effects/worker-lease.ts";
@@ -12,6 +13,8 @@ import { checkTtl } from "../../leases/lease.ts";
 import { machineNamed, parseJson, registerOf } from "../../machines/execute.ts";
 import { decodeStamp } from "../../transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
+
+export { unstorableOutput } from "../../effects/output.ts";
 
 /** The longest that one poll waits. */
 export const waitMsMax = 30_000;
@@ -80,9 +83,8 @@ export const complete: Operation<
   async run(context, { machine, id, effectId, outputJson, version }, { deadline }) {
     const register = registerOf(machineNamed(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
-    const value = jsonField(context, "output", outputJson, outputBytesMax);
-    const output = value === undefined ? undefined : JSON.stringify(value);
-    const report = { effectId, output, version: workerVersion(version) };
+    const output = outputOf(() => jsonField(context, "output", outputJson, outputBytesMax));
+    const report = { effectId, ...output, version: workerVersion(version) };
     return { accepted: await completeEffect(context, register, report, deadline) };
   },
 };

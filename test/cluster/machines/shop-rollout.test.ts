@@ -1,0 +1,152 @@
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import type { AnyMachine, EffectContext } from "@quorate/machine";
+import { expect, it } from "vitest";
+import * as first from "../../../examples/shop/src/shop.ts";
+import { eventually, withEmptyCluster } from "../support/bed.ts";
+import * as second from "./shop-2.ts";
+
+const [oldCode, newCode] = ["../../../examples/shop/src/shop.ts", "shop-2.ts"].map((path) => [
+  "--machines",
+  join(import.meta.dirname, path),
+]) as [string[], string[]];
+const stock = 100_000;
+const prices = { tea: "450 USD", coffee: "900 EUR" };
+type Sku = keyof typeof prices;
+
+/** Buyers that place and pay orders, and the workers of each version, which share a payment provider. */
+class Shop {
+  readonly placed = new Map<string, Sku>();
+  /** By order, and then by idempotency key. */
+  readonly charges = new Map<string, Map<string, string>>();
+  readonly mailed = new Set<string>();
+  readonly skus: Sku[] = ["tea"];
+  readonly #client: Client;
+  readonly #errors: unknown[] = [];
+  #running = 0;
+  #isOpen = true;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  /** Version 1 knows only dollars. Version 2 has no default, so an input that was not migrated shows. */
+  work(order: AnyMachine) {
+    const charge = (input: { cents: number; currency?: string }, { id, effectId }: EffectContext) => {
+      const price = `${input.cents} ${order.version === 2 ? input.currency : "USD"}`;
+      this.charges.set(id, (this.charges.get(id) ?? new Map<string, string>()).set(effectId, price));
+      return { chargeId: effectId, created: new Date() };
+    };
+    const email = (_: unknown, { id }: EffectContext) => void this.mailed.add(id);
+    return this.#client.work(order, { charge, email }, { onError: () => undefined });
+  }
+
+  /** Keeps up to 24 purchases in progress until `close`. */
+  buy(): void {
+    for (; this.#isOpen && this.#running < 24; this.#running++) {
+      void this.#purchase()
+        .catch((error: unknown) => this.#errors.push(error))
+        .finally(() => {
+          this.#running--;
+          if (this.#errors.length === 0) this.buy();
+        });
+    }
+  }
+
+  /** Waits until more orders have been paid and mailed. */
+  async progress(): Promise<void> {
+    const goal = this.mailed.size + 10;
+    await eventually("ten more orders", 60_000, () => this.#errors.length > 0 || this.mailed.size >= goal || undefined);
+    expect(this.#errors).toEqual([]);
+  }
+
+  stop(): void {
+    this.#isOpen = false;
+  }
+
+  async finished(): Promise<void> {
+    await eventually("the last purchases", 60_000, () => this.#running === 0 || undefined);
+    expect(this.#errors).toEqual([]);
+    await eventually("the last mail", 60_000, () => this.mailed.size === this.placed.size || undefined);
+  }
+
+  async #purchase(): Promise<void> {
+    const id = String(this.placed.size);
+    const sku = this.skus[this.placed.size % this.skus.length];
+    this.placed.set(id, sku);
+    const order = this.#client.machine(first.order, id);
+    await order.execute("place", { sku, count: 1, email: "buyer@example.com" });
+    await eventually(
+      `order ${id} to open`,
+      60_000,
+      async () => (await order.get()).state.status === "open" || undefined,
+    );
+    await order.execute("pay", { card: "4242" });
+  }
+}
+
+it("the shop loses no order while a member is added and a new version is rolled out under load", async () => {
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, flags: oldCode })));
+    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 60_000 });
+    const shop = new Shop(client);
+    const upgrade = async (name: string): Promise<void> => {
+      const { grpcUrl } = cluster.node(name).info;
+      await cluster.node(name).stop();
+      await cluster.start(name, [...newCode, "--listen-url", grpcUrl]);
+    };
+    try {
+      await client.machine(first.article, "tea").execute("supply", { count: stock, priceCents: 450 });
+      const oldWorker = shop.work(first.order);
+      shop.buy();
+      await shop.progress();
+      await cluster.start("n4", [...oldCode, "--join", cluster.node("n1").info.grpcUrl]);
+      expect((await client.members()).members).toHaveLength(4);
+      await shop.progress();
+
+      await upgrade("n1");
+      const upgraded = connect({ endpoints: [cluster.node("n1").info.grpcUrl], discovery: false, timeoutMs: 60_000 });
+      const coffee = { count: stock, priceCents: 900, currency: "EUR" };
+      await upgraded
+        .machine(second.article, "coffee")
+        .execute("supply", coffee)
+        .finally(() => upgraded.close());
+      shop.skus.push("coffee");
+      // Both versions of the worker run until the last node is upgraded.
+      shop.work(second.order);
+      for (const name of ["n2", "n3", "n4"]) {
+        await shop.progress();
+        await upgrade(name);
+      }
+      await oldWorker.close({ graceMs: 5_000 });
+      await shop.progress();
+      shop.stop();
+      await shop.finished();
+      await expectNothingLost(client, shop);
+    } finally {
+      shop.stop();
+      client.close();
+    }
+  });
+});
+
+async function expectNothingLost(client: Client, { placed, charges }: Shop): Promise<void> {
+  const orders = new Map<string, unknown>();
+  for await (const { id, state } of client.list(second.order)) {
+    const price = `${state.totalCents} ${state.currency}`;
+    orders.set(id, { status: state.status, price, charges: charges.get(id), chargeId: state.chargeId });
+  }
+  const expected = [...placed].map(([id, sku]) => {
+    const [chargeId] = charges.get(id)?.keys() ?? [];
+    return [id, { status: "paid", price: prices[sku], charges: new Map([[chargeId, prices[sku]]]), chargeId }] as const;
+  });
+  expect(orders).toEqual(new Map(expected));
+  for (const sku of Object.keys(prices)) {
+    const sold = [...placed.values()].filter((each) => each === sku).length;
+    expect(sold).toBeGreaterThan(0);
+    expect((await client.machine(second.article, sku).get()).state.stock).toBe(stock - sold);
+  }
+  const failures = [];
+  for await (const failure of client.failures.list()) failures.push(failure);
+  expect(failures).toEqual([]);
+}
