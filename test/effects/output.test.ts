@@ -22,7 +22,7 @@ const converted = { at: new Date(0), response: new Response(), ratio: Number.NaN
 const stored = { at: "1970-01-01T00:00:00.000Z", response: {}, ratio: null, list: [null] };
 
 /** Both machines run `charge` with their input, keep its output in `context.output`, and note an error. */
-const machines: Readonly<Record<string, (charge: (kind: string) => unknown) => AnyMachine>> = {
+const machines: Readonly<Record<"handler" | "promise actor", (charge: (kind: string) => unknown) => AnyMachine>> = {
   handler: (charge) =>
     defineMachine({
       name: "order",

@@ -126,7 +126,7 @@ it("migrates a delayed event and the input of an actor from an earlier version",
   });
   await using cluster = await testCluster({ machines: [fromXState(chart("OLD"))] });
   await cluster.client.machine("m", "1").execute("start");
-  await cluster.deploy([next]);
+  cluster.deploy([next]);
   cluster.client.work(next);
   await cluster.advance("2m");
   const { state } = await cluster.client.machine(next, "1").get();

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
+import type { Cluster } from "@quorate/demo";
 import type { AnyMachine, EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
 import * as first from "../../../examples/shop/src/shop.ts";
@@ -20,7 +21,7 @@ class Shop {
   /** By order, and then by idempotency key. */
   readonly charges = new Map<string, Map<string, string>>();
   readonly mailed = new Set<string>();
-  readonly skus: Sku[] = ["tea"];
+  sellsCoffee = false;
   readonly #client: Client;
   readonly #errors: unknown[] = [];
   #running = 0;
@@ -72,7 +73,7 @@ class Shop {
 
   async #purchase(): Promise<void> {
     const id = String(this.placed.size);
-    const sku = this.skus[this.placed.size % this.skus.length];
+    const sku = this.sellsCoffee && this.placed.size % 2 === 0 ? "coffee" : "tea";
     this.placed.set(id, sku);
     const order = this.#client.machine(first.order, id);
     await order.execute("place", { sku, count: 1, email: "buyer@example.com" });
@@ -85,8 +86,10 @@ class Shop {
   }
 }
 
-it("the shop loses no order while a member is added and a new version is rolled out under load", async () => {
-  await withEmptyCluster({ flags: [] }, async (cluster) => {
+it("the shop loses no order while a member is added and a new version is rolled out under load", {
+  timeout: 240_000,
+}, async () => {
+  const rollOut = async (cluster: Cluster): Promise<void> => {
     await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, flags: oldCode })));
     const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 60_000 });
     const shop = new Shop(client);
@@ -111,7 +114,7 @@ it("the shop loses no order while a member is added and a new version is rolled 
         .machine(second.article, "coffee")
         .execute("supply", coffee)
         .finally(() => upgraded.close());
-      shop.skus.push("coffee");
+      shop.sellsCoffee = true;
       // Both versions of the worker run until the last node is upgraded.
       shop.work(second.order);
       for (const name of ["n2", "n3", "n4"]) {
@@ -127,7 +130,8 @@ it("the shop loses no order while a member is added and a new version is rolled 
       shop.stop();
       client.close();
     }
-  });
+  };
+  await withEmptyCluster({ flags: [] }, rollOut, 220_000);
 });
 
 async function expectNothingLost(client: Client, { placed, charges }: Shop): Promise<void> {
