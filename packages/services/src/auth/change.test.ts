@@ -26,6 +26,23 @@ describe("a name", () => {
   });
 });
 
+describe("users and roles at their size limit", () => {
+  const grants = Array.from({ length: 256 }, (_, at) => {
+    return { right: "read", on: `kv/${at}`.padEnd(2_048, "k"), isPrefix: true } as const;
+  });
+  const full: Users = { ...after(added("ada")), roles: [{ name: "r", grants }] };
+
+  it("cannot grow", () => {
+    expect(() => changeUsers(full, added("bob"), operator)).toThrow(reason("VALUE_TOO_LARGE"));
+  });
+
+  it("can be deleted, and do not keep a node from joining", () => {
+    expect(changeUsers(full, { kind: "deleteUser", user: "ada", id: "" }, operator).users).toEqual([]);
+    const node = { store: "s", hash: "h" };
+    expect(changeUsers(full, { kind: "addNode", node, members: [] }, operator).nodes).toEqual([node]);
+  });
+});
+
 describe("a permission", () => {
   it("counts once where another one has it all, whatever their order", () => {
     const given = ["b/1", "a*", "b", "a/1", "b/*", "c", "a", "c", "b/1/*", "a*"];

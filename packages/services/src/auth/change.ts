@@ -44,6 +44,8 @@ const tokensMax = 100;
 const deletedMax = 256;
 /** The whole register is replicated on every change, so its size is limited. */
 const bytesMax = 512 * 1024;
+/** The changes that the limit applies to. A full register must not prevent a revocation, or a node from joining. */
+const growing: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole", "addToken", "addRole", "grant"]);
 
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
@@ -71,7 +73,7 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
       "this change would leave no administrator who can authenticate; first give another user the admin role and a token";
     throw new ServiceError("NO_ADMINISTRATOR", detail);
   }
-  if (encodeUsers(after).length > bytesMax) {
+  if (growing.has(change.kind) && encodeUsers(after).length > bytesMax) {
     const limit = String(bytesMax);
     throw new ServiceError(
       "VALUE_TOO_LARGE",
