@@ -17,7 +17,7 @@ export const limits: readonly Mutant[] = [
         to: "3 * recordBytes > bounds.payloadBytesMax",
       },
     ],
-    killer: scripted(`${transactions}/resolution.test.ts`, "counts keys and tags by their bytes in UTF-8"),
+    killer: scripted(endingTest, "loses 1000 keys"),
   },
   {
     name: "large-transaction-unstamped",

@@ -128,7 +128,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const { node, isLocked } = await interrupted();
     const marked = await node.replica().read(register, soon(node));
     if (marked === undefined) throw new Error("the lease is gone");
-    expect([isEnding(marked), leaseIn(marked).registers.length]).toEqual([true, 2]);
+    expect([isEnding(marked), leaseIn(marked).registers.length]).toEqual([true, 14]);
     await node.replica().change(register, () => ({ kind: "write", payload: marked.payload, output: 0 }), soon(node));
     expect(await endLease(node, register, marked.revision)).toMatchObject({ kind: "renewed" });
     expect(await isLocked()).toBe(true);

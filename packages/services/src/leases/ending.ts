@@ -2,20 +2,19 @@ import { type Contents, type Current, OperationError, type Resolution } from "@q
 import { ServiceError } from "../base/error.ts";
 import { type Lease, encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
+import { readEach } from "./read-each.ts";
 
 // Deletes a lease together with its keys (R24).
 
 /**
- * The size of the values that one transaction deletes. Locking a key sends its value to every voter and keeps it in memory,
- * so a lease with more ends in several transactions.
+ * The size of the values up to which a lease ends in one transaction. Locking a key sends its value to every voter and keeps
+ * it in memory, so a lease with more ends in several, which are small enough for a busy node.
  */
-const stepBytesMax = 16 * 1024 * 1024;
+const atomicBytesMax = 16 * 1024 * 1024;
+const partBytesMax = 4 * 1024 * 1024;
 
 /** The highest value limit that any node may have had. */
 const valueBytesMax = 2 * 1024 * 1024;
-
-/** Values may be large, so only this many keys are read at a time. */
-export const readsMax = 64;
 
 /** The result of an attempt to end a lease. */
 export type Ending =
@@ -55,7 +54,8 @@ export async function endIf(
         return begun === undefined || (step.kind === "renewed" && isSame(step.current)) ? step : { kind: "ended" };
       }
       if (isPartial) begun = step.lease;
-      batch = await batchOf(node, step.lease.registers, stepDeadline);
+      const isAtomic = step.lease.endingAt === undefined;
+      batch = await batchOf(node, step.lease.registers, stepDeadline, isAtomic ? atomicBytesMax : partBytesMax);
     }
   } catch (error) {
     if (begun === undefined || !(error instanceof OperationError)) throw error;
@@ -64,22 +64,26 @@ export async function endIf(
   }
 }
 
-/** The first keys whose values fit into one transaction. The sizes are hints, and do not affect what is deleted. */
+/**
+ * All keys if their values total at most `bytesMax`, and otherwise the first ones that make a small transaction. The sizes
+ * are hints, and do not affect what is deleted.
+ */
 export async function batchOf(
   node: LeaseContext,
   registers: readonly string[],
   deadline: () => number,
+  bytesMax: number = partBytesMax,
 ): Promise<Batch> {
+  if (registers.length * valueBytesMax <= bytesMax) return { registers, isPartial: false };
   const replica = node.replica();
-  const sizeOf = async (key: string): Promise<number> =>
-    replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0;
-  let bytes = 0;
-  for (let from = 0; bytes + (registers.length - from) * valueBytesMax > stepBytesMax; ) {
-    for (const size of await Promise.all(registers.slice(from, from + readsMax).map(sizeOf))) {
-      bytes += Math.min(size, valueBytesMax);
-      if (bytes > stepBytesMax) return { registers: registers.slice(0, from), isPartial: true };
-      from++;
-    }
+  const sizeOf = async (key: string) => ({
+    bytes: replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0,
+  });
+  let [total, inPart] = [0, 0];
+  for await (const { bytes } of readEach(registers, sizeOf)) {
+    total += Math.min(bytes, valueBytesMax);
+    if (total > bytesMax) return { registers: registers.slice(0, inPart), isPartial: true };
+    if (total <= partBytesMax) inPart++;
   }
   return { registers, isPartial: false };
 }

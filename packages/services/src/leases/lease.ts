@@ -5,8 +5,9 @@ import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { type Lease, encoded, isEnding, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
-import { type Ending, endIf, readsMax } from "./ending.ts";
+import { type Ending, endIf } from "./ending.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
+import { readEach } from "./read-each.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
 
@@ -114,12 +115,12 @@ export async function attachedAmong(
   registers: readonly string[],
   deadline: number,
 ): Promise<readonly string[]> {
+  const read = async (register: string) => {
+    const current = await node.replica().read(register, deadline);
+    return { register, tag: current?.tag, bytes: current?.payload.length ?? 0 };
+  };
   const attached: string[] = [];
-  for (let from = 0; from < registers.length; from += readsMax) {
-    const some = registers.slice(from, from + readsMax);
-    const tags = await Promise.all(some.map(async (each) => (await node.replica().read(each, deadline))?.tag));
-    attached.push(...some.filter((_, index) => tags[index] === id));
-  }
+  for await (const { register, tag } of readEach(registers, read)) if (tag === id) attached.push(register);
   return attached;
 }
 
