@@ -2,7 +2,7 @@
 
 export { keyBytesMax } from "./base/context.ts";
 export { lossyPart } from "./base/json-text.ts";
-export { ttlMsMax, ttlMsMin } from "./base/limits.ts";
+export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
 export { type NodeUrl, UrlError, formatUrl, isLoopback, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
 export { zoneProblem } from "./directory/zone.ts";

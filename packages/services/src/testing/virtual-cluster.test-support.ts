@@ -20,6 +20,7 @@ import { type Stream, streamOf } from "@quorate/simulator/services";
 import { onTestFinished } from "vitest";
 import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
+import { payloadLimits } from "../base/limits.ts";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
 
@@ -116,7 +117,7 @@ export class VirtualCluster {
       random,
       store: Object.assign(createMemoryStore(host.disk), { room: () => host.room }),
       transport: this.network.transport(address),
-      limits: { ...defaultReplicaLimits, payloadBytesMax: services.valueBytesMax },
+      limits: { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax) },
       observe: (event) => {
         if (event.kind === "fatal") throw event.error;
       },

@@ -1,4 +1,5 @@
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
+import { payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { descriptorsMax } from "../../net/descriptors.ts";
@@ -21,7 +22,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
   return {
     ...defaultReplicaLimits,
     change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
-    payloadBytesMax: valueBytesMax,
+    ...payloadLimits(valueBytesMax),
     cachedRegistersBytesMax: cachedRegisters,
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
