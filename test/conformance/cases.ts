@@ -1,3 +1,5 @@
+import { seeded } from "../chaos/random.ts";
+import { drawnRequests } from "./drawn-cases.ts";
 import { type User, leaseTtlMs, valueBytesMax } from "./model.ts";
 import type { Comparison, Request, Step, Subject } from "./request.ts";
 
@@ -135,6 +137,7 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
     { kind: "delete", ...key } as const,
     { kind: "revokeLease", ...lease } as const,
   ].map((next) => sequence({ ...put, ...lease }, { ...put, ttlMs: leaseTtlMs }, next)),
+  "sizes up to the limits": drawnRequests(seeded(Number(process.env["SEED"]))).map((requests) => sequence(...requests)),
   "invalid input": [
     ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(alone)),
     ...writes.flatMap((write) => ["", "k".repeat(256)].map((idempotencyKey) => alone({ ...write, idempotencyKey }))),

@@ -79,7 +79,12 @@ async function enableAuthentication({ auth }: OpenNode, tokens: Map<User | undef
 }
 
 /** Runs the cases and describes each one whose results or final state differ from the model's. */
-async function differences(cluster: Cluster, driver: Driver, all: readonly Case[], token?: string): Promise<string[]> {
+export async function differences(
+  cluster: Cluster,
+  driver: Driver,
+  all: readonly Case[],
+  token?: string,
+): Promise<string[]> {
   const { node, observer, ca } = cluster;
   const connection = driver.connect({ url: node.url, httpUrl: node.httpUrl ?? "", token, ca }, node);
   const found: string[] = [];
@@ -138,6 +143,8 @@ async function run(
     const text = JSON.stringify(symbolic).replaceAll(/\$(lease|\w+Revision)?/g, (name) => String(values[name]));
     const request = JSON.parse(text) as Request;
     const result = await (driver.prepare(request) as Call<unknown>).send(connection);
+    // The keys of a lease are in no particular order.
+    if (request.kind === "showLease") (result["keys"] as string[] | undefined)?.sort();
     results.push("revision" in result ? { ...result, revision: await revisionOf(observer, request, result) } : result);
   }
   const transcript = { results, state: await stateOf(observer, prefix, lease?.id) };
@@ -162,7 +169,7 @@ async function stateOf(observer: OpenNode, prefix: string, lease: string | undef
       return { key, value: Buffer.from(value).toString(), version, expires: ttlMs !== undefined };
     }),
     collect(observer.list(counter.name, { prefix }), ({ id, state, version }) => ({ id, state, version })),
-    lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys, revoked),
+    lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys.toSorted(), revoked),
   ]);
   return { keys, instances, leased };
 }

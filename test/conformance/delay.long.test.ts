@@ -1,0 +1,69 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { type AddressInfo, type Socket, connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePort } from "@quorate/demo";
+import { type OpenNode, type OpenOptions, open } from "@quorate/node";
+import { expect, it, onTestFinished } from "vitest";
+import { forwardDelayed } from "../../apps/bench/src/relays/delay-pipe.ts";
+import { seeded } from "../chaos/random.ts";
+import { cases } from "./cases.ts";
+import { counter, valueBytesMax } from "./model.ts";
+import { differences, drivers, whyUnsupported } from "./suite.ts";
+
+// A sample of the cases on every interface, against three nodes that reach each other through delaying proxies.
+
+const random = seeded(Number(process.env["SEED"]));
+
+/** Starts a node whose peers connect through a proxy with the current one-way delay. */
+async function start(dir: string, delayMs: () => number, options: OpenOptions): Promise<OpenNode> {
+  const port = await freePort();
+  const sockets = new Set<Socket>();
+  const proxy = createServer({ noDelay: true, allowHalfOpen: true }, (near) => {
+    const far = connect({ host: "127.0.0.1", port, noDelay: true, allowHalfOpen: true });
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ] as const) {
+      sockets.add(from.on("error", () => to.destroy()));
+      forwardDelayed(from, to, () => ({ delayMs: delayMs(), isCut: false }));
+    }
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const urls = {
+    listen: `http://127.0.0.1:${port}`,
+    advertise: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+  };
+  const common = { dir, http: "http://127.0.0.1:0", machines: [counter], valueBytesMax, timeoutMs: 60_000 };
+  const node = await open({ ...common, ...urls, log: () => {}, ...options });
+  onTestFinished(async () => {
+    await node.close();
+    for (const socket of sockets) socket.destroy();
+    proxy.close();
+  });
+  return node;
+}
+
+it("every interface conforms with round trips of up to 300 ms between the nodes", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  let roundTripsMs: readonly number[] = [];
+  const at = (index: number, options: OpenOptions = {}) =>
+    start(join(folder, String(index)), () => (roundTripsMs[index] ?? 0) / 2, { name: `n${index + 1}`, ...options });
+  const joining = { join: [(await at(0)).url] };
+  const cluster = { node: await at(1, joining), observer: await at(2, joining) };
+  // The requests go to the second node, whose peers are both at the longest distance.
+  roundTripsMs = [300, random.between(0, 300), 300];
+  onTestFinished(() => void (roundTripsMs = []));
+  const found = drivers.map((driver) => {
+    const sample = Object.values(cases).flatMap((group) =>
+      random
+        .shuffled(group)
+        .filter((one) => whyUnsupported(driver, one) === undefined)
+        .slice(0, 1),
+    );
+    return differences(cluster, driver, sample);
+  });
+  expect((await Promise.all(found)).flat()).toEqual([]);
+});
