@@ -1,3 +1,4 @@
+import { failoverLimits } from "@quorate/membership";
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
 import { payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
@@ -30,6 +31,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     // A round that times out on a dead peer must leave time for a retry, although a busy node waits up to twice as
     // long.
     roundMs: Math.min(roundMs, Math.ceil(requestTimeoutMs / 4)),
+    ...(options.failoverTimeoutMs !== undefined && { failover: failoverLimits(options.failoverTimeoutMs) }),
   };
 }
 
