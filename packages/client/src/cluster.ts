@@ -34,6 +34,8 @@ export interface Member {
   readonly role?: MemberRole;
   /** The node's failure domain, if it has one. */
   readonly zone?: string;
+  /** Present for a standby that must not be promoted. */
+  readonly neverPromote?: true;
 }
 
 /** A member of the set that `reconfigure` changes to. A {@link Member} from `members()` is valid. */
@@ -60,6 +62,12 @@ export interface Members {
   readonly joining: readonly Member[];
   /** The registered standbys. Absent if there are none. */
   readonly standbys?: readonly Member[];
+  /** The store IDs of the members that the responding node cannot reach. Absent if there are none. */
+  readonly unreachable?: readonly string[];
+  /** The store IDs of the members whose disks are too full for new data. Absent if there are none. */
+  readonly diskFull?: readonly string[];
+  /** Present if the cluster has ever had a standby, a zone or a witness. */
+  readonly usesRoles?: true;
   /**
    * How many more members can fail, in the worst case, before the cluster stops serving. Absent if the responding node
    * does not know.
@@ -142,10 +150,8 @@ export class Cluster {
   async members(options: CallOptions = {}): Promise<Members> {
     requireOptions(options);
     const method = services.Cluster.MemberList;
-    const { header, members, joining, joint, standbys, failuresTolerated } = await this.runner.unary(
-      { name: "members", kind: "read", method, request: {} },
-      options,
-    );
+    const response = await this.runner.unary({ name: "members", kind: "read", method, request: {} }, options);
+    const { header, members, joining, joint, standbys, failuresTolerated, unreachable, diskFull, usesRoles } = response;
     return {
       ...headerOf(header),
       joint,
@@ -153,6 +159,9 @@ export class Cluster {
       joining: joining.map(memberOf),
       ...(standbys.length === 0 ? {} : { standbys: standbys.map(memberOf) }),
       ...(failuresTolerated === undefined ? {} : { failuresTolerated }),
+      ...(unreachable.length > 0 && { unreachable }),
+      ...(diskFull.length > 0 && { diskFull }),
+      ...(usesRoles && { usesRoles }),
     };
   }
 
@@ -333,8 +342,8 @@ function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: 
 }
 
 export function memberOf(member: MemberReceived): Member {
-  const { name, storeId, peerUrl } = member;
-  return { name, storeId, peerUrl, ...placementOf(member) };
+  const { name, storeId, peerUrl, neverPromote } = member;
+  return { name, storeId, peerUrl, ...placementOf(member), ...(neverPromote === true && { neverPromote }) };
 }
 
 /** The role and zone of a response, without those that the node did not report. */
