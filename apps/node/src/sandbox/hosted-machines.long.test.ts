@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { realClock } from "@quorate/services/testing/platform.test-support";
+import { FailureLog } from "@quorate/services/transitions/failure-log";
+import { pino } from "pino";
+import { expect, it, onTestFinished } from "vitest";
+import { openMachines } from "./hosted-machines.ts";
+
+const source = `import { defineMachine } from "@quorate/machine";
+const input = { "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } };
+const apply = (state) => ({ state });
+export default defineMachine({ name: "m", initial: 0, version: 3, migrate: (state) => state, transitions: {
+  wrap: { input, apply, migrateInput: (old, version) => [old ?? null, version] },
+  drop: { apply, migrateInput: () => undefined },
+  broken: { input, apply, migrateInput: () => { throw new Error("no"); } },
+} });`;
+
+it("migrates the input of an earlier version in the process that runs the machine", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-hosted-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "machine.mjs");
+  writeFileSync(file, source);
+  const log = pino({ level: "silent" });
+  const machines = await openMachines({
+    files: [file],
+    operationMs: 60_000,
+    log,
+    failureLog: new FailureLog(realClock, log),
+  });
+  const check = async (transition: string, input: unknown, version?: number) =>
+    await machines.get("m")?.check("a", transition, input, version);
+  expect(
+    await Promise.all([
+      check("wrap", 5),
+      check("wrap", 5, 2),
+      check("wrap", undefined, 1),
+      check("drop", 5, 1),
+      check("broken", 5, 1),
+    ]),
+  ).toEqual([
+    { kind: "ok", input: "5" },
+    { kind: "ok", input: "[5,2]" },
+    { kind: "ok", input: "[null,1]" },
+    { kind: "ok" },
+    { kind: "invalid-input", message: expect.stringContaining("migrateInput from version 1 threw") },
+  ]);
+});
