@@ -91,7 +91,6 @@ async function move(
     return {
       writes: new Map([[register, payload], ...stored.map(([target, each]) => [target, encodeFailure(each)] as const)]),
       tags: new Map(tag === undefined ? [] : [[register, tag]]),
-      mayExceedValueLimit: true,
       // The register of a failure sorts before that of its instance.
       primaryBytesMax: failureBytesMax,
       output: stored,

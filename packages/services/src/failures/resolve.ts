@@ -80,7 +80,7 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     }
     const writes = new Map([[instance, write.payload]]).set(register, undefined);
     const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);
-    return { writes, tags, mayExceedValueLimit: true, primaryBytesMax: failureBytesMax, output: true };
+    return { writes, tags, primaryBytesMax: failureBytesMax, output: true };
   };
   const output = await node.replica().transact([instance, register], transform, deadline);
   if (output instanceof ServiceError) throw output;

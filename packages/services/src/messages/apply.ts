@@ -94,7 +94,7 @@ export async function applyMessages(
     if (draft.isOverfilled) overfilled.add(register);
   }
   const output = { delivered: keysOf(progress.delivered), obstacles: progress.obstacles, outboxes, overfilled };
-  return { writes, tags, mayExceedValueLimit: true, output };
+  return { writes, tags, output };
 }
 
 function keysOf(items: readonly Item[]): ReadonlySet<string> {
