@@ -29,3 +29,9 @@ it("R28: input that release 0.2.0 ignored gives the same results, with one warni
     ).toHaveLength(1);
   }
 });
+
+// The archive of release 0.2.0 has only the types of the XState adapter.
+it("R28: a node starts with an XState machine that has an inline action, and warns once", async () => {
+  const { stdout, stderr } = await run("inline-action.js");
+  expect([stdout, stderr.match(/inline actions in/g)]).toEqual(["open\n", ["inline actions in"]]);
+});
