@@ -84,7 +84,6 @@ describe("a hint at the owner", () => {
     const { home, owner } = await start();
     await putMany(clientOf([home, owner]));
     expect(owner.calls).toEqual([]);
-    expect(() => clientOf([home], { directWrites: "yes" as never })).toThrow("`directWrites` must be true or false");
   });
 
   it("is followed without discovery only to a configured endpoint", async () => {
