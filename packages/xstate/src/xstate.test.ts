@@ -1,4 +1,4 @@
-import { type AnyTransition, type InputOf, checkTransition, runTransition } from "@quorate/machine";
+import { type AnyMachine, type InputOf, checkTransition, runTransition } from "@quorate/machine";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import { type MachineContext, assign, createMachine, fromCallback, setup } from "xstate";
 import { Hosted } from "./hosted.test-support.ts";
@@ -147,9 +147,11 @@ describe("data of release 0.2.0", () => {
   });
 });
 
-it("lets clients call only send and start", () => {
-  const transitions = Object.entries<AnyTransition>(machine.transitions);
-  expect(transitions.filter(([, { internal }]) => !internal).map(([name]) => name)).toEqual(["send", "start"]);
+it("lets clients call send and start, and delayed only if there is no actor to address", () => {
+  const callable = ({ transitions }: AnyMachine) =>
+    Object.keys(transitions).filter((name) => !transitions[name]?.internal);
+  expect(callable(machine)).toEqual(["send", "start", "delayed"]);
+  expect(callable(fromXState(createMachine({ invoke: { src: light } })))).toEqual(["send", "start"]);
 });
 
 it("rejects invalid options", () => {

@@ -160,7 +160,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     name,
     migrateEffectInput,
     initial,
-    transitions: transitionsOf(step, problem, warnings, migrateEvent),
+    transitions: transitionsOf(step, { problem, warnings, migrateEvent, hasActors: chart.sources.length > 0 }),
   } as never) as FromXState<Machine>;
 }
 
@@ -265,10 +265,14 @@ function readsInput({ config: { context } }: AnyStateMachine): boolean {
 
 function transitionsOf(
   step: Step,
-  problem: string | undefined,
-  warnings: Warnings,
-  migrateEvent: MigrateEvent | undefined,
+  given: {
+    readonly problem: string | undefined;
+    readonly warnings: Warnings;
+    readonly migrateEvent: MigrateEvent | undefined;
+    readonly hasActors: boolean;
+  },
 ): object {
+  const { problem, warnings, migrateEvent, hasActors } = given;
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
@@ -298,6 +302,8 @@ function transitionsOf(
     start: { input: anyValue, apply: start },
     delayed: {
       ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)),
+      // Release 0.2.0 let clients call it. Unless there are actors to address, it allows no more than `send`.
+      internal: hasActors,
       input: typed("event"),
       migrateInput: migrateEvent && keepingRoute(migrateEvent),
     },
