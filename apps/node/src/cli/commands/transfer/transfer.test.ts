@@ -102,9 +102,36 @@ describe("quorate export", () => {
     const imported = await run(["import", "-"], stdout);
     expect([code, imported.code, imported.stderr]).toEqual([5, 3, expect.stringMatching(/line 2: .*incomplete/)]);
   });
+
+  it("pauses only inside a line, so that an import rejects the output of a killed export", async () => {
+    for (let index = 0; index < 40; index++) await client.put(`k${index}`, "v".repeat(valueBytesMax));
+    const writes: Buffer[] = [];
+    const { stdout } = await run(["export"], "", { writes });
+    expect(writes.length).toBeGreaterThan(2);
+    for (let count = 1; count < writes.length; count++) {
+      const { code, stderr } = await run(["import", "-"], writes.slice(0, count).join(""));
+      expect([code, stderr]).toEqual([3, expect.stringContaining("the input ends inside")]);
+    }
+    expect(await importJson(stdout)).toMatchObject({ unchanged: 40 });
+  });
 });
 
 describe("quorate import", () => {
+  it.each(["", "\n", "\ufeff\r\n"])("rejects a pipe with only %j, which a failed exporter leaves", async (input) => {
+    const { code, stderr } = await run(["import", "-"], input);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/standard input is empty.*--format jsonl/s)]);
+    expect(await importJson(input, "--format", "jsonl")).toMatchObject({ written: 0 });
+  });
+
+  it("accepts the export of an empty range from every source", async () => {
+    for (const input of [(await run(["export"])).stdout, "[]\n", '{"header":{"revision":1}}\n']) {
+      expect(await importJson(input)).toMatchObject({ written: 0 });
+    }
+    await run(["export", file]);
+    expect(await run(["import", file])).toMatchObject({ code: 0, stderr: expect.stringContaining("no keys") });
+    expect((await run(["import", file, "--format", "consul"])).code).toBe(3);
+  });
+
   it.each([
     ["invalid JSON", "{]\n", "line 601"],
     ["a duplicate key", jsonl({ key: "k1002", value: "w" }), "line 601.*line 3"],
@@ -263,10 +290,7 @@ describe("quorate import", () => {
     expect((await run(["auth", "enable", "--token", root])).code).toBe(0);
     const denied = await run(["import", "-", "--token", token], numbered(2) + jsonl({ key: "z", value: "" }));
     expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
-    expect(await run(["export", "--token", root])).toMatchObject({
-      code: 0,
-      stdout: expect.not.stringContaining("key"),
-    });
+    expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: " " });
     expect((await run(["import", "-", "--token", token], numbered(2))).code).toBe(0);
     expect(await run(["export", "--token", token])).toMatchObject({
       stdout: numbered(2),
