@@ -1,9 +1,9 @@
 import type { Configuration, Member, ReconfigureRequest, Replica } from "@quorate/replica";
 import type { Services } from "@quorate/services";
 import type { ClientProcess, Context } from "./context.ts";
+import { slowdownOf } from "./dimensions.ts";
 import { type Layout, zoneOf } from "./plan.ts";
 
-const replaceAfterMs = 1_000;
 /** How long faults may delay a change after the silence that justified it. */
 const delayMsMax = 10_000;
 
@@ -22,12 +22,15 @@ export class AutopilotScenario {
   /** By observer and address: when a probe last succeeded, and when a silence of `replaceAfterMs` last ended. */
   readonly #contacts = new Map<string, { answeredAtMs: number; silentUntilMs: number }>();
   readonly #leaving = new Set<string>();
+  /** A probe may take a quarter of this time, which must exceed a round trip. */
+  readonly #replaceAfterMs: number;
   #target: number;
   #startedAtMs = 0;
 
   constructor(context: Context, layout: Layout) {
     this.#context = context;
     this.#layout = layout;
+    this.#replaceAfterMs = 1_000 * slowdownOf(context.plan);
     this.#target = layout.witness ? 2 : 3;
   }
 
@@ -65,7 +68,7 @@ export class AutopilotScenario {
     const { simulation, count } = this.#context;
     const { cluster, time } = simulation;
     const stream = simulation.stream.fork("autopilot");
-    const { event } = this.#layout;
+    const [{ event }, replaceAfterMs] = [this.#layout, this.#replaceAfterMs];
     if (event === "grow") this.#target = 5;
     if (event === "shrink") this.#target = stream.pick([1, 2]);
     this.#startedAtMs = time.nowMs;
@@ -110,7 +113,8 @@ export class AutopilotScenario {
   async #set(operator: ClientProcess): Promise<void> {
     const voters = this.#context.simulation.plan.changes > 0 ? undefined : this.#target;
     for (;;) {
-      if (await operator.client.autopilot.set({ voters, replaceAfterMs }).catch(() => undefined)) return;
+      if (await operator.client.autopilot.set({ voters, replaceAfterMs: this.#replaceAfterMs }).catch(() => undefined))
+        return;
       await this.#context.simulation.time.sleep(50);
     }
   }
@@ -131,7 +135,8 @@ export class AutopilotScenario {
     const { time } = this.#context.simulation;
     const others = members.filter((member) => member !== voter);
     const missing = others.filter(
-      ({ store }) => this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax,
+      ({ store }) =>
+        this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax * slowdownOf(this.#context.plan),
     );
     if (2 * missing.length > members.length) return this.#context.count("autopilot replacement");
     const sizeOf = (name: string): number =>
@@ -144,7 +149,7 @@ export class AutopilotScenario {
   #silentUntilMs(key: string): number {
     const { nowMs } = this.#context.simulation.time;
     const { answeredAtMs = this.#startedAtMs, silentUntilMs = -Infinity } = this.#contacts.get(key) ?? {};
-    return nowMs - answeredAtMs >= replaceAfterMs ? nowMs : silentUntilMs;
+    return nowMs - answeredAtMs >= this.#replaceAfterMs ? nowMs : silentUntilMs;
   }
 
   #accuse(invariant: string, rule: string, detail: string): void {

@@ -1,7 +1,9 @@
-import { type CallOptions, type Client, QuorateError } from "@quorate/client";
+import { type BackupEntry, type CallOptions, type Client, QuorateError } from "@quorate/client";
 import { type Transport, connectWith } from "@quorate/client/local";
 import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
 import type { ClientNetwork } from "@quorate/testing/internal";
+import { snapshotOf } from "../actors/operations.ts";
+import { slowdownOf } from "./dimensions.ts";
 import { inProcess } from "./globals.ts";
 import type { History } from "./history.ts";
 import type { Plan } from "./plan.ts";
@@ -30,11 +32,13 @@ export class ClientProcess extends Owner {
   /** The number of `Lease.Grant` attempts that the process has sent. */
   grants = 0;
   readonly #discovery: boolean;
+  readonly #slowdown: number;
 
   /** Without `discovery`, the client stays with its endpoints, whatever their roles. */
-  constructor(name: string, network: ClientNetwork, endpoints: readonly string[], discovery = true) {
+  constructor(name: string, network: ClientNetwork, endpoints: readonly string[], discovery = true, slowdown = 1) {
     super(name);
     this.#discovery = discovery;
+    this.#slowdown = slowdown;
     this.endpoints = endpoints;
     this.transport = network.transportOf(this, (path) => path.endsWith("Lease/Grant") && this.grants++);
     this.client = this.#connect();
@@ -56,7 +60,7 @@ export class ClientProcess extends Owner {
     return connectWith(this.transport, {
       endpoints: this.endpoints,
       discovery: this.#discovery,
-      timeoutMs: longTimeoutMs,
+      timeoutMs: longTimeoutMs * this.#slowdown,
     }).client;
   }
 }
@@ -67,7 +71,8 @@ export function drawOptions(
   stream: Stream,
   process: Owner,
 ): CallOptions & { timeoutMs: number } {
-  const timeoutMs = stream.chance(plan.shortTimeouts) ? stream.between(1, plan.shortTimeoutMsMax) : longTimeoutMs;
+  const isShort = stream.chance(plan.shortTimeouts);
+  const timeoutMs = isShort ? stream.between(1, plan.shortTimeoutMsMax) : longTimeoutMs * slowdownOf(plan);
   if (!stream.chance(plan.cancellations)) return { timeoutMs };
   const controller = new AbortController();
   const abort = (): void => inProcess(process, () => controller.abort());
@@ -98,12 +103,23 @@ const expectedReasons: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the outcome of a failed call, and reports a violation if the error is not one that faults explain. */
-export function outcomeOf({ simulation, count }: Context, error: unknown): "not-applied" | "unknown" {
-  if (!(error instanceof QuorateError) || !expectedReasons.has(error.reason)) {
+export function outcomeOf({ plan, simulation, count }: Context, error: unknown): "not-applied" | "unknown" {
+  const isExpected = (reason: string): boolean =>
+    expectedReasons.has(reason) || (reason === "MACHINE_OUTDATED" && plan.deployment !== undefined);
+  if (!(error instanceof QuorateError) || !isExpected(error.reason)) {
     const detail = error instanceof QuorateError ? `${error.reason}: ${error.message}` : String((error as Error).stack);
     simulation.watch.accuse("calls fail only for documented reasons", "R16", detail);
     return "unknown";
   }
   count(`error ${error.reason}`);
   return error.outcome === "not-applied" ? "not-applied" : "unknown";
+}
+
+/** Reads all registers in one snapshot. Resolves with undefined if a fault prevents it. */
+export function backupOf(context: Context, { client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
+  return snapshotOf(client).catch((error: unknown) => {
+    // A backup fails if a member whose snapshot it reads crashes.
+    if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(context, error);
+    return undefined;
+  });
 }

@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
-import { type RelayHandler, type Replica, withPrefix } from "@quorate/replica";
+import type { AnyMachine } from "@quorate/machine";
+import { type RelayHandler, type Replica, defaultReplicaLimits, withPrefix } from "@quorate/replica";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import {
   RpcServer,
@@ -17,6 +18,7 @@ import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
+import { type Version, paymentCode } from "./payments.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { sandboxed } from "./sandbox.ts";
 import { liveAsStandby } from "./standbys.ts";
@@ -30,8 +32,6 @@ export interface RestLockRequest {
   readonly lease: string;
   readonly waitMs: number;
 }
-
-const machines = [account, article, order];
 
 export function urlOf(node: string): string {
   return `http://${node}:2380`;
@@ -47,6 +47,9 @@ export class Nodes {
   readonly #processes = new Map<string, Server & { readonly services: Services }>();
   /** The ages of leases and TTLs that each node has saved, by name. */
   readonly #ageLogs = new Map<string, string>();
+  /** The version of the payment machines that each node loads when it starts, and that a new node gets. */
+  readonly #versions = new Map<string, Version>();
+  #newNodeVersion: Version = 1;
 
   constructor(simulation: Simulation, plan: Plan, count: (event: string) => void) {
     this.#count = count;
@@ -60,8 +63,9 @@ export class Nodes {
     const process = cluster.node(name).owner;
     const stream = this.#simulation.stream.fork(`services ${process.name}`);
     const clock: Clock = { ...steady, wall: () => epochMs + time.nowMs };
-    const { sandboxMs, requestTimeoutMs, layout } = this.#plan;
+    const { sandboxMs, requestTimeoutMs, layout, sizes } = this.#plan;
     const delay = () => new Promise<void>((resolve) => clock.after(stream.between(0, sandboxMs), resolve));
+    const machines = [account, article, order, ...this.#paymentMachinesOf(name)];
     const ignore = (): void => {};
     const error = (...args: readonly unknown[]): void => {
       // The shop causes failures on purpose, and checks the listed ones.
@@ -78,6 +82,7 @@ export class Nodes {
           ? inlineMachines(machines)
           : new Map(machines.flatMap((machine) => [...sandboxed(machine, delay)])),
       requestTimeoutMs,
+      ...(sizes && { valueBytesMax: sizes.valueBytesMax }),
       zone: layout && zoneOf(layout, name),
       connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),
     });
@@ -97,7 +102,33 @@ export class Nodes {
       services.start(observed(replica));
       if (layout !== undefined) void liveAsStandby(this.#simulation, services, this.#count);
     };
-    return { clock, ...services.replicaOptions, onRelay, opened };
+    return { clock, ...services.replicaOptions, onRelay, opened, ...this.limits() };
+  }
+
+  /** Sets the version that a node loads at its next start. Without a name, it sets the version of new nodes. */
+  deploy(name: string | undefined, version: Version): void {
+    if (name === undefined) this.#newNodeVersion = version;
+    else this.#versions.set(name, version);
+  }
+
+  #paymentMachinesOf(name: string): readonly AnyMachine[] {
+    if (this.#plan.deployment === undefined) return [];
+    const version = this.#versions.get(name) ?? this.#newNodeVersion;
+    this.#versions.set(name, version);
+    return paymentCode(this.#plan, version).all;
+  }
+
+  /** The replica simulator's limits and timeouts are tiny. Large sizes and distances need those of a real node. */
+  limits(): Pick<Guest, "limits"> {
+    const { sizes, distance, requestTimeoutMs } = this.#plan;
+    if (sizes === undefined && distance === undefined) return {};
+    const limits = {
+      ...defaultReplicaLimits,
+      ...(sizes && { payloadBytesMax: Math.max(sizes.valueBytesMax, defaultReplicaLimits.payloadBytesMax) }),
+      roundMs: Math.min(defaultReplicaLimits.roundMs, requestTimeoutMs / 4),
+      retainedLinks: this.#simulation.plan.retainedLinks,
+    };
+    return { limits };
   }
 
   /** The services of a node's latest process. */

@@ -1,4 +1,5 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
+import { type Dimensions, dimensionsOf, padded, slowdownOf } from "./dimensions.ts";
 import type { Transition } from "./model.ts";
 
 // Each seed enables a random subset of operations and faults (swarm testing). A fifth of the seeds draw all
@@ -55,7 +56,7 @@ export function zoneOf({ zones }: Layout, node: string): string | undefined {
 }
 
 /** The workload and faults of one seed. */
-export interface Plan {
+export interface Plan extends Dimensions {
   readonly layout?: Layout;
   readonly clients: number;
   /** Concurrent callers of key and machine operations per client. */
@@ -98,9 +99,22 @@ export interface Plan {
 
 /** Generates the plan of a seed. One seed in seven runs on two voters and a witness. */
 export function planOf(seed: number): Plan {
-  const plan = workloadPlanOf(seed);
+  const plan = withDimensions(workloadPlanOf(seed), dimensionsOf(seed));
   if (plan.layout !== undefined || seed % 7 !== 3) return plan;
   return { ...plan, cluster: { ...plan.cluster, nodes: 3, birth: "form", witness: true, witnessChanges: 0.7 } };
+}
+
+/** Lengthens the keys, and keeps the number of faults and timeouts per round trip from growing with the distance. */
+function withDimensions(plan: Plan, dimensions: Dimensions): Plan {
+  const slowdown = slowdownOf(dimensions);
+  return {
+    ...plan,
+    ...dimensions,
+    keys: plan.keys.map((key) => padded(dimensions, key)),
+    faultMs: plan.faultMs * slowdown,
+    shortTimeoutMsMax: plan.shortTimeoutMsMax + 3 * (dimensions.distance?.roundTripMs ?? 0),
+    requestTimeoutMs: dimensions.distance === undefined ? plan.requestTimeoutMs : 5_000,
+  };
 }
 
 function workloadPlanOf(seed: number): Plan {

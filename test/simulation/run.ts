@@ -2,6 +2,7 @@ import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
+import { latencyOf, slowdownOf } from "./dimensions.ts";
 import { ClientFaults } from "./faults.ts";
 import { VirtualGlobals, inProcess } from "./globals.ts";
 import { History } from "./history.ts";
@@ -10,12 +11,16 @@ import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { restoreShop } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, runsShop } from "./workloads/actors.ts";
+import { DeploymentWorkload } from "./workloads/deployment.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
+import { LargeLeaseWorkload } from "./workloads/large-lease.ts";
+import { LargeTransactionWorkload } from "./workloads/large-transactions.ts";
 import { LockQueueWorkload } from "./workloads/lock-queue.ts";
 import { LockWorkload } from "./workloads/locks.ts";
 import { LogWorkload } from "./workloads/log.ts";
 import { StoreWorkload } from "./workloads/store.ts";
 import { WatchWorkload } from "./workloads/watch.ts";
+import type { Workload } from "./workloads/workload.ts";
 
 /** The result of one seed. Plain data. */
 export interface RunResult {
@@ -103,9 +108,10 @@ class Run {
       plan: plan.cluster,
       guestOf: (name, clock) =>
         this.#restoring !== undefined
-          ? { opened: () => {} }
+          ? { opened: () => {}, ...this.#nodes.limits() }
           : this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.observed(replica) ?? replica),
       addressOf: urlOf,
+      latencyOf: (from, to) => latencyOf(plan, from, to),
       settle: drainMicrotasks,
       traceEvents,
     });
@@ -131,7 +137,8 @@ class Run {
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
       const isFormed = await simulation.bootstrap();
-      if (!isFormed || !(await simulation.run("workload", 10 * recoveryMsMax, () => this.#script(globals)))) return;
+      const limitMs = 10 * recoveryMsMax * slowdownOf(this.#plan);
+      if (!isFormed || !(await simulation.run("workload", limitMs, () => this.#script(globals)))) return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {
       this.fail(error);
@@ -169,9 +176,9 @@ class Run {
     const queue = new LockQueueWorkload(context);
     const watcher = new WatchWorkload(context);
     const bank = new FollowedBankWorkload(context);
+    const workloads = this.#optionalWorkloads();
     const faults = new ClientFaults(context, this.#network, processes);
 
-    const startedAtMs = time.nowMs;
     simulation.startFaults();
     faults.resetDeadConnections();
     const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
@@ -184,14 +191,15 @@ class Run {
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
       ...spawn(bank.tellers, 0, (process) => bank.work(process)),
       ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.audit(process)),
-      this.#shop?.run(processes),
+      ...workloads.map((workload) => workload.run(processes)),
       simulation.changeMembers(),
       faults.inject(),
       this.#runAutopilot(),
     ]);
-    const minimum = time.sleep(plan.lockers + plan.producers + bank.tellers > 0 ? workloadMsMin : 0);
-    await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax)]);
-    if (this.#autopilot !== undefined) await time.sleep(startedAtMs + autopilotMs - time.nowMs);
+    await this.#endOfFaults(
+      storing,
+      plan.lockers + plan.producers + bank.tellers > 0 || (plan.sizes ?? plan.deployment) !== undefined,
+    );
     this.#isOver = true;
     simulation.stopFaults();
     simulation.trace.note("calm", "faults", 0, () => "the faults stop");
@@ -203,7 +211,7 @@ class Run {
 
     const auditor = this.#process("auditor");
     await auditor.spawn(async () => {
-      await this.#drainShop(auditor);
+      await this.#drain(workloads, auditor);
       await store.readAll(auditor);
       await store.checkUnusedKeys(auditor);
       if (plan.producers > 0) await log.check(auditor);
@@ -224,11 +232,30 @@ class Run {
     await this.#checkResources([...processes, auditor], globals);
   }
 
-  async #drainShop(auditor: ClientProcess): Promise<void> {
-    const shop = this.#shop;
-    if (shop === undefined) return;
-    await this.#eventually("all messages, effects and alarms finish", () => shop.unfinished(auditor));
-    await shop.stop();
+  #optionalWorkloads(): readonly Workload[] {
+    const [context, { sizes, deployment }] = [this.#context, this.#plan];
+    return [
+      this.#shop,
+      deployment && new DeploymentWorkload(context, deployment, this.#nodes, (name) => this.#process(name)),
+      sizes && new LargeTransactionWorkload(context, sizes),
+      sizes && new LargeLeaseWorkload(context, sizes, this.#process("holder")),
+    ].filter((workload) => workload !== undefined);
+  }
+
+  /** Resolves when the workloads and the faults should stop. Open-ended workloads have no number of operations. */
+  async #endOfFaults(storing: Promise<unknown>, isOpenEnded: boolean): Promise<void> {
+    const { time } = this.#simulation;
+    const [startedAtMs, slowdown] = [time.nowMs, slowdownOf(this.#plan)];
+    const minimum = time.sleep(isOpenEnded ? workloadMsMin * slowdown : 0);
+    await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax * slowdown)]);
+    if (this.#autopilot !== undefined) await time.sleep(startedAtMs + autopilotMs * slowdown - time.nowMs);
+  }
+
+  async #drain(workloads: readonly Workload[], auditor: ClientProcess): Promise<void> {
+    for (const workload of workloads) {
+      await this.#eventually(workload.invariant, () => workload.unfinished(auditor));
+      await workload.stop();
+    }
   }
 
   async #runAutopilot(): Promise<void> {
@@ -281,7 +308,7 @@ class Run {
   /** Polls until `problem` finds none, and reports a violation if that takes too long. */
   async #eventually(invariant: string, problem: () => Promise<string | undefined>): Promise<void> {
     const { time, watch } = this.#simulation;
-    for (const untilMs = time.nowMs + recoveryMsMax; ; await time.sleep(200)) {
+    for (const untilMs = time.nowMs + recoveryMsMax * slowdownOf(this.#plan); ; await time.sleep(200)) {
       const found = await problem();
       if (found === undefined) return;
       if (time.nowMs > untilMs) return watch.accuse(invariant, "liveness", found);
@@ -294,6 +321,7 @@ class Run {
     // A client must still find the cluster when every node that it knew has been replaced.
     const future = Array.from({ length: plan.changes > 0 ? nodesMax : 0 }, (_, index) => `n${index + 1}`);
     const discovery = this.#plan.layout === undefined || stream.chance(0.3);
-    return new ClientProcess(name, this.#network, [...new Set([...present, ...future])].map(urlOf), discovery);
+    const endpoints = [...new Set([...present, ...future])].map(urlOf);
+    return new ClientProcess(name, this.#network, endpoints, discovery, slowdownOf(this.#plan));
   }
 }

@@ -27,6 +27,8 @@ it("finds no violation in 200 seeds, which exercise every workload", { timeout: 
     /^backup: restored/m,
     /^retried: alarm \d+, effect \d+, message/m,
     /^worker: close \d+, crash/m,
+    /^deployment: rollback \d+, step \d+, with pending work/m,
+    /^large: change followed \d+, lease abandoned \d+, lease revoked \d+, lease succeeded/m,
   ]) {
     expect(output).toMatch(expected);
   }

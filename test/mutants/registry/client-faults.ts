@@ -1,4 +1,46 @@
-import type { Mutant } from "../mutant.ts";
+import type { Killer, Mutant } from "../mutant.ts";
+
+const killer: Killer = { by: "client-simulation", seeds: 200 };
 
 /** Defects of release 0.3.0 that the general client simulation must find. */
-export const clientFaults: readonly Mutant[] = [];
+export const clientFaults: readonly Mutant[] = [
+  {
+    name: "deployment-misreads-message",
+    rule: "R30",
+    breaks: "during a deployment, older code delivers a message of newer code and drops its new field",
+    rewrites: [
+      {
+        file: "packages/services/src/transitions/internal-call.ts",
+        from: "if (newer !== undefined)",
+        to: "if (false)",
+      },
+    ],
+    killer,
+  },
+  {
+    name: "large-lease-never-ends",
+    rule: "R24",
+    breaks: "the deletion of a lease's keys must fit into one value, so a lease with many long keys keeps its lock",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/resolution.ts",
+        from: "recordBytes > recordBytesMax",
+        to: "(resolution.freesSpace === true ? 3 * recordBytes > bounds.payloadBytesMax : recordBytes > recordBytesMax)",
+      },
+    ],
+    killer,
+  },
+  {
+    name: "large-transaction-followed-in-parts",
+    rule: "R32",
+    breaks: "a transaction with many long keys is not stamped, so follow shows it one key at a time",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/group.ts",
+        from: "this.#isChaining = isChaining;",
+        to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
+      },
+    ],
+    killer,
+  },
+];

@@ -1,11 +1,12 @@
-import { type BackupEntry, QuorateError } from "@quorate/client";
+import type { BackupEntry } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { Audit, type Observed } from "../../actors/audit.ts";
 import { type EffectRun, handlersOf } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
-import { drawPlacement, retryFailures, snapshotOf } from "../../actors/operations.ts";
-import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { drawPlacement, retryFailures } from "../../actors/operations.ts";
+import { type ClientProcess, type Context, backupOf, drawOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
+import type { Workload } from "./workload.ts";
 
 type Discards = Map<string, "discarded" | "unknown">;
 
@@ -24,7 +25,8 @@ export function runsShop(seed: number): boolean {
 }
 
 /** Runs the shop of test/actors: orders and articles that exchange messages, with effects on workers that crash. */
-export class ActorWorkload {
+export class ActorWorkload implements Workload {
+  readonly invariant = "all messages, effects and alarms finish";
   /** The backup with the most pending work. */
   backup: ShopBackup | undefined;
   readonly #context: Context;
@@ -67,7 +69,7 @@ export class ActorWorkload {
   /** Retries the failures and audits the shop. Describes the work that is left, or returns undefined if there is none. */
   async unfinished(process: ClientProcess): Promise<string | undefined> {
     await this.#retry(process);
-    const entries = await this.#snapshot(process);
+    const entries = await backupOf(this.#context, process);
     if (entries === undefined) return "no backup succeeds";
     const runs = this.#runs && { runs: this.#runs };
     const audit = this.#audit(entries, {
@@ -145,7 +147,7 @@ export class ActorWorkload {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(100, 900));
       const placed = [...this.#placed];
-      const entries = await this.#snapshot(process);
+      const entries = await backupOf(this.#context, process);
       if (entries === undefined) continue;
       // A discard may have happened before or after the snapshot.
       const discards: Discards = new Map([...this.#discards.keys()].map((id) => [id, "unknown"]));
@@ -196,14 +198,6 @@ export class ActorWorkload {
         count("discarded message");
       },
     }).catch((error: unknown) => outcomeOf(this.#context, error));
-  }
-
-  #snapshot({ client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
-    return snapshotOf(client).catch((error: unknown) => {
-      // A backup fails if a member whose snapshot it reads crashes.
-      if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(this.#context, error);
-      return undefined;
-    });
   }
 
   #audit(entries: readonly BackupEntry[], observed: Observed): Audit {

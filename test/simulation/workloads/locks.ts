@@ -2,7 +2,7 @@ import type { Lease } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
-import { type RestLockRequest, restLockPath } from "../nodes.ts";
+import { postLock } from "./rest-lock.ts";
 
 const name = "lock";
 const ttlMs = 2_000;
@@ -78,22 +78,11 @@ export class LockWorkload {
     }
   }
 
-  /** Sends one request on a new connection. Resolves with the fencing token, or with undefined if there is none. */
-  async #post(process: ClientProcess, lease: Lease): Promise<number | undefined> {
-    const { timeoutMs, signal } = drawOptions(this.#context, this.#stream, process);
-    const connection = await process.transport.connect(this.#stream.pick(process.client.endpoints)).ready;
-    if (connection === undefined) return undefined;
-    const { promise, resolve } = Promise.withResolvers<number | undefined>();
-    const giveUp = (): void => resolve(undefined);
-    const timer = setTimeout(giveUp, timeoutMs);
-    signal?.addEventListener("abort", giveUp);
-    const request: RestLockRequest = { name, lease: lease.id, waitMs: this.#stream.pick([0, 100, 1_000, 1_000]) };
-    const events = { message: (bytes: Buffer) => resolve(Number(bytes.toString())), ended: giveUp };
-    connection.call(restLockPath, undefined, events).write(Buffer.from(JSON.stringify(request)));
-    const fence = await promise;
-    clearTimeout(timer);
-    connection.destroy();
-    return fence;
+  #post(process: ClientProcess, lease: Lease): Promise<number | undefined> {
+    const stream = this.#stream;
+    const options = drawOptions(this.#context, stream, process);
+    const endpoint = stream.pick(process.client.endpoints);
+    return postLock(process, endpoint, { name, lease: lease.id, waitMs: stream.pick([0, 100, 1_000, 1_000]) }, options);
   }
 
   async #hold(holder: Holder): Promise<void> {

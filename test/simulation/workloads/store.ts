@@ -1,6 +1,7 @@
 import { QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { slowdownOf } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Answer } from "../history.ts";
 import { type Condition, type Request, type Step, absent, requestText, ttlLeaseOf } from "../model.ts";
@@ -73,8 +74,9 @@ export class StoreWorkload {
       ...plan.keys.map((subject) => ({ kind: "get", subject }) as const),
       ...plan.accounts.map((subject) => ({ kind: "read", subject }) as const),
     ];
+    const options = { timeoutMs: 1_000 * slowdownOf(plan) };
     for (;;) {
-      const answer = await this.#call(process, sendTxn(plan.accounts), history.request(steps), { timeoutMs: 1_000 });
+      const answer = await this.#call(process, sendTxn(plan.accounts), history.request(steps), options);
       if (typeof answer !== "string")
         return new Map(steps.map(({ subject }, index) => [subject, answer.at(index + 1)!]));
     }

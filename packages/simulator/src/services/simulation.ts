@@ -11,6 +11,7 @@ import { checkCleanup, rested } from "../liveness.ts";
 import { Watch } from "../watching/watch.ts";
 import { type ActorOptions, Cluster } from "../cluster.ts";
 import type { GuestOf } from "../world/guest.ts";
+import type { Carry } from "../world/network.ts";
 import type { SimNode } from "../world/node.ts";
 import { type Settle, VirtualTime } from "../world/virtual-time.ts";
 
@@ -22,6 +23,8 @@ export interface SimulationOptions {
   readonly guestOf: GuestOf;
   /** Returns the address that a node advertises; `sim://NAME` by default. */
   readonly addressOf?: (node: string) => string;
+  /** Returns the one-way latency between two nodes, which is added to the plan's delay; 0 by default. */
+  readonly latencyOf?: (from: string, to: string) => number;
   /** Waits until the microtask queue is empty. The default is portable, but assumes short promise chains. */
   readonly settle?: Settle;
   /** The number of most recent events that the trace keeps; 0 by default. */
@@ -41,7 +44,8 @@ export class Simulation {
   readonly #administrator: Administrator;
   #areFaultsOver = false;
 
-  constructor(seed: number, { plan: overrides, guestOf, addressOf, settle, traceEvents = 0 }: SimulationOptions) {
+  constructor(seed: number, options: SimulationOptions) {
+    const { plan: overrides, guestOf, addressOf, latencyOf, settle, traceEvents = 0 } = options;
     const plan = planWith(votersOnlyPlanOf(seed), overrides);
     const time = new VirtualTime(settle);
     const trace = new Trace(() => time.nowMs, traceEvents);
@@ -52,7 +56,10 @@ export class Simulation {
     this.watch = watch;
     this.stream = streamOf(seed).fork("service");
     const stream = this.stream.fork("cluster");
-    this.cluster = new Cluster({ plan, time, trace, watch, stream, carry: undefined, guestOf, addressOf });
+    const carry: Carry | undefined =
+      latencyOf &&
+      (({ from, to, delayMs, arrive }) => void time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
+    this.cluster = new Cluster({ plan, time, trace, watch, stream, carry, guestOf, addressOf });
     this.#administrator = new Administrator({ ...this.#actor("administrator"), name: "administrator" });
     this.#storm = new Storm({ ...this.#actor("storm"), asked: () => this.#administrator.asked });
   }

@@ -1,0 +1,112 @@
+import { type Stream, streamOf } from "@quorate/simulator/services";
+
+// The parameters that are too costly for every seed. Each is drawn from its own stream, so that it combines with every
+// workload and fault, and with the others.
+
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/** What a transaction may write with any value limit, counting `writeBytes` for the framing of each write. */
+const transactionBytesMax = 1.7 * mebibyte;
+const writeBytes = 80;
+
+/** Sizes and counts, up to those in docs/reference/limits.md. */
+export interface Sizes {
+  /** `--max-value-bytes`. */
+  readonly valueBytesMax: number;
+  readonly keyBytes: number;
+  /** The character that pads keys to `keyBytes`. */
+  readonly padding: string;
+  /** The size of each value in a large transaction. */
+  readonly valueBytes: number;
+  readonly keysPerTransaction: number;
+  readonly keysPerLease: number;
+}
+
+/** The latency between nodes, in addition to the jitter of the replica simulator. */
+export interface Distance {
+  readonly roundTripMs: number;
+  /** The only node that is far from the others; undefined if all are far apart. */
+  readonly remoteNode: string | undefined;
+}
+
+/** A rolling deployment of new machine code, followed by a rollback. */
+export interface Deployment {
+  /** The longest time between the restarts of two nodes. */
+  readonly stepMs: number;
+  /** The probability that the rollback starts before all nodes have the new code. */
+  readonly aborts: number;
+  /** Whether the machine that sends the messages gets a new version too, or only their receiver. */
+  readonly changesSender: boolean;
+}
+
+/** Each is undefined in most seeds. */
+export interface Dimensions {
+  readonly sizes?: Sizes | undefined;
+  readonly distance?: Distance | undefined;
+  readonly deployment?: Deployment | undefined;
+}
+
+export function dimensionsOf(seed: number): Dimensions {
+  const draw = <Value>(name: string, share: number, valueOf: (stream: Stream) => Value): Value | undefined => {
+    const stream = streamOf(seed).fork(name);
+    return stream.chance(share) ? valueOf(stream) : undefined;
+  };
+  return {
+    sizes: draw("sizes and counts", 0.04, sizesOf),
+    distance: draw("distance", 0.03, distanceOf),
+    deployment: draw("deployment", 0.06, deploymentOf),
+  };
+}
+
+function sizesOf(stream: Stream): Sizes {
+  const valueBytesMax = stream.pick([64 * kibibyte, 64 * kibibyte, mebibyte, mebibyte, 2 * mebibyte]);
+  const keysPerTransaction = upTo(stream, 1, 128);
+  // A fault at a limit often needs another limit too.
+  const isExtreme = stream.chance(0.2);
+  const keyBytes = isExtreme ? 1_024 : upTo(stream, 16, 1_024);
+  const share = Math.floor(transactionBytesMax / keysPerTransaction) - keyBytes - writeBytes;
+  return {
+    valueBytesMax,
+    keyBytes,
+    padding: stream.pick(["x", "x", "x", "€"]),
+    valueBytes: upTo(stream, 8, keysPerTransaction === 1 ? valueBytesMax : Math.min(valueBytesMax, share)),
+    keysPerTransaction,
+    keysPerLease: isExtreme ? stream.between(400, 1_000) : upTo(stream, 1, 1_000),
+  };
+}
+
+/** Draws the maximum in a quarter of the cases, and otherwise every order of magnitude equally often. */
+function upTo(stream: Stream, min: number, max: number): number {
+  return stream.chance(0.25) ? max : Math.round(min * (max / min) ** (stream.uint32() / 2 ** 32));
+}
+
+function distanceOf(stream: Stream): Distance {
+  return {
+    roundTripMs: stream.pick([80, 300, 300, stream.between(40, 300)]),
+    remoteNode: stream.chance(0.25) ? `n${stream.between(1, 3)}` : undefined,
+  };
+}
+
+function deploymentOf(stream: Stream): Deployment {
+  return { stepMs: stream.pick([100, 300, 600]), aborts: stream.pick([0, 0.5]), changesSender: stream.chance(0.7) };
+}
+
+/** The one-way latency between two nodes. */
+export function latencyOf({ distance }: Dimensions, from: string, to: string): number {
+  if (distance === undefined) return 0;
+  const { roundTripMs, remoteNode = from } = distance;
+  return remoteNode === from || remoteNode === to ? Math.floor(roundTripMs / 2) : 0;
+}
+
+/** The factor by which timeouts and the phases of a run grow with the distance between the nodes. */
+export function slowdownOf({ distance }: Dimensions): number {
+  return 1 + Math.round((distance?.roundTripMs ?? 0) / 100);
+}
+
+/** Pads an ASCII name to the key length of a seed. */
+export function padded({ sizes }: Dimensions, name: string): string {
+  if (sizes === undefined) return name;
+  const [missing, width] = [Math.max(0, sizes.keyBytes - name.length), Buffer.byteLength(sizes.padding)];
+  return name + sizes.padding.repeat(Math.floor(missing / width)) + "x".repeat(missing % width);
+}

@@ -1,0 +1,168 @@
+import type { BackupEntry } from "@quorate/client";
+import type { Stream } from "@quorate/simulator/services";
+import { type ClientProcess, type Context, backupOf, drawOptions, outcomeOf } from "../context.ts";
+import { type Deployment, slowdownOf } from "../dimensions.ts";
+import { sleep } from "../globals.ts";
+import type { Nodes } from "../nodes.ts";
+import {
+  type Books,
+  type Money,
+  type Version,
+  labelOf,
+  misreading,
+  paymentCode,
+  sumOf,
+  workKinds,
+} from "../payments.ts";
+import type { Workload } from "./workload.ts";
+
+const workerNames = ["charger1", "charger2"];
+
+/**
+ * Deploys version 2 of the payment machines to one node or worker after another, rolls it back, and deploys it again.
+ * Checks that every message, alarm and effect is read as its creator meant it, and is never lost or repeated.
+ */
+export class DeploymentWorkload implements Workload {
+  readonly invariant = "all work finishes after a deployment";
+  readonly #context: Context;
+  readonly #deployment: Deployment;
+  readonly #nodes: Nodes;
+  readonly #createProcess: (name: string) => ClientProcess;
+  readonly #stream: Stream;
+  /** An instance that version 2 has written is protected by the version of its state, so most seeds use new ones. */
+  readonly #instances: number;
+  readonly #workers = new Map<string, () => Promise<void>>();
+  readonly #acknowledged: number[] = [];
+  readonly #calls: Promise<unknown>[] = [];
+  #processes: readonly ClientProcess[] = [];
+  #payments = 0;
+
+  constructor(context: Context, deployment: Deployment, nodes: Nodes, createProcess: (name: string) => ClientProcess) {
+    this.#context = context;
+    this.#deployment = deployment;
+    this.#nodes = nodes;
+    this.#createProcess = createProcess;
+    this.#stream = context.simulation.stream.fork("deployment workload");
+    this.#instances = this.#stream.pick([3, Infinity, Infinity]);
+  }
+
+  async run(processes: readonly ClientProcess[]): Promise<void> {
+    this.#processes = processes;
+    for (const name of workerNames) this.#startWorker(name, 1);
+    const units = this.#units();
+    const isAborted = this.#stream.chance(this.#deployment.aborts);
+    const upgraded = units.slice(0, isAborted ? this.#stream.between(1, units.length) : undefined);
+    await this.#roll(2, upgraded);
+    await this.#roll(1, this.#stream.shuffled(upgraded));
+    const auditor = this.#stream.pick(processes);
+    await auditor.spawn(() => this.unfinished(auditor));
+    // A migration cannot be undone, so only version 2 can finish all the work.
+    this.#nodes.deploy(undefined, 2);
+    for (const unit of this.#units()) await this.#restart(unit, 2);
+    await Promise.all(this.#calls);
+  }
+
+  async unfinished(auditor: ClientProcess): Promise<string | undefined> {
+    const acknowledged = [...this.#acknowledged];
+    const entries = await backupOf(this.#context, auditor);
+    return entries === undefined ? "no backup succeeds" : this.#audit(entries, acknowledged);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#workers.values()].map((close) => close()));
+  }
+
+  #units(): readonly string[] {
+    return this.#stream.shuffled([...this.#context.simulation.cluster.nodes.map(({ name }) => name), ...workerNames]);
+  }
+
+  /** Restarts each unit as soon as one payment of a burst has ended, so that all kinds of work are pending. */
+  async #roll(version: Version, units: readonly string[]): Promise<void> {
+    const { plan, simulation, count } = this.#context;
+    for (const unit of units) {
+      await simulation.time.sleep(this.#stream.between(0, this.#deployment.stepMs * slowdownOf(plan)));
+      const burst = Array.from({ length: this.#stream.between(1, 3) }, () => this.#pay());
+      this.#calls.push(...burst);
+      await Promise.race(burst);
+      await this.#restart(unit, version);
+      count(version === 2 ? "deployment step" : "deployment rollback");
+    }
+  }
+
+  async #restart(unit: string, version: Version): Promise<void> {
+    if (workerNames.includes(unit)) return this.#startWorker(unit, version);
+    const { cluster, time } = this.#context.simulation;
+    const node = cluster.node(unit);
+    this.#nodes.deploy(unit, version);
+    // A node that is down gets the code when it starts.
+    if (!node.owner.alive) return;
+    cluster.crash(node, `to run version ${version}`);
+    await time.sleep(this.#stream.between(1, 100));
+    cluster.start(node);
+  }
+
+  #pay(): Promise<unknown> {
+    const [context, stream] = [this.#context, this.#stream];
+    const [process, number] = [stream.pick(this.#processes), ++this.#payments];
+    const id = `i${number % this.#instances}`;
+    const input = { number, ledger: id, afterMs: stream.between(0, 3 * this.#deployment.stepMs) };
+    return process.spawn(() =>
+      process.client
+        .machine("payer", id)
+        .execute("pay", input, drawOptions(context, stream, process))
+        .then(
+          () => this.#acknowledged.push(number),
+          (error: unknown) => outcomeOf(context, error),
+        ),
+    );
+  }
+
+  /** Replaces the worker of this name. The old one finishes its attempts meanwhile. */
+  #startWorker(name: string, deployed: Version): void {
+    const closing = this.#workers.get(name)?.();
+    if (closing !== undefined) this.#calls.push(closing);
+    const process = this.#createProcess(name);
+    const { payer, payerVersion } = paymentCode(this.#context.plan, deployed);
+    const charge = async (money: Money): Promise<Money> => {
+      this.#checkReading(money.reference, sumOf(payerVersion, money));
+      await sleep(this.#stream.between(0, this.#deployment.stepMs));
+      return money;
+    };
+    const worker = process.spawn(() => process.client.work(payer, { charge }, { onError: () => {} }));
+    this.#workers.set(name, () => process.spawn(() => worker.close().finally(() => process.client.close())));
+  }
+
+  #checkReading(reference: string, sum: string): void {
+    const detail = misreading(reference, sum);
+    if (detail !== undefined) this.#accuse("work is read as the code that created it meant it", detail);
+  }
+
+  /** Describes a piece of work that has not been applied yet; undefined if there is none. */
+  #audit(entries: readonly BackupEntry[], acknowledged: readonly number[]): string | undefined {
+    const textOf = ({ value }: BackupEntry): string => Buffer.from(value).toString();
+    const instances = entries.filter(({ key }) => /^machine\/(payer|ledger)\//.test(key));
+    const books = instances.map((entry) => JSON.parse(textOf(entry)) as Books);
+    const [started, booked] = [books.flatMap((each) => each.started), books.flatMap((each) => each.booked)];
+    const places = [
+      ...booked.map(({ reference }) => ["applied", reference] as const),
+      ...instances.map(({ tag = "" }) => ["pending", tag] as const),
+      ...entries.filter(({ key }) => key.startsWith("failure/")).map((entry) => ["failed", textOf(entry)] as const),
+    ];
+    for (const { reference, sum } of booked) this.#checkReading(reference, sum);
+    const lost = acknowledged.find((number) => !started.includes(number));
+    if (lost !== undefined) this.#accuse("no acknowledged payment is lost", `payment ${lost}`);
+    let unfinished: string | undefined;
+    for (const label of started.flatMap((number) => workKinds.map((kind) => labelOf(kind, number)))) {
+      const found = places.filter(([, text]) => text.includes(label));
+      const detail = `${label} is ${found.map(([state]) => state).join(" and ") || "lost"}`;
+      if (found.length !== 1) this.#accuse("work is either applied once, pending or listed as a failure", detail);
+      else if (found[0]?.[0] !== "applied") unfinished = `${detail}: ${found[0]?.[1]}`;
+    }
+    if (unfinished !== undefined) this.#context.count("deployment with pending work");
+    return unfinished;
+  }
+
+  #accuse(invariant: string, detail: string): void {
+    this.#context.simulation.watch.accuse(invariant, "R30, R33, R34", detail);
+  }
+}
