@@ -11,6 +11,7 @@ import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { restoreShop } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, runsShop } from "./workloads/actors.ts";
+import { checkContention } from "./workloads/contention.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
 import { LargeLeaseWorkload } from "./workloads/large-lease.ts";
@@ -229,7 +230,7 @@ class Run {
     watcher.stop();
     bank.stop();
     await Promise.all(watching);
-    await this.#checkResources([...processes, auditor], globals);
+    await this.#checkResources([...processes, auditor, ...(await this.#checkContention())], globals);
   }
 
   #optionalWorkloads(): readonly Workload[] {
@@ -256,6 +257,18 @@ class Run {
       await this.#eventually(workload.invariant, () => workload.unfinished(auditor));
       await workload.stop();
     }
+  }
+
+  /** Runs contended transactions if the nodes are far apart. Resolves with the processes that it has created. */
+  async #checkContention(): Promise<readonly ClientProcess[]> {
+    const { distance } = this.#plan;
+    if (distance === undefined) return [];
+    const voters = await this.#simulation.stableMembers();
+    const processes = voters.map(
+      ({ name }) => new ClientProcess(`caller at ${name}`, this.#network, [urlOf(name)], false),
+    );
+    await checkContention(this.#context, distance, processes);
+    return processes;
   }
 
   async #runAutopilot(): Promise<void> {

@@ -29,6 +29,7 @@ it("finds no violation in 200 seeds, which exercise every workload", { timeout: 
     /^worker: close \d+, crash/m,
     /^deployment: rollback \d+, step \d+, with pending work/m,
     /^large: change followed \d+, lease abandoned \d+, lease revoked \d+, lease succeeded/m,
+    /^contended: transaction/m,
   ]) {
     expect(output).toMatch(expected);
   }

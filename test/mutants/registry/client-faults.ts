@@ -1,6 +1,7 @@
 import type { Killer, Mutant } from "../mutant.ts";
 
 const killer: Killer = { by: "client-simulation", seeds: 200 };
+const proposer = "packages/replica/src/proposer/proposer.ts";
 
 /** Defects of release 0.3.0 that the general client simulation must find. */
 export const clientFaults: readonly Mutant[] = [
@@ -40,6 +41,18 @@ export const clientFaults: readonly Mutant[] = [
         from: "this.#isChaining = isChaining;",
         to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
       },
+    ],
+    killer,
+  },
+  {
+    name: "contention-ignores-distance",
+    rule: "R23",
+    breaks:
+      "lost ballots do not count as contention, and its window and backoff are fixed, so distant nodes starve each other",
+    rewrites: [
+      { file: proposer, from: "this.#options.onLostBallot?.(queue.key);", to: "" },
+      { file: proposer, from: "end, rounds.latencyMs)", to: "end, 0)" },
+      { file: "packages/services/src/txn/contention.ts", from: "windowPhases * (relay?.phaseMs ?? 0)", to: "0" },
     ],
     killer,
   },
