@@ -13,6 +13,7 @@ import {
   lockOperations,
   registerOfKey,
 } from "@quorate/services/internal";
+import { payloadLimits } from "@quorate/services/values";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { article, order } from "../actors/machines.ts";
@@ -124,7 +125,7 @@ export class Nodes {
     if (sizes === undefined && distance === undefined) return {};
     const limits = {
       ...defaultReplicaLimits,
-      ...(sizes && { payloadBytesMax: Math.max(sizes.valueBytesMax, defaultReplicaLimits.payloadBytesMax) }),
+      ...(sizes && payloadLimits(sizes.valueBytesMax)),
       roundMs: Math.min(defaultReplicaLimits.roundMs, requestTimeoutMs / 4),
       retainedLinks: this.#simulation.plan.retainedLinks,
     };

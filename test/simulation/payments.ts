@@ -87,9 +87,8 @@ export function paymentCode(dimensions: Dimensions, ledgerVersion: Version) {
       pay: {
         input: payment,
         apply(state, { number, ledger: id, afterMs }) {
-          const [due, charge] = [labelOf("alarm", number), labelOf("effect", number)].map((label) =>
-            moneyOf(payerVersion, label),
-          );
+          const due = moneyOf(payerVersion, labelOf("alarm", number));
+          const charge = moneyOf(payerVersion, labelOf("effect", number));
           return {
             state: { ...state, started: [...state.started, number] },
             send: [message(ledger, id, "book", moneyOf(ledgerVersion, labelOf("message", number)))],

@@ -4,13 +4,14 @@ import type { Distance } from "../dimensions.ts";
 
 const timeoutMs = 30_000;
 const callers = 12;
+const accounts = Array.from({ length: 10 }, (_, index) => `contended/${index}`);
 /** The duration in round trips. On the slowest network it exceeds the timeout, so that a starved transaction fails. */
 const roundTrips = 120;
 /** Bounds the cost of a seed in which a quorum of the nodes is close together. */
 const transactionsMax = 240;
 
 /**
- * Transfers between a few accounts from all nodes at once, while there are no faults. Checks that no transaction fails.
+ * Transfers between accounts from all nodes at once, while there are no faults. Checks that no transaction fails.
  * Each of the `processes` is connected to one voter.
  */
 export async function checkContention(
@@ -20,7 +21,6 @@ export async function checkContention(
 ): Promise<void> {
   const { time, watch } = simulation;
   const stream = simulation.stream.fork("contention workload");
-  const accounts = Array.from({ length: stream.pick([4, 10, 10]) }, (_, index) => `contended/${index}`);
   const untilMs = time.nowMs + roundTrips * roundTripMs;
   let left = transactionsMax;
   const work = async ({ client, name }: ClientProcess): Promise<void> => {
