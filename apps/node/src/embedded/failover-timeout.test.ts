@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { replicaLimits } from "../start/settings/limits.ts";
+import { readOpenOptions } from "./options.ts";
+
+const limitsOf = (failoverTimeoutMs?: number) =>
+  replicaLimits(readOpenOptions({ name: "a", failoverTimeoutMs }).wanted);
+
+it("passes the failover timeout to the replica, without changing the round timeout", () => {
+  expect(limitsOf(5_000)).toMatchObject({ roundMs: 1_000, failover: { timeoutMs: 5_000, returnAfterMs: 10_000 } });
+  expect(limitsOf().failover).toBeUndefined();
+});
+
+it.each([99, 60_001])("rejects a failover timeout of %i ms", (ms) => {
+  expect(() => limitsOf(ms)).toThrow("failoverTimeoutMs: must be between 100ms and 1m");
+});
