@@ -16,7 +16,7 @@ it("a member that is lost, and back, is one line each, however its streams come 
   const watch = new PeerWatch(() => replica.status(), log);
   const [[address] = [""]] = watch.among(replica.status());
   const see = (kind: "peer-up" | "peer-down"): void =>
-    watch.observe({ kind, direction: "outgoing", address, reason: "gone" } as unknown as TransportEvent);
+    watch.observe({ kind, direction: "outgoing", address, reason: "gone", hello: {} } as unknown as TransportEvent);
   const flap = (): void => {
     for (let times = 0; times < 10; times++) {
       see("peer-down");
