@@ -69,10 +69,10 @@ async function unhealthyAmong(quorate: Cli, members: readonly Member[]): Promise
   return members.filter((_, index) => !checks[index]?.healthy).map(({ name }) => name);
 }
 
-/** A node that is catching up is unhealthy, but it votes. */
+/** A node that is catching up, or whose cluster is degraded, is unhealthy but votes. */
 async function hasNoQuorum(quorate: Cli, url: string): Promise<boolean> {
   const [check] = await checkHealth(quorate, [url]);
-  return check === undefined || !(check.healthy || check.error.includes("CATCHING_UP"));
+  return check === undefined || !(check.healthy || /CATCHING_UP|DEGRADED/.test(check.error));
 }
 
 async function checkHealth(

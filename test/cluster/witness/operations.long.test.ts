@@ -88,7 +88,7 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect((await bed.cli("n1", "endpoint", "health")).code).not.toBe(0);
     await bed.untilRoles({ ...layout, n2: "suspended" }, ["w1"]);
     const { stdout, stderr } = await bed.cli("w1", "member", "list");
-    expect(stdout).toMatch(/^n2, member, .*, suspended, -$/m);
+    expect(stdout).toMatch(/^n2, (member|unreachable), .*, suspended, -$/m);
     expect(stderr).toContain("degraded: n2 is suspended");
     expect(await bed.cli("w1", "backup", "save", join(bed.cluster.directory, "degraded.backup"))).toMatchObject({
       code: 0,

@@ -200,6 +200,11 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
   if (attempt.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;
   }
+  if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
+    return "free up disk space on the named node, then retry";
+  if (reason === "INVALID_ARGUMENT" && message.includes("--never-promote")) {
+    return "choose another standby; `quorate member list` shows them";
+  }
   if (reason === "MEMBER_UNREACHABLE" && attempt.command === "upgrade") {
     return "an upgrade needs every member; `quorate doctor` shows which are down, and how to recover";
   }

@@ -39,7 +39,7 @@ export function clusterFindings(survey: ClusterReport, here?: string): readonly 
   const own = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
   const alive = aliveIn(survey, own);
   const { newest, standbys = [], autopilot } = survey;
-  const full = new Set(own.filter(({ room }) => room !== "ample").map(({ storeId }) => storeId));
+  const full = new Set(own.filter(isFull).map(({ storeId }) => storeId));
   const condition = { members: newest.members, alive, full };
   // The clock of a standby does not vote (R24), but it will after a promotion.
   const otherClocks = [
@@ -66,6 +66,11 @@ export function clusterFindings(survey: ClusterReport, here?: string): readonly 
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
+}
+
+/** The disk check fails a moment before the store notices that another program has filled the disk. */
+function isFull({ room, host }: NodeReport): boolean {
+  return room !== "ample" || host?.problem?.includes("ENOSPC") === true;
 }
 
 function isStandby({ status }: NodeReport): boolean {

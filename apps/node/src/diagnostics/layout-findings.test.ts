@@ -124,6 +124,7 @@ describe("the autopilot findings", () => {
     expect(findingsOf({ state: "blocked", reason: "no-standby", nodes: [] })).toMatchObject([
       { urgency: "must", todo: expect.stringContaining("--role standby") },
     ]);
+    expect(findingsOf({ state: "blocked", reason: "disk-full" })[0]?.todo).toMatch(/^free up disk space/);
     expect(findingsOf({ state: "blocked", reason: "witness-unreachable" })).toMatchObject([
       { urgency: "must", todo: "restart or replace the witness" },
     ]);

@@ -138,12 +138,17 @@ export function standbyFindings(standbys: readonly Member[], answered: ReadonlyS
 
 const startStandby = "start a standby with `quorate start --join URL --role standby` and the members' --machines";
 
+const blockedAdvice: Readonly<Record<string, string>> = {
+  "witness-unreachable": "restart or replace the witness",
+  "disk-full": "free up disk space on that member, or replace it",
+};
+
 /** Checks whether autopilot could replace a voter now. Reports nothing if it is off. */
 export function autopilotFindings({ state, reason, explanation, nodes, history }: AutopilotStatus): readonly Finding[] {
   const findings = new Findings("cluster");
   if (state === "off") return [];
   if (state === "blocked") {
-    const todo = reason === "witness-unreachable" ? "restart or replace the witness" : startStandby;
+    const todo = blockedAdvice[reason] ?? startStandby;
     findings.must("autopilot", `autopilot is blocked: ${explanation}`, todo);
     return findings.all;
   }

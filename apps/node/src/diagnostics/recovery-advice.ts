@@ -22,6 +22,13 @@ export function canReconfigure({ members, alive }: Omit<Condition, "full">): boo
   return running.length >= majority(members.length) && running.some(isVoter);
 }
 
+/** Whether the running members can serve reads, after a failover if one is due. A sole voter needs no other member. */
+export function canServe(condition: Omit<Condition, "full">): boolean {
+  const voters = condition.members.filter(isVoter);
+  const running = voters.filter(({ storeId }) => condition.alive.has(storeId));
+  return running.length >= majority(voters.length) || canReconfigure(condition);
+}
+
 /** The advice for a member that is down. `isEmpty` says that a node with another store responds at its URL. */
 export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, condition: Condition): string {
   const restart = isEmpty ? "restart it on its own data directory" : "restart it";

@@ -149,9 +149,26 @@ it("a backup ends with its signal while the node waits for a member that is down
   await expect.poll(closed, { timeout: 5_000 }).toBe(1);
 }, 10_000);
 
+it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
+  "a backup is repeated if its snapshot fails with %s",
+  async (reason) => {
+    const { cut } = cutOf(async function* () {});
+    replica.cut = () => {
+      replica.cut = async () => cut;
+      return Promise.reject(
+        new OperationError(reason, "not-applied", "this node was suspended before the backup started"),
+      );
+    };
+    expect(await client.backup()).toMatchObject({ epoch: 9 });
+  },
+);
+
 it("what ends a cut early ends the backup with its reason, at the beginning and later", async () => {
   replica.cut = () => Promise.reject(new OperationError("NOT_READY", "not-applied", "this node is stopping"));
-  await expect(client.backup()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+  await expect(client.backup({ timeoutMs: 1_000 })).rejects.toMatchObject({
+    reason: "NOT_READY",
+    outcome: "not-applied",
+  });
   const { cut } = cutOf(async function* () {
     yield [];
     throw new OperationError("NO_QUORUM", "not-applied", "n2 lost what it kept");

@@ -42,6 +42,15 @@ describe("endpoint health", () => {
     });
   });
 
+  it("fails while a full disk leaves no fault tolerance", async () => {
+    const codeOf = async (failuresTolerated: number, members: object) => {
+      const answers = { health: "serving", status: { ...status, standings: [], failuresTolerated }, members };
+      return (await quorate(["endpoint", "health"], { answers })).code;
+    };
+    const full = { diskFull: ["s3"] };
+    expect([await codeOf(0, full), await codeOf(1, full), await codeOf(0, {})]).toEqual([5, 0, 0]);
+  });
+
   it("does not say that a standby without a voter has yet to join", async () => {
     const answers = { health: "not serving", status: { ...status, stage: "blank", role: "standby" } };
     expect((await quorate(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);

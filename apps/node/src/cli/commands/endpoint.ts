@@ -41,6 +41,8 @@ const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum
 /** A rolling restart must not go on to the only voter (R31). */
 const DEGRADED = "the node is serving, but a voter is suspended, so the data has only one current copy [DEGRADED]";
 
+const DISK_FULL = "the node is serving, but a member's disk is full, so the cluster tolerates no failure [DEGRADED]";
+
 /** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
   const command = defineCommand("endpoint", "show the health or status of each endpoint", [
@@ -128,9 +130,10 @@ async function healthOf({ client, shell }: Session, endpoint: string): Promise<H
   });
   try {
     const isServing = (await client.health(endpoint)) === "serving";
-    const { stage, members, storeId, standings, role, degraded } = await client.status(endpoint);
+    const { stage, members, storeId, standings, role, degraded, failuresTolerated } = await client.status(endpoint);
     if (!isServing) return health(role === undefined || role === "voter" ? whyNotServing(stage, members) : NO_VOTER);
     if (degraded === true) return health(DEGRADED);
+    if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return health(DISK_FULL);
     const own = standings.find((standing) => standing.storeId === storeId);
     return health(own !== undefined && isBehind(own) ? whyBehind(own) : "");
   } catch (error) {

@@ -20,7 +20,7 @@ const done = { phase: "DONE", epoch: 5, keysDone: 0, keysTotal: 0, bytesDone: 0 
 describe("member list", () => {
   it("prints five fields and no summary for a cluster without roles or zones", async () => {
     const members = { ...cluster, members: [node("n1", "voter")], failuresTolerated: 0 };
-    expect(await quorate(["member", "list"], { answers: { members } })).toMatchObject({
+    expect(await quorate(["member", "list"], { answers: { members, health: "serving" } })).toMatchObject({
       stdout: "n1, member, http://n1:1, s-n1, 4\n",
       stderr: "",
     });
@@ -37,7 +37,7 @@ describe("member list", () => {
   });
 
   it("appends the role and zone, lists standbys last, and prints the summary on standard error", async () => {
-    const { stdout, stderr } = await quorate(["member", "list"], { answers: { members: degraded } });
+    const { stdout, stderr } = await quorate(["member", "list"], { answers: { members: degraded, health: "serving" } });
     expect(stdout.split("\n")).toEqual([
       "n1, member, http://n1:1, s-n1, 4, voter, a",
       "n2, member, http://n2:1, s-n2, 4, suspended, b",
@@ -46,6 +46,36 @@ describe("member list", () => {
       "",
     ]);
     expect(stderr).toMatch(/^degraded: n2 is suspended.*\nthe cluster tolerates 0 more failures\n$/);
+  });
+
+  it("keeps the role and zone after the last standby was promoted", async () => {
+    const members = { ...cluster, members: [node("s1", "voter")], usesRoles: true };
+    const { stdout } = await quorate(["member", "list"], { answers: { members, health: "serving" } });
+    expect(stdout).toBe("s1, member, http://s1:1, s-s1, 4, voter, -\n");
+  });
+
+  it("marks an unreachable or full member, in JSON without changing its status", async () => {
+    const answers = { members: { ...degraded, unreachable: ["s-n2"], diskFull: ["s-w1"] }, health: "serving" };
+    const { stdout, stderr } = await quorate(["member", "list"], { answers });
+    expect(stdout).toContain("\nn2, unreachable, http://n2:1, s-n2, 4, suspended, b\n");
+    expect(stderr).toContain("w1 has a full disk\n");
+    expect(JSON.parse((await quorate(["member", "list", "-w", "json"], { answers })).stdout).members).toMatchObject([
+      { status: "member" },
+      { status: "member", unreachable: true },
+      { status: "member", diskFull: true },
+    ]);
+  });
+
+  it.each([
+    ["the only voter is unreachable", ["s-n1"], "serving", false],
+    ["no endpoint is serving", [], "not serving", false],
+    ["the only voter serves alone", ["s-n2", "s-w1"], "serving", true],
+  ])("reports the quorum if %s", async (_, unreachable, health, hasQuorum) => {
+    const answers = { members: { ...degraded, unreachable }, health };
+    const { code, stderr } = await quorate(["member", "list"], { answers });
+    expect([code, stderr.includes("tolerates"), stderr.includes("no quorum")]).toEqual([0, hasQuorum, !hasQuorum]);
+    const { stdout } = await quorate(["member", "list", "-w", "json"], { answers });
+    expect(JSON.parse(stdout)).toMatchObject({ hasQuorum, failuresTolerated: 0 });
   });
 
   it("keeps standbys out of `members` in JSON", async () => {

@@ -4,7 +4,15 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { CommandError } from "../failure.ts";
 import { urlArgument } from "../arguments.ts";
 import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
-import { dataByStore, dataOf, describeTolerance, hasPlacement, memberRows, memberTable } from "./members.ts";
+import {
+  checkQuorum,
+  dataByStore,
+  dataOf,
+  describeTolerance,
+  hasPlacement,
+  memberRows,
+  memberTable,
+} from "./members.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, run, defineCommand } from "../command.ts";
@@ -37,20 +45,27 @@ function listCommand(shell: Shell): Command {
   );
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
-      const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = await client.members();
-      const data = await dataByStore(client, endpoints);
+      const list = await client.members();
+      const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = list;
+      const [data, hasQuorum] = await Promise.all([
+        dataByStore(client, endpoints),
+        checkQuorum(client, endpoints, list),
+      ]);
       const rows = memberRows(members, joining, joint).map((row) => ({
         ...row,
         data: dataOf(row, data),
+        ...(list.unreachable?.includes(row.storeId) === true && { unreachable: true }),
+        ...(list.diskFull?.includes(row.storeId) === true && { diskFull: true }),
       }));
       const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
-      const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated };
-      writeRows(shell.stdout, writeOut, memberTable(all, epoch), document);
+      // The columns stay when the last standby is promoted or stops.
+      const isWide = list.usesRoles === true || hasPlacement(all);
+      const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated, hasQuorum };
+      writeRows(shell.stdout, writeOut, memberTable(all, epoch, isWide), document);
       const isTable = writeOut === "table" || (writeOut === undefined && shell.stdout.isTTY === true);
       // Scripts parse every line of standard output as a member, so the summary goes to standard error.
-      if (isTable || (writeOut !== "json" && hasPlacement(all))) {
-        shell.stderr.write(describeTolerance(members, failuresTolerated));
-      }
+      if (writeOut !== "json" && (isTable || isWide || !hasQuorum))
+        shell.stderr.write(describeTolerance(list, hasQuorum));
     });
   });
 }

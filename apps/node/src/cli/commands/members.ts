@@ -1,4 +1,4 @@
-import type { Client, Member } from "@quorate/client";
+import type { Client, Member, Members } from "@quorate/client";
 import type { Rows } from "../output.ts";
 
 /** A member as the cluster lists it. */
@@ -24,7 +24,11 @@ export function memberRows(
 }
 
 /** A row of the member list. `data` is the member's replica lag, if it was requested and is known. */
-type MemberRow = ListedMember & { readonly status: MemberStatus | "standby"; readonly data?: string };
+type MemberRow = ListedMember & {
+  readonly status: MemberStatus | "standby";
+  readonly data?: string;
+  readonly unreachable?: boolean;
+};
 
 /** Whether any node has a zone or a role other than voter. */
 export function hasPlacement(nodes: readonly ListedMember[]): boolean {
@@ -32,22 +36,23 @@ export function hasPlacement(nodes: readonly ListedMember[]): boolean {
 }
 
 /**
- * Builds the member table. Every row repeats the epoch, so that each line can be parsed alone. The columns ROLE and ZONE
- * appear only in a cluster that uses them, because scripts for earlier releases expect five fields.
+ * Builds the member table. Every row repeats the epoch, so that each line can be parsed alone. `isWide` adds the columns
+ * ROLE and ZONE, which scripts for a cluster without them do not expect.
  */
-export function memberTable(rows: readonly MemberRow[], epoch: number): Rows {
-  const isWide = hasPlacement(rows);
+export function memberTable(rows: readonly MemberRow[], epoch: number, isWide: boolean = hasPlacement(rows)): Rows {
   return {
     columns: ["NAME", "STATUS", "PEER URL", "STORE ID", "EPOCH", ...(isWide ? ["ROLE", "ZONE"] : [])],
-    rows: rows.map(({ name, status, data, peerUrl, storeId, role = "voter", zone = "-" }) => [
-      name,
-      status === "member" && data === "catching up" ? data : status,
-      peerUrl,
-      storeId,
-      String(epoch),
-      ...(isWide ? [role, zone] : []),
-    ]),
+    rows: rows.map((row) => {
+      const { name, peerUrl, storeId, role = "voter", zone = "-" } = row;
+      return [name, statusCell(row), peerUrl, storeId, String(epoch), ...(isWide ? [role, zone] : [])];
+    }),
   };
+}
+
+function statusCell({ status, data, unreachable }: MemberRow): string {
+  if (status !== "member") return status;
+  if (unreachable === true) return "unreachable";
+  return data === "catching up" ? data : status;
 }
 
 /** The state of a member's data. Replica lag applies only to voters. */
@@ -57,14 +62,41 @@ export function dataOf({ role, storeId }: ListedMember, lagByStore: ReadonlyMap<
 }
 
 /** Returns the lines that summarize fault tolerance. Empty if there is nothing to report. */
-export function describeTolerance(members: readonly ListedMember[], tolerated: number | undefined): string {
-  const suspended = members.find(({ role }) => role === "suspended");
-  const degraded =
-    suspended === undefined
-      ? ""
-      : `degraded: ${suspended.name} is suspended, so there is one current copy of the data\n`;
-  if (tolerated === undefined) return degraded;
-  return `${degraded}the cluster tolerates ${tolerated} more ${tolerated === 1 ? "failure" : "failures"}\n`;
+export function describeTolerance(list: Members, hasQuorum: boolean): string {
+  const { members, standbys = [], diskFull = [], failuresTolerated: tolerated } = list;
+  const lines = [
+    ...standbys.filter(({ neverPromote }) => neverPromote).map(({ name }) => `${name} is never promoted`),
+    ...members.filter(({ storeId }) => diskFull.includes(storeId)).map(({ name }) => `${name} has a full disk`),
+    ...members
+      .filter(({ role }) => role === "suspended")
+      .map(({ name }) => `degraded: ${name} is suspended, so there is one current copy of the data`),
+  ];
+  if (!hasQuorum)
+    lines.push("no quorum: reads and writes fail, and this list may be out of date; run `quorate doctor`");
+  else if (tolerated !== undefined) {
+    lines.push(`the cluster tolerates ${tolerated} more ${tolerated === 1 ? "failure" : "failures"}`);
+  }
+  return lines.map((line) => `${line}\n`).join("");
+}
+
+/** A node lists the members without a quorum, and reports a tolerance of 0 both at the limit and beyond it. */
+export async function checkQuorum(
+  client: Pick<Client, "health">,
+  endpoints: readonly string[],
+  { members, unreachable = [], failuresTolerated = 0 }: Members,
+): Promise<boolean> {
+  if (failuresTolerated > 0) return true;
+  const alive = new Set(members.map(({ storeId }) => storeId).filter((storeId) => !unreachable.includes(storeId)));
+  const { canServe } = await import("../../diagnostics/recovery-advice.ts");
+  // A health check notices the loss only after a second or two.
+  if (!canServe({ members, alive })) return false;
+  let isDown = false;
+  const checks = endpoints.map(async (endpoint) => {
+    if ((await client.health(endpoint)) === "serving") return true;
+    isDown = true;
+    throw new Error(`${endpoint} is not serving`);
+  });
+  return await Promise.any(checks).catch(() => !isDown);
 }
 
 /** Returns the replica lag by store ID, from the first endpoint that responds. Empty if none does. */
