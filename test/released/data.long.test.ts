@@ -18,6 +18,7 @@ import {
   type StoredFeatures,
   type Target,
 } from "./support/features.ts";
+import { finishPendingWork, observePendingWork, type PendingWork } from "./support/pending-work.ts";
 import { dataOf, releases } from "./support/release.ts";
 
 const preload = join(import.meta.dirname, "support/stored-addresses.ts");
@@ -39,12 +40,18 @@ async function expectFeatures(target: Target, { lease, fence, observed }: Stored
   expect((await call(target, "GET", "kv/leased")).status).toBe(404);
 }
 
+async function expectPendingWork(target: Target, stored: PendingWork | undefined): Promise<void> {
+  if (stored === undefined) return;
+  expect(await observePendingWork(target)).toEqual(stored);
+  expect(await finishPendingWork(target)).toEqual([{ received: ["first", "second"] }, { received: ["sent"] }]);
+}
+
 describe.each(releases)("what release %s stored", (release) => {
   it("is served by today's nodes as it was, and can be changed", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await unpack(dataOf(release), cluster.directory);
       const { directory } = cluster;
-      const { members, features, ...expected } = storedIn(directory);
+      const { members, features, pendingWork, ...expected } = storedIn(directory);
       const root = features === undefined ? {} : authorization(directory);
       const listening = new Map<string, number>();
       for (const name of Object.keys(members)) listening.set(name, await freePort());
@@ -66,6 +73,7 @@ describe.each(releases)("what release %s stored", (release) => {
       if (features === undefined) return;
 
       await expectFeatures({ directory, ...cluster.node("n4").info }, features);
+      await expectPendingWork({ directory, ...cluster.node("n4").info }, pendingWork);
       const restore = ["--restore", join(directory, backupFile), "--passphrase-file", join(directory, passphraseFile)];
       const { info } = await cluster.start("restored", ["--form", ...restore, ...machineFlags(directory)]);
       // A restore writes each key with a new revision.
@@ -75,6 +83,7 @@ describe.each(releases)("what release %s stored", (release) => {
       // A restore also raises every fencing token above those that the old cluster may have issued (R25).
       const holder = { fence: expect.toSatisfy((fence: number) => fence > features.fence) };
       await expectFeatures({ directory, ...info }, { ...features, observed: { ...features.observed, holder } });
+      await expectPendingWork({ directory, ...info }, pendingWork);
     });
   });
 

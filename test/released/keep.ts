@@ -7,12 +7,13 @@ import { readManifest } from "../../tools/workspace.ts";
 import { inParallel, withEmptyCluster } from "../cluster/support/bed.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { contentsOf, type Stored } from "./support/contents.ts";
-import { writeFeatures } from "./support/features.ts";
+import { saveBackup, writeFeatures } from "./support/features.ts";
+import { writePendingWork } from "./support/pending-work.ts";
 import { dataOf, packagesOf } from "./support/release.ts";
 
 // Keeps the packages of the present version, and what its nodes store, for the tests beside this file. `npm run keep`
 
-const machines = ["tally.ts", "order.ts"].map((file) => join(import.meta.dirname, "support", file));
+const machines = ["tally.ts", "order.ts", "desk.ts"].map((file) => join(import.meta.dirname, "support", file));
 const [registers, visits, width] = [300, 25, 16];
 
 /** Writes through changes, deletions and a replaced member; returns every key that was written. */
@@ -47,15 +48,18 @@ async function keepData(archive: string): Promise<void> {
     });
     const { members } = await client.members();
     client.close();
+    const target = { directory: cluster.directory, ...cluster.node("n1").info };
     const stored: Stored = {
       members: Object.fromEntries(members.map(({ name, peerUrl }) => [name, peerUrl])),
       ...(await contentsOf(
         cluster.running().map(({ info }) => info.httpUrl),
         keys,
       )),
-      // Last, because it enables authentication.
-      features: await writeFeatures({ directory: cluster.directory, ...cluster.node("n1").info }),
+      // After the keys, because it enables authentication.
+      features: await writeFeatures(target),
+      pendingWork: await writePendingWork(target),
     };
+    await saveBackup(target);
     for (const node of cluster.running()) await node.stop();
     rmSync(join(cluster.directory, "n2"), { recursive: true });
     for (const file of machines) copyFileSync(file, join(cluster.directory, basename(file)));

@@ -1,5 +1,6 @@
 import { inParallel } from "../../cluster/support/bed.ts";
 import type { StoredFeatures } from "./features.ts";
+import type { PendingWork } from "./pending-work.ts";
 
 /** What the nodes of a cluster answered for everything they held. */
 export interface Contents {
@@ -15,6 +16,8 @@ export interface Stored extends Contents {
   readonly members: Readonly<Record<string, string>>;
   /** Absent in release 0.1.0. Where it is present, authentication is enabled. */
   readonly features?: StoredFeatures;
+  /** Absent before release 0.3.0. */
+  readonly pendingWork?: PendingWork;
 }
 
 const readers = 16;

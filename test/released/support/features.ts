@@ -53,18 +53,28 @@ export async function call(
   return { status: response.status, body: hasJson ? JSON.parse(text) : { text } };
 }
 
-/** Enables authentication, uses each feature, and saves an encrypted backup. */
+/** Makes a POST request that must succeed, and resolves with the body of the response. */
+export async function post(target: Target, path: string, body: object): Promise<Answer["body"]> {
+  const answer = await call(target, "POST", path, body);
+  if (answer.status >= 300) throw new Error(`POST ${path} answered ${JSON.stringify(answer)}`);
+  return answer.body;
+}
+
+async function runCli(target: Target, line: string): Promise<void> {
+  const env = { QUORATE_ENDPOINTS: target.grpcUrl };
+  const { code, stderr } = await quorate(line.split(" "), { cwd: target.directory, env });
+  if (code !== 0) throw new Error(`quorate ${line} exited with ${code}: ${stderr}`);
+}
+
+/** Saves an encrypted backup as `root`. */
+export async function saveBackup(target: Target): Promise<void> {
+  writeFileSync(join(target.directory, passphraseFile), "test data");
+  await runCli(target, `backup save ${backupFile} --passphrase-file ${passphraseFile} --token-file root.token`);
+}
+
+/** Enables authentication and uses each feature. */
 export async function writeFeatures(target: Target): Promise<StoredFeatures> {
-  const cli = async (line: string): Promise<void> => {
-    const env = { QUORATE_ENDPOINTS: target.grpcUrl };
-    const { code, stderr } = await quorate(line.split(" "), { cwd: target.directory, env });
-    if (code !== 0) throw new Error(`quorate ${line} exited with ${code}: ${stderr}`);
-  };
-  const post = async (path: string, body: object): Promise<Answer["body"]> => {
-    const answer = await call(target, "POST", path, body);
-    if (answer.status >= 300) throw new Error(`POST ${path} answered ${JSON.stringify(answer)}`);
-    return answer.body;
-  };
+  const cli = (line: string): Promise<void> => runCli(target, line);
   await cli("user add root --role admin --out root.token");
   await cli("role add app");
   await cli("role grant app readwrite --prefix config/");
@@ -72,19 +82,16 @@ export async function writeFeatures(target: Target): Promise<StoredFeatures> {
   await cli("auth enable --token-file root.token");
 
   await cli("put expiring for-a-day --ttl 24h --token-file root.token");
-  const lease = String((await post("locks/held/acquire", { ttlMs: dayMs }))["lease"]);
+  const lease = String((await post(target, "locks/held/acquire", { ttlMs: dayMs }))["lease"]);
   await cli(`put leased with-the-lock --lease ${lease} --token-file root.token`);
   let fence = 0;
   for (let turn = 0; turn < 5; turn++) {
-    const acquired = await post("locks/free/acquire", { ttlMs: 5_000 });
+    const acquired = await post(target, "locks/free/acquire", { ttlMs: 5_000 });
     fence = Number(acquired["fence"]);
-    await post("locks/free/release", { lease: acquired["lease"], fence });
+    await post(target, "locks/free/release", { lease: acquired["lease"], fence });
   }
   await addOnce(target);
-  await post("machines/order/o1/execute", { transition: "add" });
-
-  writeFileSync(join(target.directory, passphraseFile), "test data");
-  await cli(`backup save ${backupFile} --passphrase-file ${passphraseFile} --token-file root.token`);
+  await post(target, "machines/order/o1/execute", { transition: "add" });
   return { lease, fence, observed: await observeFeatures(target, lease) };
 }
 

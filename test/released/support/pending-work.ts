@@ -1,0 +1,50 @@
+import { eventually } from "../../cluster/support/bed.ts";
+import { call, post, type Target } from "./features.ts";
+
+// The stored forms that came with release 0.3.0: messages, effects and failures, on instances of `desk.ts`.
+
+/** The items that are pending or have failed, without the fields that change while they wait. */
+export interface PendingWork {
+  readonly messages: readonly unknown[];
+  readonly effects: readonly unknown[];
+  readonly failures: readonly unknown[];
+}
+
+/** Leaves two messages and an effect pending, and one message failed. */
+export async function writePendingWork(target: Target): Promise<PendingWork> {
+  await post(target, "machines/desk/full/execute", { transition: "fill" });
+  await post(target, "machines/desk/sender/execute", { transition: "start" });
+  return await eventually("the failure", 30_000, async () => {
+    const work = await observePendingWork(target);
+    return work.failures.length === 1 && work.messages.length === 2 ? work : undefined;
+  });
+}
+
+/** Reads what `writePendingWork` left, without changing it. */
+export async function observePendingWork(target: Target): Promise<PendingWork> {
+  const { messages, effects } = (await call(target, "GET", "machines/desk/sender/pending")).body;
+  const { failures } = (await call(target, "GET", "failures")).body;
+  return {
+    messages: itemsOf(messages).map(({ id, transition, input }) => ({ id, transition, input })),
+    effects: itemsOf(effects).map(({ effectId, input }) => ({ effectId, input })),
+    failures: itemsOf(failures).map(({ failureId, kind, id }) => ({ failureId, kind, id })),
+  };
+}
+
+/** Lets the pending work finish. Resolves with the states of the receiver and the sender. */
+export async function finishPendingWork(target: Target): Promise<readonly unknown[]> {
+  await post(target, "machines/desk/full/execute", { transition: "empty" });
+  const [effect] = itemsOf((await post(target, "effects/desk/poll", { types: ["mail"], waitMs: 20_000 }))["effects"]);
+  await post(target, "effects/desk/complete", { id: effect?.["id"], claim: effect?.["claim"], output: "sent" });
+  await eventually(
+    "the delivery",
+    30_000,
+    async () => (await observePendingWork(target)).messages.length === 0 || undefined,
+  );
+  const stateOf = async (id: string) => (await call(target, "GET", `machines/desk/${id}`)).body["state"];
+  return [await stateOf("full"), await stateOf("sender")];
+}
+
+function itemsOf(list: unknown): readonly Readonly<Record<string, unknown>>[] {
+  return Array.isArray(list) ? list : [];
+}
