@@ -55,8 +55,10 @@ const grown: Readonly<Record<string, Grown>> = {
     "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
   "0.3.0": {
+    "@quorate/synod": ["Brand"],
     "@quorate/membership": ["newestLevel"],
-    "@quorate/replica": ["newestLevel"],
+    // Unchanged, but the compiler cannot compare two copies of a conditional type.
+    "@quorate/client": ["ExecuteArguments"],
   },
 };
 

@@ -55,7 +55,7 @@ describe.each(releases)("a cluster of release %s that today's release was rolled
       expect(await refused.exited).toMatchObject({ code: 1 });
       const said = refused.logs().join("\n");
       expect(said).toContain("UNSUPPORTED");
-      expect(said).toContain("start the version that wrote it, or a later one");
+      expect(said).toMatch(/(start the version that wrote it|run the release that wrote this store), or a later one/);
       await cluster.start("n1", []);
       expect((await client.get("k"))?.version).toBe(2);
       client.close();

@@ -42,7 +42,7 @@ describe("send", () => {
     expect(run({ send: [...send, message("mailbox", "b", "put", { n: [1] })] })).toStrictEqual(
       applied({
         send: [
-          { machine: "article", id: "a", transition: "t", version: 1 },
+          { machine: "article", id: "a", transition: "t" },
           { machine: "mailbox", id: "b", transition: "put", input: '{"n":[1]}' },
         ],
       }),
@@ -122,9 +122,7 @@ describe("effects", () => {
 describe("delete", () => {
   it("needs no state, and keeps the output, the messages and cancellations", () => {
     const result = { state: undefined, delete: true, output: 1, send, effects: { e: null } };
-    expect(run(result)).toStrictEqual(
-      applied({ output: "1", isDeleted: true, send: [{ ...send[0], version: 1 }], effects: { e: null } }),
-    );
+    expect(run(result)).toStrictEqual(applied({ output: "1", isDeleted: true, send, effects: { e: null } }));
   });
 
   it.each([

@@ -35,7 +35,7 @@ export async function observePendingWork(target: Target): Promise<PendingWork> {
 export async function finishPendingWork(target: Target): Promise<readonly unknown[]> {
   await post(target, "machines/desk/full/execute", { transition: "empty" });
   const [effect] = itemsOf((await post(target, "effects/desk/poll", { types: ["mail"], waitMs: 20_000 }))["effects"]);
-  await post(target, "effects/desk/complete", { id: effect?.["id"], claim: effect?.["claim"], output: "sent" });
+  await post(target, "effects/desk/complete", { id: effect?.["id"], effectId: effect?.["effectId"], output: "sent" });
   await eventually(
     "the delivery",
     30_000,

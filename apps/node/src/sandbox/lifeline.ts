@@ -16,6 +16,7 @@ pipe.on("data", (question: Buffer) => {
     .then(({ locateMainThread }) => locateMainThread((place = "") => pipe.write(`${place}\n`)))
     .catch(() => undefined);
 });
+// oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread's port has no origin
 parentPort?.postMessage("running");
 
 function kill(): void {

@@ -1,4 +1,4 @@
-import type { AlarmChanges, TransitionRun } from "@quorate/machine";
+import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import type { ModuleSnapshot } from "./module-record.ts";
 
@@ -36,10 +36,16 @@ export function packed(done: Done): PackedDone {
   if (done.kind === "checked") return done;
   return done.results.map((run) => {
     if (run.kind === "rejected") return run;
-    if (run.send !== undefined || run.effects !== undefined || run.isDeleted === true) return run;
+    // JSON would omit the version of a message, which is not enumerable.
+    if (run.send !== undefined) return { ...run, send: run.send.map(withVersion) };
+    if (run.effects !== undefined || run.isDeleted === true) return run;
     const { state = 0, output, alarms } = run;
     return alarms === undefined ? [state, output] : [state, output, alarms];
   });
+}
+
+function withVersion(message: SentMessage): SentMessage {
+  return message.version === undefined ? message : { ...message, version: message.version };
 }
 
 export function unpacked(done: PackedDone): Done {

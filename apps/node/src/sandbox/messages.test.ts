@@ -1,0 +1,13 @@
+import { defineMachine, message, runTransition } from "@quorate/machine";
+import { expect, it } from "vitest";
+import { packed, unpacked } from "./messages.ts";
+
+it("carries the receiver's version of a message from the machine process to the node", () => {
+  const take = { apply: (state: number) => ({ state }) };
+  const receiver = defineMachine({ name: "receiver", version: 3, migrate: Number, initial: 0, transitions: { take } });
+  const send = { apply: (state: number) => ({ state, send: [message(receiver, "a", "take")] }) };
+  const sender = defineMachine({ name: "sender", initial: 0, transitions: { send } });
+  const results = [runTransition(sender, "send", undefined, undefined)];
+  const received = unpacked(JSON.parse(JSON.stringify(packed({ kind: "ran", results }))));
+  expect(received).toMatchObject({ results: [{ send: [{ machine: "receiver", version: 3 }] }] });
+});
