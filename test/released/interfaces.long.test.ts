@@ -56,9 +56,15 @@ const grown: Readonly<Record<string, Grown>> = {
   },
   "0.3.0": {
     "@quorate/synod": ["Brand"],
-    "@quorate/membership": ["newestLevel"],
-    // Unchanged, but the compiler cannot compare two copies of a conditional type.
+    // Autopilot reports full disks and standbys that are never promoted. `Voters` and `Deciders` are unchanged brands.
+    "@quorate/membership": ["newestLevel", "AutopilotReason", "Obstacle", "Voters", "Deciders"],
+    // Unchanged or extended by optional fields, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
+    "@quorate/machine": ["StateOf", "message", "defineMachine"],
+    // Contexts come from `createServices`.
+    "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
+    "@quorate/simulator": ["Situation", "Simulation", "VirtualTime", "Network", "Owner"],
+    "@quorate/protos": ["WireReader", "WireWriter"],
   },
 };
 

@@ -9,7 +9,13 @@ import { withStrictMethods } from "./strict-methods.ts";
 export type Grown = Readonly<Record<string, readonly string[]>>;
 
 /** Entries which say that they are for this repository's own use. */
-const unpromised = ["@quorate/replica/steps"];
+const unpromised = [
+  "@quorate/replica/steps",
+  "@quorate/services/internal",
+  "@quorate/services/runner",
+  "@quorate/services/values",
+  "@quorate/testing/internal",
+];
 
 /** Compiles programs of a project as strictly as anybody may. */
 export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<Ended> {
@@ -43,7 +49,8 @@ export async function compileAgainstToday(project: string, grown: Grown): Promis
     // The compiler takes two packages of the same name and version for one.
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...readPackage(folder), version: "0.0.0" }));
     for (const file of globSync("dist/**/*.d.ts", { cwd: folder }).map((found) => join(folder, found))) {
-      writeFileSync(file, withStrictMethods(readFileSync(file, "utf8")));
+      // Without its private members, a class is compared by its public ones.
+      writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(/^ *#private;\n/gm, "")));
     }
     for (const type of grown[manifest.name] ?? []) replaceType(type, folder, join(root, path));
     for (const [entry, target] of Object.entries(readPackage(folder).exports ?? {})) {
