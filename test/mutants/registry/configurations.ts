@@ -236,7 +236,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(2000),
+    killer: scripted("packages/membership/src/coordinator/leaving.test.ts", "waits for a majority"),
   },
   {
     name: "current-members-reported-early",
