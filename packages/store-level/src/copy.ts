@@ -166,11 +166,12 @@ async function fill(path: string, scratch: string, tables: readonly string[]): P
 }
 
 /**
- * Whether a process holds LevelDB's lock. On Linux this needs no open attempt, which would write to LevelDB's LOG file.
+ * Whether a process holds LevelDB's lock. On Linux an open attempt, which writes to LevelDB's LOG file, is rarely needed.
  */
 async function isOpen(path: string): Promise<boolean> {
   const lock = await stat(join(path, "LOCK")).catch(() => undefined);
   if (lock === undefined) return false;
   const locks = await readFile("/proc/locks", "utf8").catch(() => undefined);
-  return locks === undefined ? await isLocked(path) : locks.includes(`:${lock.ino} `);
+  // A file on another disk can have the same inode number, and the listed device is not always the one that stat reports.
+  return (locks === undefined || locks.includes(`:${lock.ino} `)) && (await isLocked(path));
 }
