@@ -1,9 +1,9 @@
 import { OperationError } from "@quorate/replica";
 import { RelayedCaller } from "../auth/relayed-caller.ts";
 import { withCaller } from "../auth/context.ts";
+import { contentionWindowMs } from "../base/contention-window.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
-import { contentionWindowMs } from "../txn/contention.ts";
 import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
 import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
 import { type Slot, inSlot } from "../txn/relay-session.ts";

@@ -1,6 +1,6 @@
 import { encodeCommand } from "../base/commands.ts";
+import { contentionWindowMs } from "../base/contention-window.ts";
 import type { BaseContext } from "../base/context.ts";
-import { isAnyContended } from "../txn/contention.ts";
 import type { Route, Routes } from "./routes.ts";
 
 /** The first byte of a relayed handover. Relayed transactions use the low values. */
@@ -68,7 +68,8 @@ export class Handovers {
     const coordinator = relay?.coordinator();
     if (relay === undefined || coordinator === undefined) return false;
     const isHandedOver = asked?.isRefused === false && isRecent(handoverMs);
-    if (!isHandedOver && !this.#isShared(register) && !isAnyContended([register], relay, nowMs)) return false;
+    const sinceMs = nowMs - contentionWindowMs(relay);
+    if (!isHandedOver && !this.#isShared(register) && !relay.isContended(register, sinceMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
     remember(this.#asked, register, entry);
     const request = encodeCommand(handoverFormat, Buffer.from(register));

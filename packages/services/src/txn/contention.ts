@@ -1,17 +1,10 @@
 import type { Relay } from "@quorate/replica";
+import { contentionWindowMs } from "../base/contention-window.ts";
 
 // Tracks which registers the transactions of several nodes compete for. These are hints only. Pure.
 
 /** What the replica knows about contention. */
 type Observations = Pick<Relay, "isContended" | "phaseMs">;
-
-const windowMsMin = 1_000;
-const windowPhases = 50;
-
-/** How long contention on a register is remembered. It must span several transactions, however slow the network is. */
-export function contentionWindowMs(relay: Pick<Relay, "phaseMs"> | undefined): number {
-  return Math.max(windowMsMin, windowPhases * (relay?.phaseMs ?? 0));
-}
 
 /** The number of registers that are tracked. The least recently updated ones are forgotten. */
 const registersMax = 4_096;
