@@ -1,3 +1,4 @@
+import { levelOf } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { RelayedCaller } from "../auth/relayed-caller.ts";
 import { withCaller } from "../auth/context.ts";
@@ -51,7 +52,10 @@ async function resultOf(
   // A transaction is relayed only once.
   const routed = { ...plan, shouldYield: () => false };
   const run = (inner?: Recorder) => runLocally(node, routed, slot && recorderFor(slot, inner), deadline);
-  const options = { level: recordsLevel, checkLimit: () => checkCountdownLimit(node) };
+  // Nodes relay only from `recordsLevel`, even if this one has not adopted that level yet.
+  const { configuration } = node.replica().status();
+  const level = Math.max(recordsLevel, configuration === undefined ? 1 : levelOf(configuration));
+  const options = { level, checkLimit: () => checkCountdownLimit(node) };
   try {
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));
   } catch (error) {

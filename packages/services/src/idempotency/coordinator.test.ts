@@ -1,0 +1,37 @@
+import { defineMachine } from "@quorate/machine";
+import type { Txn, TxnStep } from "@quorate/protos/codecs";
+import { expect, it, vi } from "vitest";
+import { z } from "zod";
+import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { runTxn } from "../writes/write.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: {
+    add: { input: z.unknown(), apply: (state: number) => ({ state: state + 1, output: state + 1 }) },
+  },
+});
+
+/** Relays a request with an idempotency key, and retries it with the keys of its input in another order. */
+async function retryReordered(firstLevel: number): Promise<unknown> {
+  const { clock, nodes } = await routedCluster({ machines: [counter], firstLevel });
+  const [, sender] = nodes;
+  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
+  const send = (inputJson: string) => {
+    const step = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson } as const;
+    const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
+    return clock.run(runTxn(sender, { txn, idempotencyKey: "k" }, clock.now() + 5_000));
+  };
+  await send('{"b":2,"a":1}');
+  expect(sender.router.forwarded).toBe(1);
+  return await send('{"a":1,"b":2}');
+}
+
+it("R16: the coordinator records the canonical digest of a relayed request from format level 5", async () => {
+  expect(await retryReordered(5)).toMatchObject({ results: [{ outputJson: "1" }] });
+});
+
+it("R26: at format level 4, the coordinator records the digest that release 0.3.0 compares", async () => {
+  await expect(retryReordered(4)).rejects.toThrow("already used for a different request");
+});
