@@ -88,6 +88,13 @@ describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => 
   });
 });
 
+it("leaves an output that cannot be stored to the worker, whose report a node of release 0.3.0 also lists", async () => {
+  const { handlers } = machines["promise actor"](() => ({ cents: 1n }));
+  const effect = { effectId: "e", id: "1", attempt: 1, signal: new AbortController().signal };
+  const output: unknown = await handlers?.["order:invoke:0"]?.("x", effect);
+  expect(() => JSON.stringify(output)).toThrow("BigInt");
+});
+
 it("lets a handler of the worker replace an inline actor", async () => {
   const machine = machines["promise actor"](() => "own");
   const cluster = await testCluster({ machines: [machine] });

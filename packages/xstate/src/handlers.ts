@@ -93,8 +93,12 @@ function storable(output: unknown): unknown {
     const text = JSON.stringify(encode(output, missing("returning an actor reference"))) as string | undefined;
     return text === undefined ? undefined : JSON.parse(text);
   } catch (error) {
-    const message = `the handler succeeded, but its output cannot be stored: ${describe(error).slice(0, 200)}`;
-    return [{ [failureKey]: { code: "INVALID_OUTPUT", message: message.toWellFormed() } }];
+    // The worker reports an output that it cannot encode in a form that a node of release 0.3.0 also lists as a failure.
+    return {
+      toJSON(): never {
+        throw error;
+      },
+    };
   }
 }
 
