@@ -118,6 +118,14 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     expect(await isLocked()).toBe(false);
   });
 
+  it("ends in one transaction below level 5, where a member could renew it after it has lost keys", async () => {
+    const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
+    const groups = await deletionGroups(node);
+    expect(await revokeLease(node, "l", soon(node))).toBe(true);
+    await cluster.until(() => groups.length > 0);
+    expect(groups).toEqual([17]);
+  });
+
   it("is revoked while the disks are full", async () => {
     const { cluster, node, hasKeys } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
     cluster.host("n1").room = "low";

@@ -1,3 +1,4 @@
+import { levelOf } from "@quorate/membership";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { type Lease, encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
@@ -12,6 +13,9 @@ import { readEach } from "./read-each.ts";
  */
 const atomicBytesMax = 16 * 1024 * 1024;
 const partBytesMax = 4 * 1024 * 1024;
+
+/** Below this format level, a member may ignore the mark of an ending lease, and renew it after it has lost keys. */
+const partsLevel = 5;
 
 /** The highest value limit that any node may have had. */
 const valueBytesMax = 2 * 1024 * 1024;
@@ -54,14 +58,21 @@ export async function endIf(
         return begun === undefined || (step.kind === "renewed" && isSame(step.current)) ? step : { kind: "ended" };
       }
       if (isPartial) begun = step.lease;
-      const isAtomic = step.lease.endingAt === undefined;
-      batch = await batchOf(node, step.lease.registers, stepDeadline, isAtomic ? atomicBytesMax : partBytesMax);
+      batch = await batchOf(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
     }
   } catch (error) {
     if (begun === undefined || !(error instanceof OperationError)) throw error;
     const detail = "the lease has been revoked, but its keys are still being deleted; revoke it again to wait for that";
     throw new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
   }
+}
+
+/** The size of the values up to which the next transaction deletes all remaining keys. */
+function stepBytesMax(node: LeaseContext, { endingAt }: Lease): number {
+  if (endingAt !== undefined) return partBytesMax;
+  const { configuration } = node.replica().status();
+  const allowsParts = configuration !== undefined && levelOf(configuration) >= partsLevel;
+  return allowsParts ? atomicBytesMax : Number.POSITIVE_INFINITY;
 }
 
 /**
