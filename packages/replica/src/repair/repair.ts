@@ -281,7 +281,9 @@ export class Repair {
       const { store } = member;
       if (!this.#wanted.has(store)) continue;
       const isDoubted = this.#doubted.has(store) || this.#wanted.get(store) !== undefined;
-      if (isDoubted || !knowsDigests(member) || !this.#isMajority(electorate, needed)) needed.push(store);
+      // While the disk was full, the background pass may have covered a majority. A pass still needs one member.
+      const isNeeded = this.#wanted.size === 1 || !this.#isMajority(electorate, needed);
+      if (isDoubted || !knowsDigests(member) || isNeeded) needed.push(store);
       else {
         this.#wanted.delete(store);
         this.#spare.add(store);

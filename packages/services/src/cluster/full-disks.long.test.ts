@@ -57,6 +57,22 @@ describe("a member with a full disk", () => {
     expect(await reportsOf(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
   });
 
+  it("catches up once it has space, if its disk was already full when it started", async () => {
+    const cluster = await VirtualCluster.of(["n1", "n2", "n3"]);
+    await cluster.stop("n3");
+    cluster.host("n3").room = "low";
+    await cluster.start("n3");
+    const isBehind = () => {
+      const { standings } = cluster.node("n3").replica().status();
+      return standings.find(({ node }) => node === "n3")?.isBehind;
+    };
+    // Meanwhile, the background pass compares the store with both other members.
+    await cluster.sleep(20_000);
+    expect(isBehind()).toBe(true);
+    cluster.host("n3").room = "ample";
+    await cluster.until(() => isBehind() === false);
+  });
+
   it("leaves five voters healthy, with one failure to spare", async () => {
     const cluster = await setUp(["n1", "n2", "n3", "n4", "n5"]);
     // Without autopilot's probes, only the ordinary traffic reports the disk.
