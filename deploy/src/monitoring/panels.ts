@@ -99,6 +99,7 @@ const chosen: readonly Row[] = [
       plain("quorate_machine_effects_pending", "Pending effects"),
       perSecond("quorate_machine_failures_total", "New failures", "{{kind}}"),
       plain("quorate_machine_failures_stored", "Unresolved failures", "{{kind}}"),
+      plain("quorate_machine_failures_expiring", "Rejected alarms"),
     ],
   ],
   [
