@@ -17,3 +17,13 @@ it("learns from phases that were given up, and stays bounded where nobody answer
   for (let phase = 0; phase < 50; phase++) timeouts.missed(timeouts.timeoutMs);
   expect(timeouts.timeoutMs).toBe(2 * roundMs);
 });
+
+it("counts neither timeouts nor each phase that one pause has delayed in the latency", () => {
+  const timeouts = new AdaptiveTimeout(roundMs);
+  for (let phase = 0; phase < 50; phase++) timeouts.ended(10 * phase, undefined, 10 * phase + 10);
+  expect(timeouts.latencyMs).toBeCloseTo(10);
+  for (let phase = 0; phase < 50; phase++) timeouts.missed(roundMs);
+  expect(timeouts.latencyMs).toBeCloseTo(10);
+  for (let phase = 0; phase < 50; phase++) timeouts.ended(1_000, undefined, 1_210);
+  expect(timeouts.latencyMs).toBeCloseTo(70);
+});

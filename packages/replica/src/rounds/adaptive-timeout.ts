@@ -14,12 +14,16 @@ const timeoutFactorMax = 2;
 /** The weight of a new sample in the moving average. */
 const weight = 0.1;
 
+/** The same for the latency, whose samples do not overlap in time and are therefore fewer. */
+const latencyWeight = 0.3;
+
 /** Tracks the latency of this node's phases, and derives their timeouts from it. */
 export class AdaptiveTimeout {
   readonly roundMs: number;
   #dissentMs: number;
   #typicalMs = 0;
   #latencyMs = 0;
+  #sampledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(roundMs: number) {
     this.roundMs = roundMs;
@@ -57,8 +61,11 @@ export class AdaptiveTimeout {
 
   /** Records a phase that reached a verdict. `dissentAtMs` is the time of its first negative reply, if any. */
   ended(startedAtMs: number, dissentAtMs: number | undefined, nowMs: number): void {
-    // A longer time means that this process was paused.
-    this.#latencyMs += weight * (Math.min(nowMs - startedAtMs, this.timeoutMs) - this.#latencyMs);
+    // A pause of this process delays all running phases, and must not count once for each of them.
+    if (startedAtMs >= this.#sampledAtMs && nowMs - startedAtMs <= this.timeoutMs) {
+      this.#latencyMs += latencyWeight * (nowMs - startedAtMs - this.#latencyMs);
+      this.#sampledAtMs = nowMs;
+    }
     this.#took(nowMs - startedAtMs);
     if (dissentAtMs === undefined || (nowMs - dissentAtMs) * 2 >= this.#dissentMs) return;
     this.#dissentMs = Math.max(this.roundMs / dissentShare, this.#dissentMs / 2);
