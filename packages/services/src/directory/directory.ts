@@ -253,7 +253,8 @@ export class Directory {
     // A node that only changed its advertised URL may still answer at the old one.
     if (there.node === node.name && there.process === here?.process) return;
     const cause = `the data directory of ${node.name} at ${node.url} is a copy of that of ${original.name}, which is running at ${original.url}`;
-    throw new ServiceError("STORE_MISMATCH", `${cause}; start this node with an empty data directory and its own name`);
+    const message = `${cause}; start this node with an empty data directory and its own name`;
+    throw new ServiceError("STORE_MISMATCH", message, { copyOf: original.name });
   }
 
   /** Resolves with whether each store answers at its URL. */

@@ -90,12 +90,12 @@ class RegistrationFailures {
     this.#isFirst = isFirst;
   }
 
-  add({ reason, message }: ServiceError, url: string): void {
+  add({ reason, message, metadata }: ServiceError, url: string): void {
     const { options, log, diagnose, services } = this.#node;
     if (reason === "NAME_EXISTS") this.#takenSince ??= performance.now();
     const isTaken = reason === "NAME_EXISTS" && performance.now() - (this.#takenSince ?? 0) > takenMsMax;
     // A copy of a running standby's data directory has registered before, as the original.
-    const isCopy = reason === "STORE_MISMATCH" && services.role.current === "standby";
+    const isCopy = metadata["copyOf"] !== undefined && services.role.current === "standby";
     if (isCopy || (this.#isFirst() && (isTaken || permanentReasons.has(reason)))) {
       this.refusal = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
     }
