@@ -52,7 +52,11 @@ export const clientFaults: readonly Mutant[] = [
     rewrites: [
       { file: proposer, from: "this.#options.onLostBallot?.(queue.key);", to: "" },
       { file: proposer, from: "end, rounds.latencyMs)", to: "end, 0)" },
-      { file: "packages/services/src/txn/contention.ts", from: "windowPhases * (relay?.phaseMs ?? 0)", to: "0" },
+      {
+        file: "packages/services/src/base/contention-window.ts",
+        from: "windowPhases * (relay?.phaseMs ?? 0)",
+        to: "0",
+      },
     ],
     killer,
   },

@@ -36,7 +36,7 @@ export const limits: readonly Mutant[] = [
     name: "ending-lease-renewed",
     rule: "R24",
     breaks: "a lease is renewed after some of its keys have been deleted",
-    rewrites: [{ file: `${leases}/lease.ts`, from: "if (isEnding(current, lease) || (", to: "if ((" }],
+    rewrites: [{ file: `${leases}/lease.ts`, from: "if (lease.isEnding === true || (", to: "if ((" }],
     killer: scripted(endingTest, "keeps its lock until its last key is gone"),
   },
   {
@@ -45,12 +45,5 @@ export const limits: readonly Mutant[] = [
     breaks: "a lease with large values frees its locks with its first transaction",
     rewrites: [{ file: `${leases}/ending.ts`, from: "if (left.length === 0) {", to: "if (left.length >= 0) {" }],
     killer: scripted(endingTest, "is revoked while the disks are full"),
-  },
-  {
-    name: "ending-ignores-renewal",
-    rule: "R24",
-    breaks: "a lease that has begun to end frees its locks although an older node acknowledged a renewal",
-    rewrites: [{ file: `${leases}/content.ts`, from: "endingAt === current.version", to: "endingAt !== undefined" }],
-    killer: scripted(endingTest, "lives on if a node of release 0.3.0"),
   },
 ];

@@ -4,7 +4,7 @@ import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
-import { type Lease, amended, encoded, isEnding, leaseIn, leasePrefix, withRegister } from "./content.ts";
+import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { checkCountdownLimit } from "./countdown-limit.ts";
 import { batchOf } from "./ending.ts";
 import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
@@ -84,7 +84,7 @@ export class LeaseChanges {
     if (current === undefined) return noSuchLease(id);
     const changed = this.#changed.get(id);
     const before = changed?.lease ?? leaseIn(current);
-    if (isEnding(current, before)) return noSuchLease(id);
+    if (before.isEnding === true) return noSuchLease(id);
     try {
       checkAttach(node, "put", id, before, register);
     } catch (error) {
@@ -142,7 +142,7 @@ export async function pruneLease(
   /** Outputs whether no further keys need to be dropped. */
   const prune = (contents: Contents): Resolution<boolean> => {
     const stored = contents.get(register);
-    if (stored === undefined || isEnding(stored)) return { writes: new Map(), output: true };
+    if (stored === undefined || leaseIn(stored).isEnding === true) return { writes: new Map(), output: true };
     const lease = leaseIn(stored);
     const left = lease.registers.filter((each) => !contents.has(each) || contents.get(each)?.tag === id);
     const payload = amended(stored, { ...lease, registers: left });

@@ -23,8 +23,11 @@ export interface Lease {
   readonly lockSpans?: readonly Span[] | undefined;
   /** The write that produced `version` was not a renewal; the last renewal produced `revision`. */
   readonly renewal?: { readonly revision: string; readonly version: number };
-  /** The version at which the lease began to end in several transactions. See {@link isEnding}. */
-  readonly endingAt?: number | undefined;
+  /**
+   * Set once some of the lease's keys have been deleted because it expired or was revoked. It then accepts no renewals or
+   * keys, but keeps its locks until the last key is gone (R24). Format level 5.
+   */
+  readonly isEnding?: true;
   /** The lease that replaces this one when it ends. Format level 4. */
   readonly successor?: Lease | undefined;
 }
@@ -97,15 +100,6 @@ export function withRegister(lease: Lease, register: string): Lease {
 export function renewalOf(current: Current, { renewal }: Lease = leaseIn(current)): string {
   // A keep-alive copies the field but raises the version, also on a node that does not know the field.
   return renewal?.version === current.version ? renewal.revision : current.revision;
-}
-
-/**
- * Whether some of the lease's keys have been deleted because it expired or was revoked. It then accepts no renewals or keys,
- * but keeps its locks until the last key is gone (R24). A release that does not know the field raises the version when it
- * acknowledges a renewal, and the lease then lives on.
- */
-export function isEnding(current: Current, { endingAt }: Lease = leaseIn(current)): boolean {
-  return endingAt === current.version;
 }
 
 /** The payload that replaces `current` with `lease` without renewing it. */

@@ -2,7 +2,7 @@ import { withPrefix } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { VirtualCluster, type VirtualClusterOptions } from "../testing/virtual-cluster.test-support.ts";
-import { encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
+import { encoded, leaseIn, leasePrefix } from "./content.ts";
 import { endLease, grantLease, renewLease, revokeLease, showLease } from "./lease.ts";
 import { acquireLock, holderOf } from "./lock.ts";
 import { putWithLease } from "./put.ts";
@@ -130,15 +130,5 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const { cluster, node, hasKeys } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
     cluster.host("n1").room = "low";
     expect([await revokeLease(node, "l", soon(node)), await hasKeys()]).toEqual([true, false]);
-  });
-
-  it("lives on if a node of release 0.3.0 acknowledges a renewal between two transactions", async () => {
-    const { node, isLocked } = await interrupted();
-    const marked = await node.replica().read(register, soon(node));
-    if (marked === undefined) throw new Error("the lease is gone");
-    expect([isEnding(marked), leaseIn(marked).registers.length]).toEqual([true, 14]);
-    await node.replica().change(register, () => ({ kind: "write", payload: marked.payload, output: 0 }), soon(node));
-    expect(await endLease(node, register, marked.revision)).toMatchObject({ kind: "renewed" });
-    expect(await isLocked()).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 import { levelOf } from "@quorate/membership";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { type Lease, encoded, isEnding, leaseIn, leasePrefix } from "./content.ts";
+import { type Lease, encoded, leaseIn, leasePrefix } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { readEach } from "./read-each.ts";
 
@@ -68,8 +68,8 @@ export async function endIf(
 }
 
 /** The size of the values up to which the next transaction deletes all remaining keys. */
-function stepBytesMax(node: LeaseContext, { endingAt }: Lease): number {
-  if (endingAt !== undefined) return partBytesMax;
+function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
+  if (isEnding === true) return partBytesMax;
   const { configuration } = node.replica().status();
   const allowsParts = configuration !== undefined && levelOf(configuration) >= partsLevel;
   return allowsParts ? atomicBytesMax : Number.POSITIVE_INFINITY;
@@ -104,7 +104,7 @@ function stepOf(register: string, holds: Condition, isPartial: boolean, contents
   const current = contents.get(register);
   if (current === undefined) return { writes, output: { kind: "gone" } };
   const lease = leaseIn(current);
-  if (!holds(current) && !isEnding(current, lease)) return { writes, output: { kind: "renewed", current } };
+  if (!holds(current) && lease.isEnding !== true) return { writes, output: { kind: "renewed", current } };
   const left = lease.registers.filter((each) => !contents.has(each));
   if (left.length > 0 && !isPartial) return { writes, output: { kind: "more", lease } };
   const id = register.slice(leasePrefix.length);
@@ -116,6 +116,6 @@ function stepOf(register: string, holds: Condition, isPartial: boolean, contents
     writes.set(register, lease.successor && encoded(lease.successor));
     return { writes, freesSpace: true, output: { kind: "ended" } };
   }
-  const rest: Lease = { ...lease, registers: left, endingAt: current.version + 1 };
+  const rest: Lease = { ...lease, registers: left, isEnding: true };
   return { writes: writes.set(register, encoded(rest)), freesSpace: true, output: { kind: "more", lease: rest } };
 }

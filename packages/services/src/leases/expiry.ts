@@ -1,7 +1,7 @@
 import type { Clock, Current } from "@quorate/replica";
 import { ttlIn } from "../kv/ttl.ts";
 import { LeaseAges, type Seen } from "./ages.ts";
-import { isEnding, leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -111,7 +111,7 @@ function countdownOf(register: string, current: Current | undefined): Countdown 
   if (current === undefined) return undefined;
   if (register.startsWith(leasePrefix)) {
     const lease = leaseIn(current);
-    const ttlMs = isEnding(current, lease) ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
+    const ttlMs = lease.isEnding === true ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
     return { renewal: renewalOf(current, lease), ttlMs };
   }
   const ttlMs = ttlIn(current.tag);

@@ -3,7 +3,7 @@ import { levelOf, roleIn, votersOf } from "@quorate/membership";
 import { keyAfter, withPrefix } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
-import { type Lease, encoded, isEnding, leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
 import { type Ending, endIf } from "./ending.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
@@ -47,7 +47,8 @@ export async function grantLease(
   const { output } = await node.replica().change<Lease | undefined>(
     register,
     (current) => {
-      if (current !== undefined) return { kind: "keep", output: isEnding(current) ? undefined : leaseIn(current) };
+      if (current !== undefined)
+        return { kind: "keep", output: leaseIn(current).isEnding === true ? undefined : leaseIn(current) };
       return { kind: "write", payload: encoded(lease), output: lease };
     },
     deadline,
@@ -74,7 +75,7 @@ export async function renewLease(node: LeaseContext, id: string, deadline: numbe
     (current) => {
       if (current === undefined) return { kind: "keep", output: undefined };
       const lease = leaseIn(current);
-      if (isEnding(current, lease) || (same !== undefined && same.grant !== lease.grant))
+      if (lease.isEnding === true || (same !== undefined && same.grant !== lease.grant))
         return { kind: "keep", output: undefined };
       return { kind: "write", payload: current.payload, output: lease.ttlMs };
     },
@@ -158,7 +159,7 @@ export interface LeaseShown {
 export async function showLease(node: LeaseContext, id: string, deadline: number): Promise<LeaseShown> {
   const register = registerOfLease(id);
   const current = await node.replica().read(register, deadline);
-  if (current === undefined || isEnding(current)) throw noSuchLease(id);
+  if (current === undefined || leaseIn(current).isEnding === true) throw noSuchLease(id);
   const { ttlMs, registers } = leaseIn(current);
   const readable = registers.filter((each) => node.caller.rights?.allows("read", each));
   const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);

@@ -2,7 +2,7 @@ import { keyPermission } from "../auth/required-permissions.ts";
 import { allow } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Lease, type Lock, amended, isEnding, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
+import { type Lease, type Lock, amended, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
 import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, step, stepDeadline } from "./lock-register.ts";
 import type { Wait } from "./lock-waiters.ts";
@@ -145,7 +145,7 @@ async function recordSpan(node: LeaseContext, id: string, name: string): Promise
     (current) => {
       const lease = current && leaseIn(current);
       const span = lease && spanToRecord(node, lease, name);
-      if (current === undefined || lease === undefined || span === undefined || isEnding(current, lease))
+      if (current === undefined || lease === undefined || span === undefined || lease.isEnding === true)
         return { kind: "keep", output: undefined };
       const payload = amended(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
       return { kind: "write", payload, output: undefined };
