@@ -26,19 +26,22 @@ it("leaves its keys free and whole when the coordinator of a group of transactio
     try {
       for (const step of steps) {
         if (step !== first) await cluster.start("n3", [], { env: killedAt(step) });
-        const before = await Promise.all(["a", "b"].map((key) => client.put(key, "old")));
         const coordinator = cluster.node("n3");
+        // It would forward transactions on keys that it contends for, so it gets new keys, and writes them first.
+        const shared = [`a/${step}`, `b/${step}`] as const;
+        const direct = connect({ endpoints: [coordinator.info.grpcUrl], discovery: false });
+        const before = await Promise.all(shared.map((key) => direct.put(key, "old"))).finally(() => direct.close());
         const node = rawNode(coordinator.info.grpcUrl);
         const ownKeys = Array.from({ length: members }, (_, member) => `own/${step}/${member}`);
         for (const own of ownKeys) {
-          const puts = ["a", "b", own].map((key) => ({ put: { key, value: Buffer.from("new") } }));
+          const puts = [...shared, own].map((key) => ({ put: { key, value: Buffer.from("new") } }));
           void node.call(services.KV.Txn, { success: puts });
         }
         const { signal } = await within(`the coordinator to reach ${step}`, STEP_MS, coordinator.exited);
         expect(signal).toBe("SIGKILL");
         const diedAtMs = performance.now();
-        const found = await Promise.all(["a", "b"].map((key) => client.get(key, { timeoutMs: REACHED_MS })));
-        await client.put("b", "free", { timeoutMs: REACHED_MS });
+        const found = await Promise.all(shared.map((key) => client.get(key, { timeoutMs: REACHED_MS })));
+        await client.put(shared[1], "free", { timeoutMs: REACHED_MS });
         const freeMs = Math.round(performance.now() - diedAtMs);
         const own = await Promise.all(ownKeys.map((key) => client.get(key, { timeoutMs: REACHED_MS })));
         const committed = own.filter((entry) => entry !== undefined).length;

@@ -36,7 +36,7 @@ describe("a member that was down for 300 backups", () => {
       const client = clientOf(cluster, "n4");
       await client.upgrade();
       await Promise.all(["n1", "n3", "n4"].map((name) => restart(cluster, name)));
-      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(4);
+      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(5);
       expect(await read(client)).toBe("written by n3");
     });
   });
