@@ -249,3 +249,10 @@ describe("the findings about witnesses and standbys", () => {
     );
   });
 });
+
+it("reports blocked garbage collection only while the member that blocked it is down", () => {
+  const blocked = report("n1", {}, { collection: { waiting: 1, blockedBy: ["n3"], collected: 0 } });
+  const reported = (survey: Survey<NodeReport>) => JSON.stringify(clusterFindings(survey)).includes("tombstones");
+  expect(reported(surveyOf([blocked, report("n2")], { n3: "UNREACHABLE" }))).toBe(true);
+  expect(reported(surveyOf([blocked, report("n2"), report("n3")]))).toBe(false);
+});

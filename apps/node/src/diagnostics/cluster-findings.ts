@@ -241,16 +241,18 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     );
   }
   const { waiting, blockedBy } = status.collection;
+  // The node names a member that has returned until its next attempt.
+  const down = blockedBy.filter((name) => !own.some((each) => each.member === name));
   const suspended = newest.members.find(({ role }) => role === "suspended");
   if (blockedBy.length > 0 && suspended !== undefined) {
     findings.note(
       "deleted keys",
       `${waiting} tombstones cannot be garbage-collected while ${suspended.name} is suspended`,
     );
-  } else if (blockedBy.length > 0) {
+  } else if (down.length > 0) {
     findings.note(
       "deleted keys",
-      `${waiting} tombstones cannot be garbage-collected without a response from ${blockedBy.join(", ")}`,
+      `${waiting} tombstones cannot be garbage-collected without a response from ${down.join(", ")}`,
       "recover the members that are down",
     );
   }
