@@ -2,8 +2,8 @@ import { withPrefix } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { VirtualCluster, type VirtualClusterOptions } from "../testing/virtual-cluster.test-support.ts";
-import { encoded, leaseIn, leasePrefix } from "./content.ts";
-import { endLease, grantLease, renewLease, revokeLease, showLease } from "./lease.ts";
+import { encoded, leasePrefix } from "./content.ts";
+import { grantLease, renewLease, revokeLease, showLease } from "./lease.ts";
 import { acquireLock, holderOf } from "./lock.ts";
 import { putWithLease } from "./put.ts";
 
