@@ -148,7 +148,7 @@ function lackOf(members: readonly SimNode[]): string | undefined {
 
 /** Checks that every watcher receives the latest state of every key without further access to it (R22). */
 async function told(options: FinishOptions): Promise<void> {
-  const { spectators, time, watch } = options;
+  const { spectators, cluster, time, watch } = options;
   const untilMs = time.nowMs + untoldMsMax * options.plan.timeScale;
   for (;;) {
     const members = await rested(options);
@@ -156,9 +156,20 @@ async function told(options: FinishOptions): Promise<void> {
     if (member === undefined || members.every(({ isEarlier }) => isEarlier)) return;
     const difference = spectators.map((spectator) => spectator.differenceTo(member)).find((each) => each !== undefined);
     if (difference === undefined) return;
-    if (time.nowMs > untilMs)
+    if (time.nowMs <= untilMs) {
+      await time.sleep(lookMs);
+      continue;
+    }
+    // A voter whose known members were all replaced never learns of its removal. The services end the watches of a node
+    // without a quorum, but a spectator uses the replica directly.
+    const stranded = cluster.nodes.filter((node) => node.isUp && node.isVoter && !members.includes(node));
+    if (stranded.length === 0)
       return watch.accuse("watchers get the last state of every key", "R22, liveness", difference);
-    await time.sleep(lookMs);
+    for (const node of stranded) {
+      node.staysDown = true;
+      cluster.crash(node, "it was removed without learning of it");
+    }
+    return await told(options);
   }
 }
 

@@ -171,3 +171,9 @@ describe("each kind of fault", () => {
     expect(result.operations.unknown).toBe(0);
   });
 });
+
+it("stops a removed voter that cannot learn of its removal, so that its watcher moves to a member", long, async () => {
+  const { violation, trace } = await runSeed(43_108_807, { traceEvents: 100_000 });
+  expect(violation).toBeUndefined();
+  expect(trace.map(({ detail }) => detail)).toContain("it was removed without learning of it");
+});
