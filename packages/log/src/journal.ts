@@ -185,14 +185,14 @@ export class Journal {
    */
   async trim(begin: number, options: CallOptions): Promise<void> {
     await this.advance({ begin, trimmedIds: await this.idsBefore(begin, options) }, options);
-    let deletes: Promise<unknown>[] = [];
+    // A delete that started while the listing was awaited could reject before it had a handler, and end the process.
+    const deleteAll = (keys: string[]) => Promise.all(keys.map((key) => this.client.delete(key, options)));
+    const pending: string[] = [];
     for await (const key of this.client.listKeys(this.from(0, options))) {
       if (this.numberOf(key) >= begin) break;
-      if (deletes.push(this.client.delete(key, options)) < deletesMax) continue;
-      await Promise.all(deletes);
-      deletes = [];
+      if (pending.push(key) === deletesMax) await deleteAll(pending.splice(0));
     }
-    await Promise.all(deletes);
+    await deleteAll(pending);
   }
 
   /** Records a lost race. A writer that never pauses would otherwise starve writers that have to read first. */

@@ -1,4 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { setImmediate } from "node:timers/promises";
+import type { ListOptions } from "@quorate/client";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Log, type LogEntry, openLog, type ReadOptions } from "./log.ts";
 import { Memory } from "./memory.test-support.ts";
 
@@ -226,6 +228,31 @@ describe("a trimmed log", () => {
     expect(await sleeper.append(["late"])).toEqual({ position: 10_000 });
     expect(await readAll(log)).toEqual([{ position: 10_000, event: "late" }]);
     expect([...memory.held.keys()].toSorted()).toEqual(["log/notes/bounds", keyOf(10)]);
+  });
+
+  it("reports a delete that fails during a slow listing without an unhandled rejection", async () => {
+    const memory = new Memory();
+    const client = memory.client();
+    async function* listKeys(options?: ListOptions) {
+      for await (const key of client.listKeys(options)) {
+        yield key;
+        // Node.js reports unhandled rejections between tasks.
+        await setImmediate();
+      }
+    }
+    const log = openLog<Note>({ ...client, listKeys }, "notes");
+    for (const note of notes(3)) await log.append([note]);
+    const onUnhandled = vi.fn();
+    process.on("unhandledRejection", onUnhandled);
+    onTestFinished(() => void process.off("unhandledRejection", onUnhandled));
+
+    memory.meddle = (call) => (call === `delete ${keyOf(0)}` ? "lost-before" : undefined);
+    await expect(log.trim(2_000)).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN" });
+    expect(onUnhandled).not.toHaveBeenCalled();
+
+    memory.meddle = () => undefined;
+    await log.trim(2_000);
+    expect(memory.held.has(keyOf(0))).toBe(false);
   });
 
   it("confirms an append whose reply was lost and whose batch was trimmed before the retry", async () => {
