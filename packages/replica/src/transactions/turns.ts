@@ -39,7 +39,7 @@ const passesMax = 2;
  */
 const tenureSlots = 12;
 
-/** A node that still waits for a key runs a round on it at least once in this many slots. */
+/** A node that has run a round on a key within this many slots is assumed to be still waiting for it. */
 const waitingSlots = 4;
 
 /** The maximum number of keys whose contention is remembered. */

@@ -146,7 +146,7 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
 }
 
 /**
- * Like {@link checkReady}, and also requires that this node has caught up that no voter is suspended, and that full
+ * Like {@link checkReady}, and also requires that this node has caught up, that no voter is suspended, and that full
  * disks leave a failure to spare. Only then is it safe to stop the next node (R29, R31).
  */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
