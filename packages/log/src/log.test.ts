@@ -242,7 +242,7 @@ describe("a trimmed log", () => {
     }
     const log = openLog<Note>({ ...client, listKeys }, "notes");
     for (const note of notes(3)) await log.append([note]);
-    const onUnhandled = vi.fn();
+    const onUnhandled = vi.fn<() => void>();
     process.on("unhandledRejection", onUnhandled);
     onTestFinished(() => void process.off("unhandledRejection", onUnhandled));
 
