@@ -129,7 +129,7 @@ it.each([
 ])(
   "commits every transfer of 12 callers among 10 accounts with round trips of $roundTripMs ms",
   async ({ roundTripMs, waitMsMax }) => {
-    for (const seed of [1, 2, 3]) {
+    for (let seed = 1; seed <= 10; seed++) {
       const latencies = await latenciesOf(Array<Work>(12).fill(rewrite(2, 10, 0, 30_000)), 25_000, {
         seed,
         roundTripMs,

@@ -8,6 +8,7 @@ import {
   decodeRequest,
   inProcessConnection,
   isAnnouncement,
+  isDeliveryRequest,
   isSurvey,
   leasePrefix,
   lockOperations,
@@ -140,7 +141,8 @@ export class Nodes {
   /** Counts the relayed transactions, and checks that no node serves a write twice. */
   #checked(onRelay: RelayHandler): RelayHandler {
     return (request, origin, deadline) => {
-      if (isSurvey(request) || isAnnouncement(request)) return onRelay(request, origin, deadline);
+      if (isSurvey(request) || isAnnouncement(request) || isDeliveryRequest(request))
+        return onRelay(request, origin, deadline);
       this.#count("relayed transaction");
       const { slot } = decodeRequest(request);
       const name = slot && `${slot.register} ${slot.number}`;

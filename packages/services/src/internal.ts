@@ -8,6 +8,7 @@ export * as clusterOperations from "./api/operations/cluster.ts";
 export * as failureOperations from "./api/operations/failures.ts";
 export * as effectOperations from "./api/operations/effects.ts";
 export { isAnnouncement } from "./effects/announcements.ts";
+export { isDeliveryRequest } from "./messages/dispatcher.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";
 export * as lockOperations from "./api/operations/locks.ts";

@@ -85,8 +85,8 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/client/src/transactions/transaction.ts",
-        from: "const optimisticRuns = 3;",
-        to: "const optimisticRuns = -1;",
+        from: "if (runs++ === 1)",
+        to: "if (runs++ === -1)",
       },
     ],
     killer: scripted("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),

@@ -3,7 +3,7 @@ import { QuorateError, isTransient } from "../error.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { type Attempt, repeat } from "./retry.ts";
+import { type Attempt, type Ended, repeat } from "./retry.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
 
@@ -12,12 +12,6 @@ type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
 type Validation = Pick<AnswerTo<Txn<TxnStep>>, "succeeded" | "results">;
 
 const valid: Validation = { succeeded: true, results: [] };
-
-/**
- * After this many conflicts, a transaction asks the node to reserve its keys. A reservation gives it priority, but also
- * delays transactions that might have committed together with this one.
- */
-const optimisticRuns = 3;
 
 /** The least allowance for the round trip between two attempts. */
 const roundTripMsMin = 50;
@@ -39,8 +33,11 @@ export async function transaction<Result>(
   let [runs, id] = [0, ""];
   // No request is faster than the round trip to the node.
   let fastestMs: number | undefined;
-  return await repeat({ runner, operator, name: "transaction" }, options, async (attempt) => {
-    if (runs++ === optimisticRuns) id = runner.platform.uuid();
+  /** The last request, if it left a reservation at the node. */
+  let reserving: Txn<TxnStep> | undefined;
+  const runOnce = async (attempt: Attempt): Promise<Ended<Result>> => {
+    // After a conflict, the node reserves the transaction's keys, so that older transactions commit first.
+    if (runs++ === 1) id = runner.platform.uuid();
     const runBeganAt = runner.platform.now();
     const ask: Ask = async (parts) => {
       let txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
@@ -51,6 +48,7 @@ export async function transaction<Result>(
       }
       const sentAt = runner.platform.now();
       const answer = await attempt.ask((within) => operator.operate("transaction", kindOf(txn), txn, within));
+      if (txn.retry !== undefined) reserving = answer.succeeded || txn.preview ? undefined : txn;
       fastestMs = Math.min(fastestMs ?? Number.POSITIVE_INFINITY, runner.platform.now() - sentAt);
       return answer;
     };
@@ -61,7 +59,21 @@ export async function transaction<Result>(
     known = run.knownBy(ended.reread);
     // Commits of one key are not routed to one node, so only a backoff keeps the nodes from preempting each other.
     return { kind: "changed", isRefreshed: known.size > 1 };
-  });
+  };
+  try {
+    return await repeat({ runner, operator, name: "transaction" }, options, runOnce);
+  } finally {
+    if (reserving !== undefined) releaseReservation(operator, reserving);
+  }
+}
+
+/**
+ * Releases the reservation of a transaction that ended without a commit, by repeating its comparisons without the writes.
+ * The caller does not wait, and errors are ignored, because a reservation also expires.
+ */
+function releaseReservation(operator: Operator, reserving: Txn<TxnStep>): void {
+  const txn = { ...reserving, success: [], failure: [] };
+  operator.operate("transaction", kindOf(txn), txn, { timeoutMs: reserving.retry?.reserveMs }).catch(() => undefined);
 }
 
 /** `reread` has the current values of the read set, or is empty if they are not known. */

@@ -146,6 +146,14 @@ export class Proposer {
     return this.#submit("change", key, keep, submission) as Promise<Applied<Output>>;
   }
 
+  /** Fails a pending transaction step as if its deadline had passed. A round that is in flight may still apply it. */
+  cancel(key: string, intervention: WaitingIntervention<unknown>): void {
+    const queue = this.#queues.get(key);
+    if (queue === undefined) return;
+    for (const operation of withdraw(queue, (each) => each.intervention === intervention))
+      this.#settlement.giveUp(operation, "the transaction no longer needs this lock");
+  }
+
   /**
    * Runs an identity round, which changes nothing and returns the chosen value. The caller limits concurrency: reads
    * have their own limit, and clients must not starve a catch-up. With `isThorough`, it also finds a value that only

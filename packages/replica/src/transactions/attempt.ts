@@ -1,6 +1,7 @@
 import { OperationError } from "../api/error.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
 import type { Finish, Hold, Write } from "../content/marks.ts";
+import type { WaitingIntervention } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type Holding, type Locked, decide, end, finish, holdFor } from "./interventions.ts";
 import { LockGate } from "./lock-gate.ts";
@@ -8,7 +9,7 @@ import { type OnKey, type Settler, effortMs } from "./settler.ts";
 import type { Turns } from "./turns.ts";
 
 export interface AttemptOptions {
-  readonly proposer: Pick<Proposer, "intervene">;
+  readonly proposer: Pick<Proposer, "intervene" | "cancel">;
   readonly settler: Pick<Settler, "finishAll">;
   readonly turns: Turns;
   readonly phaseMs: () => number;
@@ -40,6 +41,12 @@ export class Attempt {
   readonly locked: Map<string, Locked> = new Map();
   /** The keys whose lock requests failed, with the errors. */
   readonly failed: Map<string, unknown> = new Map();
+  /** The pending lock requests. */
+  readonly #requests = new Map<string, WaitingIntervention<unknown>>();
+  /** The keys that are no longer needed. */
+  readonly #dropped = new Set<string>();
+  /** The keys whose lock requests failed, but may have been applied. */
+  readonly #inDoubt = new Set<string>();
   readonly #options: AttemptOptions;
   readonly #hold: Hold;
   /** The commit record's updates, once a commit record has been sent. */
@@ -63,16 +70,23 @@ export class Attempt {
    * Resolves with whether the locks can be used.
    */
   async lockTogether(others: readonly string[], deadline: number): Promise<boolean> {
-    const { proposer, clock, phaseMs } = this.#options;
+    const { clock, phaseMs } = this.#options;
     const { home } = this.#hold;
     const gate = new LockGate(clock, Math.max(gateMsMin, gatePhases * phaseMs()));
-    const primary = proposer.intervene(home, holdFor(this.#hold, true), deadline, gate.proposed).then(outputOf);
+    const primary = this.#request(home, holdFor(this.#hold, true), deadline, gate.proposed);
     const secondary = gate.guard(holdFor(this.#hold, false));
     await Promise.all([
       this.#record(home, primary).then(gate.close),
-      ...others.map((key) => this.#record(key, proposer.intervene(key, secondary, deadline).then(outputOf))),
+      ...others.map((key) => this.#record(key, this.#request(key, secondary, deadline))),
     ]);
     return gate.isValid && this.locked.has(home);
+  }
+
+  /** Cancels the request for a key's lock, and sends no further one. A lock that is confirmed already stays. */
+  drop(key: string): void {
+    this.#dropped.add(key);
+    const request = this.#requests.get(key);
+    if (request !== undefined) this.#options.proposer.cancel(key, request);
   }
 
   /**
@@ -115,6 +129,7 @@ export class Attempt {
   async abandon(): Promise<void> {
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
+    if (!this.locked.has(home) && !this.#inDoubt.has(home)) return await this.#release();
     const { output: fate } = await proposer.intervene(home, end(transaction), clock.now() + effortMs);
     if (fate.kind !== "decided") await this.#release();
   }
@@ -126,12 +141,13 @@ export class Attempt {
       this.locked.set(key, holding);
       this.#options.turns.locked(key);
     } catch (error) {
+      if (isUnknown(error)) this.#inDoubt.add(key);
       // Whether or not the lock was taken, the commit will not use it.
-      this.failed.set(key, unchanged(error));
+      if (!this.#dropped.has(key)) this.failed.set(key, unchanged(error));
     }
   }
 
-  #others(keys: ReadonlyMap<string, unknown>): readonly string[] {
+  #others(keys: ReadonlyMap<string, unknown> | ReadonlySet<string>): readonly string[] {
     return [...keys.keys()].filter((key) => key !== this.#hold.home);
   }
 
@@ -139,7 +155,7 @@ export class Attempt {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + effortMs;
     const free = finish(this.#hold.transaction, undefined);
-    const keys = [...this.#others(this.locked), ...this.#others(this.failed)];
+    const keys = [...this.#others(this.locked), ...this.#others(this.#inDoubt)];
     await Promise.all(keys.map((key) => proposer.intervene(key, free, deadline)));
   }
 
@@ -160,9 +176,19 @@ export class Attempt {
     }
   }
 
-  async #ask(key: string, deadline: number): Promise<Holding> {
-    const hold = holdFor(this.#hold, key === this.#hold.home);
-    return (await this.#options.proposer.intervene(key, hold, deadline)).output;
+  #ask(key: string, deadline: number): Promise<Holding> {
+    return this.#request(key, holdFor(this.#hold, key === this.#hold.home), deadline);
+  }
+
+  #request<Output>(
+    key: string,
+    lock: WaitingIntervention<Output>,
+    deadline: number,
+    onProposed?: (output: Output) => void,
+  ): Promise<Output> {
+    if (this.#dropped.has(key)) return Promise.reject(noQuorum());
+    this.#requests.set(key, lock);
+    return this.#options.proposer.intervene(key, lock, deadline, onProposed).then(outputOf);
   }
 
   /** Resolves the outcome of an unanswered commit: true if it committed, false if it never will. */

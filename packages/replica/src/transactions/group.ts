@@ -87,6 +87,13 @@ export class Group implements ReadableGroup {
     return this.#attempt?.locked.get(key);
   }
 
+  /** Stops competing for the keys that only transactions which have ended needed. */
+  dropUnusedKeys(): void {
+    const used = new Set(this.#members.flatMap((member) => (member.isDone() ? [] : member.keys)));
+    if (used.size > 0) used.add(this.#home);
+    for (const key of this.#keys) if (!used.has(key)) this.#attempt?.drop(key);
+  }
+
   /**
    * Runs the group to its end. Never rejects. `isArrival` is true if its first member has just arrived, so that others
    * may follow in the same tick.

@@ -23,7 +23,7 @@ it("ends at its deadline though nobody answers any more what it gives up", async
     return { output, revision: undefined, version: 0 };
   };
   const transactions = new Transactions({
-    proposer: { intervene, overload: () => undefined },
+    proposer: { intervene, cancel: () => {}, overload: () => undefined },
     inForce: { configuration: undefined },
     heldOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),

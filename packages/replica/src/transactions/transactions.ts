@@ -25,7 +25,7 @@ export interface TransactionsOptions
     Omit<TransactionRecoveryOptions, "settler">,
     Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
-  readonly proposer: Pick<Proposer, "intervene" | "overload">;
+  readonly proposer: Pick<Proposer, "intervene" | "cancel" | "overload">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;
   readonly delays?: Delays | undefined;
 }
@@ -190,6 +190,7 @@ export class Transactions {
       const isWaiting = member.stage === "queued" || member.stage === "locking";
       if (isWaiting && member.shouldYield?.() === true) member.reject(contended(member.keys));
     }
+    this.#queue.groupOf(key)?.dropUnusedKeys();
   }
 
   #checkFit(): void {

@@ -21,10 +21,16 @@ export function isAnyContended(registers: readonly string[], relay: Observations
 export class HotRegisters {
   readonly #sharedAtMs = new Map<string, number>();
   readonly #candidates = new Map<string, true>();
+  #lastHotAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
   hasAny(registers: readonly string[], relay: Observations, nowMs: number): boolean {
     return registers.some((register) => this.#has(register, relay, nowMs));
+  }
+
+  /** Whether a transaction of this node has recently used a hot register. */
+  wasAnyHot(relay: Observations, nowMs: number): boolean {
+    return nowMs - this.#lastHotAtMs < contentionWindowMs(relay);
   }
 
   /**
@@ -41,7 +47,9 @@ export class HotRegisters {
 
   #has(register: string, relay: Observations, nowMs: number): boolean {
     const sinceMs = nowMs - contentionWindowMs(relay);
-    return (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs);
+    const isHot = (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs);
+    if (isHot) this.#lastHotAtMs = nowMs;
+    return isHot;
   }
 }
 

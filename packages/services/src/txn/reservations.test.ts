@@ -59,20 +59,7 @@ describe("a reservation", () => {
     },
   );
 
-  it("lets waiting transactions queue behind an attempt, except behind every fourth", async () => {
-    const { clock, attempt } = setUp();
-    const retry = () => attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
-    await clock.run(retry());
-    const lags: number[] = [];
-    for (let attempts = 2; attempts <= 5; attempts++) {
-      const waiting = attempt("new", undefined, { timeoutMs: 20 });
-      const [oldAtMs, newAtMs] = await clock.run(Promise.all([retry(), waiting]));
-      lags.push(newAtMs - oldAtMs);
-    }
-    expect(lags).toEqual([0, 0, 10, 0]);
-  });
-
-  it("delays a transaction that arrives during an attempt, because it would miss the attempt's group", async () => {
+  it("delays a transaction that arrives during an attempt", async () => {
     const { clock, attempt } = setUp();
     const old = attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
     const [oldAtMs, newAtMs] = await clock.run(Promise.all([old, attempt("new", undefined, { timeoutMs: 20 })]));

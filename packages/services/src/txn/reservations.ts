@@ -15,9 +15,6 @@ interface Reservation {
   /** When the first attempt began. */
   readonly beganAtMs: number;
   registers: readonly string[];
-  attempts: number;
-  /** While an attempt runs, the transactions up to this arrival number may queue behind it and share its group. */
-  lastPassing: number;
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
   readonly waiters: Set<() => void>;
@@ -31,12 +28,6 @@ const waitPhases = 25;
 
 /** The allowance for the way of a relayed retry to its sender and back. */
 const relayPhases = 2;
-
-/**
- * Transactions that queue behind a failed attempt but miss its group overwrite the values that it returned. So that this
- * cannot go on forever, one attempt in this many runs alone.
- */
-const exclusiveEvery = 4;
 
 /** Further retries run without a reservation. */
 const reservationsMax = 4_096;
@@ -52,7 +43,6 @@ export class Reservations {
   readonly #byId = new Map<string, Reservation>();
   /** In ascending order of `beganAtMs`. */
   readonly #byRegister = new Map<string, Reservation[]>();
-  #arrivals = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -74,19 +64,13 @@ export class Reservations {
     const nowMs = this.#clock.now();
     const own = retry && this.#reserve(retry, compared, nowMs);
     const untilMs = nowMs + Math.min(Math.max(waitMsMax, waitPhases * phaseMs), (deadline - nowMs) / 2);
-    const arrival = ++this.#arrivals;
     let keepMs = 0;
     try {
       for (;;) {
-        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, arrival, written);
+        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, written);
         if (older === undefined || !(await this.#isReleased(older, untilMs))) break;
       }
-      const running = attempt();
-      if (own !== undefined && ++own.attempts % exclusiveEvery !== 0) {
-        own.lastPassing = this.#arrivals;
-        wakeAll(own);
-      }
-      const result = await running;
+      const result = await attempt();
       if (retry !== undefined && hasConflicted(result))
         keepMs = Math.min(waitMsMax, retry.reserveMs) + relayPhases * phaseMs;
       return result;
@@ -107,8 +91,6 @@ export class Reservations {
       id,
       beganAtMs: nowMs - ageMs,
       registers: [],
-      attempts: 0,
-      lastPassing: 0,
       cancelExpiry: () => {},
       waiters: new Set(),
     };
@@ -133,12 +115,10 @@ export class Reservations {
   }
 
   /** Waiting for the youngest of the older reservations means that a release wakes few waiters. */
-  #lastBefore(beganAtMs: number, arrival: number, registers: readonly string[]): Reservation | undefined {
+  #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {
-      const older = this.#byRegister
-        .get(register)
-        ?.findLast((other) => other.beganAtMs < beganAtMs && other.lastPassing < arrival);
+      const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
       if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
     }
     return last;
@@ -162,7 +142,6 @@ export class Reservations {
     // A concurrent attempt with the same id may have released it.
     if (this.#byId.get(reservation.id) !== reservation) return;
     if (forMs === 0) return this.#release(reservation);
-    reservation.lastPassing = 0;
     reservation.cancelExpiry();
     reservation.cancelExpiry = this.#clock.after(forMs, () => this.#release(reservation));
   }
@@ -171,11 +150,6 @@ export class Reservations {
     reservation.cancelExpiry();
     this.#byId.delete(reservation.id);
     this.#index(reservation, []);
-    wakeAll(reservation);
+    for (const wake of reservation.waiters) wake();
   }
-}
-
-function wakeAll({ waiters }: Reservation): void {
-  for (const wake of waiters) wake();
-  waiters.clear();
 }

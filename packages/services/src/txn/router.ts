@@ -41,6 +41,9 @@ const requestBytesMax = 64 * 1024;
 /** An uncontended transaction with less time runs locally, because it could not outlast a failure of the coordinator. */
 const takeoverMs = 500;
 
+/** A network with a higher phase latency counts as slow. */
+const slowPhaseMs = 20;
+
 /** A transaction that waits for one other to finish takes this many phases. */
 const transactionPhases = 8;
 
@@ -78,12 +81,15 @@ export class Router {
     if (relay === undefined) return undefined;
     const isBusy = gainsFromGroup && this.#load.started(nowMs);
     const isHot = this.#hot.hasAny(registers, relay, nowMs);
-    if (!isBusy && !isHot) return undefined;
+    // On a slow network each conflict costs too much to learn of hot registers one by one.
+    const expectsConflict = gainsFromGroup && relay.phaseMs > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
+    if (!isBusy && !isHot && !expectsConflict) return undefined;
     const coordinator = relay.coordinator();
     if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
     if (coordinator === undefined || isHot) return coordinator;
-    if (this.#load.isPaused(nowMs) || this.latency.isSlow(nowMs)) return undefined;
-    if (deadline - nowMs < takeoverMs || !relay.isNear(coordinator)) return undefined;
+    if (deadline - nowMs < takeoverMs) return undefined;
+    if (!expectsConflict && (this.#load.isPaused(nowMs) || this.latency.isSlow(nowMs) || !relay.isNear(coordinator)))
+      return undefined;
     // Registers that only this node writes stay here, so that partitioned workloads use the CPUs of all nodes.
     return registers.some((register) => relay.isOwnedElsewhere(register)) ? coordinator : undefined;
   }

@@ -170,7 +170,7 @@ async function attempt(
  */
 async function readWithoutLocks(
   node: TxnContext,
-  { txn, compare, failure }: Plan,
+  { compare, failure }: Plan,
   isReading: boolean,
   registers: readonly string[],
   deadline: number,
@@ -179,9 +179,8 @@ async function readWithoutLocks(
   const replica = node.replica();
   if (isReading) return await replica.readWithoutLocks?.(registers, deadline);
   const recordsFailure = recorder !== undefined && recorder.recordsOnlyWrites !== true;
-  // An idempotency record stores a failed comparison too, and a retry with a reservation must queue behind the writers
-  // that are ahead of it.
-  if (compare.length === 0 || recordsFailure || txn?.retry !== undefined) return undefined;
+  // An idempotency record stores a failed comparison too.
+  if (compare.length === 0 || recordsFailure) return undefined;
   // A write of one register is an ordinary change, which takes no locks.
   if ((registers.length < 2 && recorder === undefined) || failure.some(({ mayChange }) => mayChange)) return undefined;
   const read = new Set([...compare, ...failure].map(({ register }) => register));

@@ -1,0 +1,46 @@
+import { describe, expect, it } from "vitest";
+import { createManualClock } from "../test-support/manual-clock.test-support.ts";
+import { noQuorum } from "./attempt.ts";
+import { Transactions } from "./transactions.ts";
+
+describe("a transaction that yields to the coordinator", () => {
+  it("cancels its lock requests, and does not unlock keys that it never locked", async () => {
+    const clock = createManualClock();
+    const requested: string[] = [];
+    const pending = new Map<string, (error: unknown) => void>();
+    const transactions = new Transactions({
+      proposer: {
+        intervene: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
+        cancel(key) {
+          pending.get(key)?.(noQuorum());
+          pending.delete(key);
+        },
+        overload: () => undefined,
+      },
+      inForce: { configuration: undefined },
+      heldOf: () => undefined,
+      registerOf: () => Promise.resolve(undefined),
+      read: () => Promise.resolve(undefined),
+      isMember: () => true,
+      phaseMs: () => 1,
+      latencyMs: () => 0,
+      failpoint: () => Promise.resolve(),
+      clock,
+      random: { uint32: () => 0 },
+      process: "p",
+      bounds: { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true },
+      frameBytesMax: 1_000_000,
+    });
+    const transform = () => ({ writes: new Map(), output: undefined });
+    const outcome = transactions
+      .run(["a", "b"], transform, 1_000, undefined, () => true)
+      .catch((error: unknown) => error);
+    await clock.advance(10);
+    transactions.lostBallot("b");
+    await clock.advance(10);
+    expect(await outcome).toMatchObject({ outcome: "not-applied" });
+    expect([...pending.keys()]).toEqual([]);
+    expect(requested).toEqual(["a", "b"]);
+    expect(transactions.isInUse("a")).toBe(false);
+  });
+});
