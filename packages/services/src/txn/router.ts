@@ -82,7 +82,7 @@ export class Router {
     const isBusy = gainsFromGroup && this.#load.started(nowMs);
     const isHot = this.#hot.hasAny(registers, relay, nowMs);
     // On a slow network each conflict costs too much to learn of hot registers one by one.
-    const expectsConflict = gainsFromGroup && relay.phaseMs > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
+    const expectsConflict = gainsFromGroup && phaseMsOf(node) > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
     if (!isBusy && !isHot && !expectsConflict) return undefined;
     const coordinator = relay.coordinator();
     if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
