@@ -1,19 +1,19 @@
 import { runSeed } from "@quorate/simulator";
 import { explore, scopes, shippedCore } from "@quorate/simulator/explorer";
 
-// One hunt, in a process that may have loaded a mutant: `hunt.ts simulator FROM TO`,
-// `hunt.ts client-simulation FROM TO` or `hunt.ts explorer SCOPE STATES`. Prints a {@link Hunted} as JSON.
+// Searches for a violation, in a process that may have loaded a mutant: `hunt.ts simulator FROM TO`, `hunt.ts
+// client-simulation FROM TO` or `hunt.ts explorer SCOPE STATES`. Prints a {@link KillResult} as JSON.
 
-/** What a hunt came to. */
+/** The result of an attempt to kill a mutant. */
 export interface Hunted {
   readonly killed: boolean;
-  /** The last seed that was run, or the states that were explored. */
+  /** The last seed that was run, or the number of states that were explored. */
   readonly effort: number;
-  /** The invariant that broke. */
+  /** The invariant that was violated. */
   readonly what: string;
 }
 
-/** Far more steps than any of the scopes takes. */
+/** Far more steps than any scope needs. */
 const depthMax = 10_000;
 
 async function simulated(by: string | undefined, from: number, to: number): Promise<Hunted> {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { kill } from "./kill.ts";
 import { mutantNamed } from "./registry/index.ts";
 
-/** One of each kind that a moment is enough for. All of them: `npm run mutants`. */
+/** A sample of mutants that are killed quickly, covering each kind of killer. `npm run mutants` runs all of them. */
 const quick = [
   "accept-below-the-promise",
   "lowest-promise-wins",
@@ -14,8 +14,8 @@ const quick = [
   "configuration-compared-by-epoch",
 ].map(mutantNamed);
 
-describe("the tests of the protocol", () => {
-  it("count only where they pass without the mutant", async () => {
+describe("mutation testing", () => {
+  it("rejects a killer test that does not pass without the mutant", async () => {
     const mutant = mutantNamed("birth-not-kept");
     const killer = {
       by: "scenario",
@@ -25,7 +25,7 @@ describe("the tests of the protocol", () => {
     await expect(kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
   });
 
-  it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kill %s", async (_, mutant) => {
+  it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {
     expect(await kill(mutant)).toMatchObject({ killed: true });
   });
 });

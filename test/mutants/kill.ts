@@ -9,7 +9,7 @@ const preload = fileURLToPath(new URL("preload.ts", import.meta.url));
 const hunt = fileURLToPath(new URL("hunt.ts", import.meta.url));
 const vitest = fileURLToPath(new URL("../../node_modules/.bin/vitest", import.meta.url));
 
-/** The longest that one hunt may take. */
+/** The timeout of each child process. */
 const deadlineMs = 10 * 60_000;
 
 interface Ended {
@@ -18,8 +18,8 @@ interface Ended {
 }
 
 /**
- * Lets the mutant's killer loose on it, in a process of its own. Rejects if the mutant does not even load, for a source
- * that is no program proves nothing about the tests, and if the killer finds fault with the shipped source too.
+ * Runs a mutant's killer in a separate process. Rejects if the mutant fails to load, because that proves nothing about
+ * the tests, or if the killer also fails on the unmodified source.
  */
 export async function kill(mutant: Mutant): Promise<Hunted> {
   const { killer } = mutant;
@@ -76,7 +76,7 @@ const withMutant = ["--conditions=@quorate/source", "--import", preload];
 
 function run(command: string, args: readonly string[], mutant: Mutant | undefined): Promise<Ended> {
   return new Promise((resolve, reject) => {
-    // Some tests try a source in processes of their own, which are to load the mutant, too.
+    // Some tests spawn child processes, which must load the mutant too.
     const preloaded = mutant !== undefined && command === vitest ? { NODE_OPTIONS: `--import=${preload}` } : {};
     const env = { ...process.env, ...preloaded, [mutantVariable]: mutant?.name, NO_COLOR: "1" };
     const child = spawn(command, args, { cwd: root, env, stdio: ["ignore", "pipe", "pipe"], timeout: deadlineMs });

@@ -6,8 +6,8 @@ import type { Mutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
 import { tableOf } from "./table.ts";
 
-// `npm run mutants`: lets the killer of each mutant loose on it. Exits with 0 exactly if every one is killed, with 1 if one
-// survives or cannot be tried, and with 64 if it was called wrong. What was found goes into the table.
+// `npm run mutants` runs the killer of each mutant, and writes the results to the table. Exits with 0 if every mutant
+// is killed, with 1 if one survives or cannot be run, and with 64 on a usage error.
 
 const usage = `usage: npm run mutants [-- --only NAME[,NAME...]] [--jobs N]
 
@@ -20,7 +20,7 @@ interface Wanted {
   readonly jobs: number;
 }
 
-/** Undefined if only help is wanted. */
+/** Parses the command line. Returns undefined for `--help`. */
 function readArguments(): Wanted | undefined {
   const { values } = parseArgs({
     options: {
@@ -38,7 +38,7 @@ function readArguments(): Wanted | undefined {
   return { chosen: names === undefined ? mutants : [...new Set(names)].map(mutantNamed), jobs };
 }
 
-/** Hunts one mutant and says what came of it; undefined if it cannot be tried. */
+/** Tries to kill one mutant and prints the result. Resolves with undefined if the mutant cannot be run. */
 async function huntOne(mutant: Mutant): Promise<Hunted | undefined> {
   const startedAtMs = performance.now();
   try {

@@ -1,35 +1,38 @@
-/** One place of the source, by its exact text, and what a mutant makes of it. The text must occur once in the file. */
+/** A text replacement in one source file. `from` must occur exactly once in the file. */
 export interface Rewrite {
-  /** The file, from the repository's root. */
+  /** The path of the file, relative to the repository root. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
 }
 
-/** What finds the mutant, within its budget. */
+/** The check that must detect a mutant, and its budget. */
 export type Killer =
-  /** The simulator finds a violation within this many seeds, from 1 on. */
+  /** The simulator finds a violation within this many seeds, starting at 1. */
   | { readonly by: "simulator"; readonly seeds: number }
-  /** The simulation of clients, services and replicas finds a violation within this many seeds, from 1 on. */
+  /** The simulation of clients, services and replicas finds a violation within this many seeds, starting at 1. */
   | { readonly by: "client-simulation"; readonly seeds: number }
   /** The explorer finds a violation in this scope within this many states. */
   | { readonly by: "explorer"; readonly scope: string; readonly states: number }
-  /** Tests of this file fail; `test` narrows them by name. */
+  /** Tests in this file fail. `test` selects them by name. */
   | { readonly by: "scenario"; readonly file: string; readonly test: string };
 
-/** A wrong implementation of the protocol that the tests must tell from the right one. */
+/** A deliberately injected bug that the tests must detect. */
 export interface Mutant {
-  /** Unique, in words joined by hyphens. */
+  /** A unique name, in kebab case. */
   readonly name: string;
   /** The rule it breaks. */
   readonly rule: string;
-  /** What it does wrong, in one sentence without a full stop. */
+  /** Describes the bug, in one sentence without a full stop. */
   readonly breaks: string;
   readonly rewrites: readonly Rewrite[];
   readonly killer: Killer;
 }
 
-/** The source of a file as a mutant has it. Throws if the text it rewrites is not there exactly once. */
+/**
+ * Returns the source of a file with a mutant's rewrites applied. Throws unless each text to replace occurs exactly
+ * once.
+ */
 export function mutated(mutant: Mutant, file: string, source: string): string {
   return mutant.rewrites
     .filter((rewrite) => rewrite.file === file)
@@ -40,17 +43,17 @@ export function mutated(mutant: Mutant, file: string, source: string): string {
     }, source);
 }
 
-/** Killed by the simulator within this many seeds. */
+/** Returns a killer that runs the simulator for up to this many seeds. */
 export function simulated(seeds: number): Killer {
   return { by: "simulator", seeds };
 }
 
-/** Killed by the explorer in a scope within this many states. */
+/** Returns a killer that explores up to this many states of a scope. */
 export function explored(scope: string, states: number): Killer {
   return { by: "explorer", scope, states };
 }
 
-/** Killed by a test of this file. */
+/** Returns a killer that runs the matching tests of a file. */
 export function scripted(file: string, test: string): Killer {
   return { by: "scenario", file, test };
 }

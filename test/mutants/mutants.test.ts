@@ -6,27 +6,30 @@ import { stated } from "./table.ts";
 
 const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
 
-describe("the registry of mutants", () => {
-  it("names each once, and has enough of them", () => {
+describe("mutant registry", () => {
+  it("has at least 40 mutants, each with a unique name", () => {
     const names = mutants.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBeGreaterThanOrEqual(40);
     expect(() => mutantNamed("unheard-of")).toThrow('no mutant "unheard-of"');
   });
 
-  it.each(mutants.map((mutant) => [mutant.name, mutant] as const))("%s rewrites what is there", (_, mutant) => {
-    for (const { file } of mutant.rewrites) {
-      const source = read(file);
-      expect(mutated(mutant, file, source)).not.toBe(source);
-    }
-  });
+  it.each(mutants.map((mutant) => [mutant.name, mutant] as const))(
+    "%s matches and changes the current source",
+    (_, mutant) => {
+      for (const { file } of mutant.rewrites) {
+        const source = read(file);
+        expect(mutated(mutant, file, source)).not.toBe(source);
+      }
+    },
+  );
 
-  it("names test files that exist", () => {
+  it("refers only to test files that exist", () => {
     const files = mutants.flatMap(({ killer }) => (killer.by === "scenario" ? [killer.file] : []));
     expect([...new Set(files)].filter((file) => !existsSync(new URL(`../../${file}`, import.meta.url)))).toEqual([]);
   });
 
-  it("notices a text that is there no more, or twice", () => {
+  it("throws if the text to rewrite is missing or occurs twice", () => {
     const [first] = mutants as readonly [Mutant];
     const [{ file, from }] = first.rewrites as readonly [Mutant["rewrites"][number]];
     const one = { ...first, rewrites: [{ file, from, to: "" }] };
@@ -34,7 +37,7 @@ describe("the registry of mutants", () => {
     expect(() => mutated(one, file, from + from)).toThrow("2 times");
   });
 
-  it("is the committed table, in which nobody survives", () => {
+  it("matches the committed TABLE.md, which lists no surviving mutant", () => {
     const rows = read("test/mutants/TABLE.md")
       .split("\n")
       .filter((line) => line.startsWith("| ") && !line.startsWith("| mutant ") && !line.startsWith("| ---"));

@@ -8,13 +8,13 @@ export const mutantVariable = "QUORATE_MUTANT";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
-/** The mutant this process is to load, if it is to load one. Throws on a name that is not in the registry. */
+/** Returns the mutant that this process must load, if any. Throws if its name is not in the registry. */
 export function chosenMutant(): Mutant | undefined {
   const name = process.env[mutantVariable];
   return name === undefined || name === "" ? undefined : mutantNamed(name);
 }
 
-/** The source a module of the repository has under a mutant, or undefined if the mutant leaves it alone. */
+/** Returns the source of a module with the mutant applied, or undefined if the mutant does not change it. */
 export function rewritten(mutant: Mutant, path: string, source: string): string | undefined {
   const file = relative(root, path).split(sep).join("/");
   return mutant.rewrites.some((rewrite) => rewrite.file === file) ? mutated(mutant, file, source) : undefined;

@@ -1,7 +1,10 @@
 import type { Hunted } from "./hunt.ts";
 import type { Killer, Mutant } from "./mutant.ts";
 
-/** The committed table, as Markdown. Mutants that were not hunted now keep the row that says the same of them. */
+/**
+ * Renders the committed table as Markdown. A mutant without a new result keeps its previous row, if that still matches
+ * the registry.
+ */
 export function tableOf(mutants: readonly Mutant[], results: ReadonlyMap<Mutant, Hunted>, before: string): string {
   const known = before.split("\n");
   const rows = mutants.flatMap((mutant) => {
@@ -20,7 +23,7 @@ tests of one file.
   return head + rows.map((row) => `${row}\n`).join("");
 }
 
-/** The cells of a row that do not depend on a hunt: what the registry says. */
+/** Renders the cells of a row that come from the registry and do not depend on a result. */
 export function stated({ name, rule, breaks, killer }: Mutant): string {
   return `| ${[name, rule, breaks, placeOf(killer), budgetOf(killer)].map(cell).join(" | ")} |`;
 }

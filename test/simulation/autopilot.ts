@@ -4,7 +4,7 @@ import type { ClientProcess, Context } from "./context.ts";
 import { slowdownOf } from "./dimensions.ts";
 import { type Layout, zoneOf } from "./plan.ts";
 
-/** How long faults may delay a change after the silence that justified it. */
+/** How long faults may delay a change after the outage that justified it. */
 const delayMsMax = 10_000;
 
 function decidersOf(configuration: Configuration): readonly Member[] {
@@ -15,11 +15,17 @@ function voterCountOf(configuration: Configuration): number {
   return decidersOf(configuration).filter(({ role }) => role !== "witness").length;
 }
 
-/** Turns autopilot on, gives it something to do, and checks each of its changes against what really happened. */
+/**
+ * Enables autopilot, triggers an event that it must handle, and checks each of its changes against the simulation's
+ * true state.
+ */
 export class AutopilotScenario {
   readonly #context: Context;
   readonly #layout: Layout;
-  /** By observer and address: when a probe last succeeded, and when a silence of `replaceAfterMs` last ended. */
+  /**
+   * For each pair of observer and store: when a probe last succeeded, and when an outage of at least `replaceAfterMs`
+   * last ended.
+   */
   readonly #contacts = new Map<string, { answeredAtMs: number; silentUntilMs: number }>();
   readonly #leaving = new Set<string>();
   /** A probe may take a quarter of this time, which must exceed a round trip. */
@@ -95,7 +101,7 @@ export class AutopilotScenario {
     await Promise.all(voters.slice(0, stream.between(1, voters.length)).map(leave));
   }
 
-  /** Describes what autopilot has yet to repair; undefined if it has nothing left to do. */
+  /** Describes what autopilot still has to repair, or returns undefined if nothing remains. */
   async problem(operator: ClientProcess): Promise<string | undefined> {
     const { cluster, watch, plan } = this.#context.simulation;
     const status = await operator.client.autopilot.status().catch(() => undefined);

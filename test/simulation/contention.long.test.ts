@@ -7,7 +7,7 @@ import { VirtualGlobals, inProcess } from "./globals.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { planOf } from "./plan.ts";
 
-/** One call of a caller. */
+/** One call that a caller repeats in a loop. */
 type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
 
 const noFaults = { loss: 0, duplicate: 0, thrifty: 0, writeDeath: 0, broadcastDeath: 0, eio: 0, fullDisk: 0 };
@@ -95,7 +95,7 @@ it("commits a slow transaction on all keys while fast ones keep writing them", a
   expect(slow.at(-1)).toBeLessThan(1_000);
 });
 
-it("commits a slow transaction while transactions on one key each keep writing its keys", async () => {
+it("commits a slow transaction while single-key transactions keep writing its keys", async () => {
   const [slow = []] = await latenciesOf([rewrite(4, 4, 40), ...Array<Work>(6).fill(rewrite(1, 4))], 2_000);
   // A starved transaction commits once, after the other callers have stopped.
   expect(slow.length).toBeGreaterThan(1);

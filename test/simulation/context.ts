@@ -19,7 +19,7 @@ export interface Context {
   readonly count: (event: string) => void;
 }
 
-/** The timeout of a call that has no short one. It allows the client to retry on another node. */
+/** The default timeout of a call. It allows the client to retry on another node. */
 const longTimeoutMs = 3_000;
 
 /** A simulated program that uses the real client. */
@@ -65,7 +65,7 @@ export class ClientProcess extends Owner {
   }
 }
 
-/** Draws the timeout and the cancellation of one call. */
+/** Returns a random timeout and cancellation signal for one call. */
 export function drawOptions(
   { plan, simulation }: Context,
   stream: Stream,

@@ -40,7 +40,7 @@ export interface Deployment {
   readonly changesSender: boolean;
 }
 
-/** Each is undefined in most seeds. */
+/** The optional parameters of a seed. Each is undefined in most seeds. */
 export interface Dimensions {
   readonly sizes?: Sizes | undefined;
   readonly distance?: Distance | undefined;
@@ -62,7 +62,7 @@ export function dimensionsOf(seed: number): Dimensions {
 function sizesOf(stream: Stream): Sizes {
   const valueBytesMax = stream.pick([64 * kibibyte, 64 * kibibyte, mebibyte, mebibyte, 2 * mebibyte]);
   const keysPerTransaction = upTo(stream, 1, 128);
-  // A fault at a limit often needs another limit too.
+  // A bug at one limit often shows only if another limit is reached too.
   const isExtreme = stream.chance(0.2);
   const keyBytes = isExtreme ? 1_024 : upTo(stream, 16, 1_024);
   const share = Math.floor(transactionBytesMax / keysPerTransaction) - keyBytes - writeBytes;

@@ -3,7 +3,7 @@ import type { ClientNetwork, SimulatedConnection } from "@quorate/testing/intern
 import type { ClientProcess, Context } from "./context.ts";
 import type { FaultKind } from "./plan.ts";
 
-/** Injects the faults that clients meet. The replica simulator adds faults between nodes and on disks. */
+/** Injects the faults that affect clients. The replica simulator adds faults between nodes and on disks. */
 export class ClientFaults {
   readonly #context: Context;
   readonly #network: ClientNetwork;
@@ -33,7 +33,7 @@ export class ClientFaults {
   resetDeadConnections(): void {
     for (const connection of this.#network.connections) {
       if (!connection.server.process.alive) connection.reset(this.#stream.pick([0, 0, 0, 1_500]), 0);
-      // A node that relays calls is a client too.
+      // A standby that proxies calls is a client too.
       else if (!connection.client.alive) connection.reset(0, this.#stream.pick([0, 0, 0, 1_500]));
     }
     this.#context.simulation.time.after(10, () => this.resetDeadConnections());
@@ -42,7 +42,7 @@ export class ClientFaults {
   #strike(kind: FaultKind): void {
     const { time, watch, cluster } = this.#context.simulation;
     const stream = this.#stream;
-    // The longest outlasts the client's timeout for one attempt, and the shortest TTL.
+    // The longest duration exceeds both the client's timeout for one attempt and the shortest TTL.
     const forMs = stream.between(1, stream.pick([50, 400, 400, 2_000]));
     const connection = this.#pickConnection();
     const process = stream.pick(this.#processes);
@@ -74,7 +74,7 @@ export class ClientFaults {
       case "freezeNode":
         return cluster.pause(node, forMs);
       case "crashNode":
-        // One at a time, so that the cluster mostly keeps its quorum.
+        // Crash one node at a time, so that the cluster usually keeps its quorum.
         if (cluster.nodes.some(({ owner }) => !owner.alive)) return;
         cluster.crash(node, "by a fault");
         return void time.after(2 * forMs, () => cluster.start(node));

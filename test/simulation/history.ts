@@ -2,14 +2,14 @@ import { type Operation, checkHistory, describeViolation } from "@quorate/linear
 import type { Simulation } from "@quorate/simulator/services";
 import { type Request, type Result, type Step, requestText, storeModel } from "./model.ts";
 
-/** What a caller was told: a result, or the outcome of an error that says nothing about the store. */
+/** What a caller received: a result, or the outcome of an error that reveals nothing about the store. */
 export type Answer = Result | "not-applied" | "unknown";
 
 type Entry = { -readonly [Field in keyof Operation]: Operation<Request, Result>[Field] };
 
 const statesMax = 200_000;
 
-/** The calls on keys, machines and leases, with what their callers were told. */
+/** The history of calls on keys, machines and leases, with their results. */
 export class History {
   readonly #simulation: Simulation;
   readonly #entries = new Map<number, Entry>();
@@ -66,7 +66,7 @@ export class History {
     return this.#entries.get(id)?.outcome === "not-applied";
   }
 
-  /** Whether the put with this value had returned before the put with that value was called. */
+  /** Whether the put of `value` returned before the put of `other` was called. */
   precedes(value: string, other: string): boolean {
     const [first, second] = [value, other].map((id) => this.#entries.get(Number(id)));
     return first?.return !== undefined && second !== undefined && first.return < second.call;

@@ -21,7 +21,7 @@ export interface Condition {
   readonly revision: string | undefined;
 }
 
-/** What a caller asks for. `id` is unique: it is the value of each put, and each transition appends it to its account. */
+/** A caller's request. `id` is unique: it is the value of each put, and each transition appends it to its account. */
 export interface Request {
   readonly id: number;
   readonly conditions: readonly Condition[];
@@ -32,12 +32,12 @@ export interface Request {
 /** `["ok" | "failed", ...one result per step]`, or a single {@link Rejection}. */
 export type Result = readonly string[];
 
-/** An answer that leaves the store unchanged, but depends on its content. */
+/** A result that leaves the store unchanged, but depends on its content. */
 export type Rejection = "rejected" | "missing" | "no-lease";
 
 /** The result of reading a subject that does not exist. */
 export const absent = "-";
-/** The result of a step whose answer is not checked. */
+/** The result of a step whose response is not checked. */
 export const done = "done";
 
 /** The state of the account machine. `history` lists the ids of all transitions, so a lost or repeated one shows. */

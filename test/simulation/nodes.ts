@@ -59,7 +59,7 @@ export class Nodes {
     this.#plan = plan;
   }
 
-  /** Creates the services of a new process. They accept connections at once, and serve when the replica is open. */
+  /** Creates the services of a new process. They accept connections immediately, and serve once the replica is open. */
   start(name: string, steady: Clock, network: ClientNetwork, observed: (replica: Replica) => Replica): Guest {
     const { cluster, time, watch } = this.#simulation;
     const process = cluster.node(name).owner;
@@ -138,7 +138,7 @@ export class Nodes {
     return this.#processes.get(urlOf(name))!.services;
   }
 
-  /** Counts the relayed transactions, and checks that no node serves a write twice. */
+  /** Wraps the handler to count forwarded transactions, and to check that no node serves a write twice. */
   #checked(onRelay: RelayHandler): RelayHandler {
     return (request, origin, deadline) => {
       if (isSurvey(request) || isAnnouncement(request) || isDeliveryRequest(request))

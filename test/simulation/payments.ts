@@ -10,7 +10,7 @@ export type Version = 1 | 2;
 /** The kinds of work that each payment starts. Each ends in one booking. */
 export const workKinds = ["message", "alarm", "effect"] as const;
 
-/** `reference` says what the creator of the work meant: its label, followed by the sum. */
+/** A payment's input. `reference` records what its creator intended: its label, followed by the sum. */
 export interface Money {
   readonly reference: string;
   readonly amount: number;
@@ -28,7 +28,7 @@ export function labelOf(kind: (typeof workKinds)[number], payment: number): stri
   return `<${kind} ${payment}>`;
 }
 
-/** What code of this version takes an input to mean. */
+/** Returns the sum that code of this version reads from an input. */
 export function sumOf(version: Version, { amount, currency }: Money): string {
   return version === 1 ? `${100 * amount} USD` : `${amount} ${currency}`;
 }

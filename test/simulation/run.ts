@@ -205,7 +205,7 @@ class Run {
     simulation.stopFaults();
     simulation.trace.note("calm", "faults", 0, () => "the faults stop");
     await Promise.all([storing, others]);
-    // Delayed requests arrive before the final reads, so that a wrong `not-applied` shows.
+    // Wait for delayed requests to arrive before the final reads, so that an incorrect `not-applied` is detected.
     await time.sleep(faults.endsAtMs - time.nowMs);
     store.allowExpiry();
     await this.#settleMembers();

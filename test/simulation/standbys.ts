@@ -6,7 +6,7 @@ import type { Simulation } from "@quorate/simulator/services";
 const pollMs = 100;
 
 /**
- * The life cycle of a node process, as `apps/node` has it: a node with a blank store registers as a standby, and a
+ * Simulates the life cycle of a node process in `apps/node`: a node with a blank store registers as a standby, and a
  * retired one erases its store first. Runs until the process crashes.
  */
 export async function liveAsStandby(
@@ -48,7 +48,10 @@ export async function liveAsStandby(
   }
 }
 
-/** Judges by the disks. A lost store counts, because it may have confirmed the removal before it was lost. */
+/**
+ * Whether a majority has durably adopted the removal. A lost store counts, because it may have confirmed the removal
+ * before it was lost.
+ */
 function isKnownToMajority({ cluster, watch }: Simulation, epoch: number, removed: string): boolean {
   const stores = cluster.nodes.flatMap(({ disk }) => watch.witness.storeOn(disk) ?? []);
   const adopted = stores.filter(({ configuration }) => (configuration?.epoch ?? 0) >= epoch);

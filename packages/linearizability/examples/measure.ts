@@ -5,7 +5,8 @@ import {
   type Operation,
 } from "@quorate/linearizability";
 
-// How long it takes to check a million operations on a thousand registers: `node examples/measure.ts [operations] [keys]`.
+// Measures how long it takes to check a million operations on a thousand registers: `node examples/measure.ts
+// [operations] [keys]`.
 
 const operationsMax = Number(process.argv[2] ?? 1_000_000);
 const keysMax = Number(process.argv[3] ?? 1000);
@@ -15,14 +16,17 @@ const unknownShare = 0.005;
 type Input = CompareAndSetInput<number>;
 type Answer = number | boolean | null;
 
-/** A linear congruential generator: the same history in every run. */
+/** The state of a linear congruential generator. It is fixed so that every run checks the same history. */
 let seed = 20_261_123;
 function random(below: number): number {
   seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
   return Math.floor((seed / 2 ** 32) * below);
 }
 
-/** Clients that are never idle, and a register that takes each operation at a random moment before it returns. */
+/**
+ * Generates a linearizable history: clients are always busy, and each operation takes effect at a random time before it
+ * returns.
+ */
 function historyOf(key: string, count: number): Operation<Input, Answer>[] {
   const history: Operation<Input, Answer>[] = [];
   const free = Array.from({ length: clientsPerKey }, () => 0);

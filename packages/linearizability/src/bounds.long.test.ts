@@ -8,7 +8,7 @@ type Register = Operation<RegisterInput<number>, number | null>;
 
 const register = registerModel<number>(0);
 
-/** The model, with how often it was asked. */
+/** Wraps the register model to count its steps. */
 function counted(): {
   readonly model: Model<number, RegisterInput<number>, number | null>;
   readonly asked: () => number;
@@ -28,7 +28,7 @@ const write = (value: number, end: number): Register => {
   return { client: "w", input: { kind: "write", value }, output: null, call: 0, return: end, outcome: "applied" };
 };
 
-/** Writes and reads of what they wrote, all at once, that return in a jumbled order. */
+/** Returns concurrent writes, and reads of the written values, that return in a shuffled order. */
 function crowd(count: number): readonly Register[] {
   return Array.from({ length: count }, (_, index) => {
     const end = 1 + ((index * 7919) % count);
@@ -36,24 +36,26 @@ function crowd(count: number): readonly Register[] {
   });
 }
 
-describe("the bound on states", () => {
-  it("holds where many reads and writes of one key overlap", () => {
+describe("checkHistory: statesMax", () => {
+  it("limits the model steps when many reads and writes of one key overlap", () => {
     const { model, asked } = counted();
     expect(checkHistory(model, crowd(2_000), { statesMax: 10_000 }).kind).toBe("undecided");
     expect(asked()).toBeLessThan(10_100);
   });
 
-  it("holds for reads one after the other too", () => {
+  it("also limits the model steps for sequential reads", () => {
     const reads = Array.from({ length: 100 }, (_, index) => ({ ...read(0, 2 * index + 1), call: 2 * index }));
     expect(checkHistory(register, reads, { statesMax: 100 }).kind).toBe("linearizable");
     expect(checkHistory(register, reads, { statesMax: 50 }).kind).toBe("undecided");
   });
 
-  it("ends a check of 100,000 operations at once on one key", { timeout: 60_000 }, () => {
+  it("returns undecided for 100,000 concurrent reads and writes of one key", { timeout: 60_000 }, () => {
     expect(checkHistory(register, crowd(100_000), { statesMax: 1_000_000 }).kind).toBe("undecided");
   });
 
-  it("does not keep 100,000 reads or writes at once from being decided", { timeout: 60_000 }, () => {
+  it("decides 100,000 concurrent operations in one step each if all are reads or all are writes", {
+    timeout: 60_000,
+  }, () => {
     const count = 100_000;
     const reads = Array.from({ length: count }, (_, index) => read(0, 1 + ((index * 7919) % count)));
     const writes = Array.from({ length: count }, (_, index) => write(index, 1 + ((index * 7919) % count)));

@@ -1,7 +1,7 @@
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
 
-/** Says whether a history of one object is linearizable by trying every order, with nothing clever at all. */
+/** Decides by brute force, trying every order, whether the history of one object is linearizable. */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

@@ -23,12 +23,12 @@ const unknownWrite = (value: number, call: number): Register => {
 };
 const check = (operations: readonly Register[], statesMax = 100_000) => checkHistory(model, operations, { statesMax });
 
-describe("a check", () => {
+describe("checkHistory", () => {
   it("accepts an empty history", () => {
     expect(check([])).toEqual({ kind: "linearizable", operations: 0, objects: 0, steps: 0 });
   });
 
-  it("holds an operation that returned to real time", () => {
+  it("rejects a read of the old value that starts after a write returned", () => {
     expect(check([write(1, 0, 10), read(0, 11, 12)]).kind).toBe("violation");
     expect(check([write(1, 0, 10), read(0, 5, 12)]).kind).toBe("linearizable");
   });
@@ -37,7 +37,7 @@ describe("a check", () => {
     expect(check([write(1, 0, 10), read(0, 10, 12)]).kind).toBe("linearizable");
   });
 
-  it("lets an unknown operation take effect long after its client gave up, once, or never", () => {
+  it("lets an operation with an unknown outcome take effect after its timeout, at most once", () => {
     expect(check([unknownWrite(1, 0), read(0, 50, 51), read(1, 60, 61)]).kind).toBe("linearizable");
     expect(check([unknownWrite(1, 0), read(0, 50, 51)]).kind).toBe("linearizable");
     expect(check([unknownWrite(1, 0), read(1, 50, 51), write(2, 52, 53), read(1, 60, 61)]).kind).toBe("violation");
@@ -47,19 +47,19 @@ describe("a check", () => {
     expect(check([read(1, 0, 5), unknownWrite(1, 6)]).kind).toBe("violation");
   });
 
-  it("leaves out what was not applied", () => {
+  it("ignores operations that were not applied", () => {
     const refused: Register = { ...write(1, 0, 5), output: undefined, outcome: "not-applied" };
     expect(check([refused, read(0, 6, 7)])).toMatchObject({ kind: "linearizable", operations: 1 });
     expect(check([refused, read(1, 6, 7)]).kind).toBe("violation");
   });
 
-  it("takes each key for an object of its own and names the one that is wrong", () => {
+  it("checks each key independently and reports the key with the violation", () => {
     const history = [write(1, 0, 1, "a"), read(1, 2, 3, "a"), read(0, 2, 3, "b"), read(1, 4, 5, "b"), read(0, 6, 7)];
     expect(check(history)).toMatchObject({ kind: "violation", key: "b", stuck: history[3] });
     expect(check(history.filter(({ key }) => key !== "b"))).toMatchObject({ kind: "linearizable", objects: 2 });
   });
 
-  it("finds a violation although another key is undecided, and never passes over an undecided one", () => {
+  it("reports a violation in preference to an undecided key, and an undecided key in preference to success", () => {
     const hard = Array.from({ length: 12 }, (_, value) => write(value + 1, 0, 100, "hard"));
     const history = [...hard, read(0, 0, 100, "hard"), read(3, 101, 102, "hard"), read(4, 103, 104, "hard")];
     const verdict = check([...history, write(1, 0, 1, "easy")], 50);
@@ -86,7 +86,7 @@ describe("a check", () => {
     expect(check([...writes, read(33, 50, 51), read(7, 60, 61), read(33, 70, 71)], 20_000).kind).toBe("violation");
   });
 
-  it("shows a stale read with the two writes that forbid it, and nothing else", () => {
+  it("shrinks a stale read to the read and the two writes that contradict it", () => {
     const noise = [write(8, 0, 1), read(8, 2, 3), write(9, 4, 5), read(9, 6, 7)];
     const stale = [write(1, 10, 20), write(2, 21, 30), read(1, 31, 40)];
     const verdict = check([...noise, ...stale, write(3, 50, 60)]);
@@ -104,14 +104,14 @@ describe("a check", () => {
     );
   });
 
-  it("tells values of different types apart", () => {
+  it('distinguishes the string "null" from null', () => {
     const mixed = registerModel<string | number | null>(null);
     const of = { client: "c", input: { kind: "read" }, call: 0, return: 1, outcome: "applied" } as const;
     expect(checkHistory(mixed, [{ ...of, output: "null" }], { statesMax: 10 }).kind).toBe("violation");
     expect(checkHistory(mixed, [{ ...of, output: null }], { statesMax: 10 }).kind).toBe("linearizable");
   });
 
-  it("lets only one of two compare-and-sets win", () => {
+  it("allows only one of two compare-and-sets of the same expected value to succeed", () => {
     const set = (value: number, output: boolean) => {
       const input = { kind: "compare-and-set", expected: 0, value } as const;
       return { client: `${value}`, input, output, call: 0, return: 9, outcome: "applied" } as const;
@@ -121,7 +121,7 @@ describe("a check", () => {
     expect(checkHistory(cas, [set(1, true), set(2, true)], { statesMax: 100 }).kind).toBe("violation");
   });
 
-  it("runs the functions of a machine on copies, and takes a throw for a rejection that changes nothing", () => {
+  it("runs state machine transitions on copies, and treats an exception as a rejection that changes nothing", () => {
     const machine = machineModel(list, { readOnly: ["read"] });
     const call = (transition: string, input: unknown, at: number) => {
       return { client: "c", input: { transition, input }, call: at, return: at + 1, outcome: "applied" } as const;
@@ -140,7 +140,7 @@ describe("a check", () => {
     );
   });
 
-  it("refuses a history that makes no sense, naming the operation and what is wrong", () => {
+  it("throws for a malformed history, naming the operation and the problem", () => {
     const good = read(0, 0, 1);
     const cases: [Partial<Record<keyof Register, unknown>>, string][] = [
       [{ return: -1 }, "return (-1) must not be earlier than call (0)"],
@@ -161,7 +161,7 @@ describe("a check", () => {
     for (const statesMax of [0, 1.5, Number.NaN]) expect(() => check([good], statesMax)).toThrow("positive integer");
   });
 
-  it("refuses what is no operation, and what a model was never asked, naming it", () => {
+  it("throws a TypeError for an entry that is not an operation or that the model does not support", () => {
     const at = { client: "c", call: 0, return: 1, outcome: "applied", output: null } as const;
     const cas = compareAndSetRegisterModel<number>(0);
     const machine = machineModel(list, { readOnly: ["read"] });

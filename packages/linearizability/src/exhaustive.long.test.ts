@@ -26,7 +26,7 @@ interface Tally {
   readonly violations: number;
 }
 
-/** Compares the checker with trying every order, on every history of `count` operations; `skip` leaves out mirror images. */
+/** Compares the checker with brute force on every history of `count` operations. `skip` omits symmetric histories. */
 function compare<State, Input, Output>(
   model: Model<State, Input, Output>,
   labels: readonly Label<Input, Output>[],
@@ -49,19 +49,22 @@ function compare<State, Input, Output>(
   return { histories: compared, violations };
 }
 
-/** With 1 and 2 exchanged a history of a register that never answers its initial 0 means the same. */
+/**
+ * Used to skip symmetric histories: if no read returns the initial 0, swapping the values 1 and 2 gives an equivalent
+ * history.
+ */
 function startsWithTwo(history: readonly Operation<RegisterInput<number>, number | null>[]): boolean {
   const [first] = history;
   return first?.input.kind === "write" ? first.input.value === 2 : first?.output === 2;
 }
 
-describe("all histories of a few operations", () => {
-  it("are enumerated completely: there is one arrangement per interval order", { timeout: 60_000 }, () => {
+describe("checkHistory on all small histories", () => {
+  it("enumerates exactly one arrangement of operations per interval order", { timeout: 60_000 }, () => {
     const counts = [1, 2, 3, 4, 5, 6].map((count) => [...arrangements(count, 0)].length);
     expect(counts).toEqual([1, 2, 5, 15, 53, 217]);
   });
 
-  it("of a register get the verdict of trying every order, up to 6 operations", { timeout: 600_000 }, () => {
+  it("agrees with brute force for a register, up to 6 operations", { timeout: 600_000 }, () => {
     const tallies = [1, 2, 3, 4, 5, 6].flatMap((count) =>
       [0, 1, 2]
         .filter((unknown) => unknown <= count)
@@ -73,7 +76,7 @@ describe("all histories of a few operations", () => {
     expect(total).toBeGreaterThan(500_000);
   });
 
-  it("of a compare-and-set register get the verdict of trying every order, up to 4 operations", {
+  it("agrees with brute force for a compare-and-set register, up to 4 operations", {
     timeout: 60_000,
   }, () => {
     const set = (expected: number, value: number) => ({ kind: "compare-and-set", expected, value }) as const;
@@ -96,7 +99,7 @@ describe("all histories of a few operations", () => {
     }
   });
 
-  it("of a counter get the verdict of trying every order, up to 5 operations, 3 of them unknown and the same", {
+  it("agrees with brute force for a counter, up to 5 operations including 3 identical unknown adds", {
     timeout: 60_000,
   }, () => {
     const add: CounterInput = { kind: "add", amount: 1 };
@@ -113,10 +116,10 @@ describe("all histories of a few operations", () => {
     }
   });
 
-  it("of a nondeterministic model get the verdict of trying every order, up to 4 operations", {
+  it("agrees with brute force for a nondeterministic model, up to 4 operations", {
     timeout: 60_000,
   }, () => {
-    // A coin: a throw may lead to either side, a look answers the one that is up.
+    // Models a coin: "throw" leads to either side, and "look" returns the side that is up.
     const coin: Model<number, "throw" | "look", number> = {
       name: "coin",
       initial: 0,
@@ -139,13 +142,13 @@ describe("all histories of a few operations", () => {
   });
 });
 
-describe("the part of a violation", () => {
+describe("counterexample shrinking", () => {
   const setFree = (operation: Operation<RegisterInput<number>, number | null>): typeof operation => {
     const { client, input, call } = operation;
     return { client, input, call, outcome: "unknown" };
   };
 
-  it("contradicts itself whatever the others did, and none of it could be set free, in all histories of 5", {
+  it("returns a minimal counterexample that fails regardless of the other operations, for all histories of 5 operations", {
     timeout: 60_000,
   }, () => {
     const model = registerModel<number>(0);
@@ -164,7 +167,7 @@ describe("the part of a violation", () => {
           expect(isLinearizable(model, part)).toBe(false);
           expect(isLinearizable(model, others(part))).toBe(false);
           for (const operation of part) {
-            // What was still open when it got stuck had to have no place yet.
+            // Operations that were still open when the stuck operation returned need not be linearized yet.
             const freed = others(part.filter((other) => other !== operation));
             const until = freed.filter(
               ({ outcome, return: end }) => outcome === "unknown" || (end ?? 0) <= endOf(stuck),
@@ -179,7 +182,7 @@ describe("the part of a violation", () => {
     expect(violations).toBeGreaterThan(20_000);
   });
 
-  it("ends the shortest beginning that is a violation: without the stuck operation there is an order", {
+  it("reports the shortest failing prefix, which is linearizable without its last operation", {
     timeout: 60_000,
   }, () => {
     const model = registerModel<number>(0);

@@ -28,13 +28,13 @@ type Plant<Input, Output> = (
   dice: Dice,
 ) => readonly Operation<Input, Output>[];
 
-/** Unknown appends to a list have as many outcomes as orders: few of them keep a search short. */
+/** Each order of unknown appends yields a different list, so their number is limited to keep the search short. */
 interface Bounds {
   readonly operationsMax: number;
   readonly unknownPercentMax: number;
 }
 
-/** A kind of history to generate, checked with and without a plant. */
+/** Returns functions that generate and check a history of one model, with and without an injected violation. */
 function kindOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   real: () => RealObject<Input, Output>,
@@ -46,7 +46,7 @@ function kindOf<State, Input, Output>(
     const verdict = checkHistory(model, history, { statesMax });
     if (verdict.kind !== "violation") return verdict.kind;
     const alone = checkHistory(model, verdict.part, { statesMax }).kind;
-    // What is planted is on k0; the rest is good.
+    // The violation is injected on k0. All other keys are linearizable.
     return alone === "violation" ? `violation on ${verdict.key}` : `violation of which the part alone is ${alone}`;
   };
   return {
@@ -80,15 +80,15 @@ const kinds = [
   }),
 ];
 
-describe(`generated histories (SEED=${firstSeed})`, () => {
-  it("that real objects made are accepted, 10,000 of them", { timeout: 120_000 }, () => {
+describe(`checkHistory on generated histories (SEED=${firstSeed})`, () => {
+  it("accepts 10,000 histories produced by sequential reference objects", { timeout: 120_000 }, () => {
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;
       expect(pick(kinds, index).good(seed), `SEED=${seed}, kind ${index % kinds.length}`).toBe("linearizable");
     }
   });
 
-  it("with one planted violation are rejected, 10,000 of them", { timeout: 120_000 }, () => {
+  it("rejects 10,000 histories that each contain one injected violation", { timeout: 120_000 }, () => {
     const plants = kinds.flatMap(({ planted }) => planted);
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;

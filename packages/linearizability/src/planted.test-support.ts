@@ -8,19 +8,19 @@ type SetOperation = Operation<SetInput, SetAnswer>;
 type CountOperation = Operation<CounterInput, number | null>;
 type ListOperation = Operation<MachineInput, MachineOutput>;
 
-// Every plant makes a violation for a reason that needs no checker to be seen, whatever the rest of the history is.
-// Values from 1000 on are written by nobody else.
+// Each function injects a violation that is evident without a checker, regardless of the rest of the history. No other
+// operation writes values of 1000 or more.
 
 const applied = { client: "planted", key: "k0", outcome: "applied" } as const;
 const read = { kind: "read" } as const;
 
-/** A read answers a value that nobody ever wrote. */
+/** Adds a read that returns a value that was never written. */
 export function neverWritten(history: readonly SetOperation[], dice: Dice): readonly SetOperation[] {
   const at = moment(history, dice);
   return [...history, { ...applied, input: read, output: 1000, call: at, return: at + dice.below(20) }];
 }
 
-/** A value is written once, then another one, and then a read answers the first, one strictly after the other. */
+/** Adds, strictly in sequence, two writes and a read that returns the first value. */
 export function staleRead(history: readonly SetOperation[], dice: Dice): readonly SetOperation[] {
   const at = moment(history, dice);
   return [
@@ -31,7 +31,7 @@ export function staleRead(history: readonly SetOperation[], dice: Dice): readonl
   ];
 }
 
-/** A read answers a value whose only write is called after the read returned. */
+/** Adds a read that returns a value whose only write starts after the read returned. */
 export function readFromFuture(history: readonly SetOperation[], dice: Dice): readonly SetOperation[] {
   const at = moment(history, dice);
   return [
@@ -41,7 +41,7 @@ export function readFromFuture(history: readonly SetOperation[], dice: Dice): re
   ];
 }
 
-/** Two compare-and-sets replace the same value, which was written only once. */
+/** Adds two successful compare-and-sets that replace the same value, which was written only once. */
 export function twoWinners(history: readonly SetOperation[], dice: Dice): readonly SetOperation[] {
   const at = moment(history, dice);
   const set = (value: number): SetInput => ({ kind: "compare-and-set", expected: 1000, value });
@@ -53,14 +53,14 @@ export function twoWinners(history: readonly SetOperation[], dice: Dice): readon
   ];
 }
 
-/** Two adds of more than nothing answer the same total. */
+/** Adds two increments that return the same total. */
 export function sameTotal(history: readonly CountOperation[], dice: Dice): readonly CountOperation[] {
   const at = moment(history, dice);
   const add = { ...applied, input: { kind: "add", amount: 1 }, output: 7 } as const;
   return [...history, { ...add, call: at, return: at + 9 }, { ...add, call: at + 3, return: at + 5 + dice.below(9) }];
 }
 
-/** After everything a read answers less than the sum of all adds that were answered. */
+/** Adds a final read that returns less than the sum of all acknowledged adds. */
 export function lostUpdate(history: readonly CountOperation[], dice: Dice): readonly CountOperation[] {
   const end = 1 + Math.max(0, ...history.map((operation) => operation.return ?? 0));
   const silent: CountOperation = {
@@ -80,7 +80,7 @@ export function lostUpdate(history: readonly CountOperation[], dice: Dice): read
   ];
 }
 
-/** A read of a list finds an item twice that was appended once. */
+/** Adds a read in which an item that was appended once appears twice. */
 export function duplicatedAppend(history: readonly ListOperation[], dice: Dice): readonly ListOperation[] {
   const at = moment(history, dice);
   const output = { kind: "applied", output: [1000, 1000] } as const;

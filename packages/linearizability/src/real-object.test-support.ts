@@ -1,8 +1,8 @@
 import type { Operation } from "./operation.ts";
 
-/** Random integers from a seed: the same seed gives the same numbers. */
+/** A deterministic source of random integers. */
 export interface Dice {
-  /** An integer from 0 to below the bound. */
+  /** Returns an integer in [0, bound). */
   readonly below: (bound: number) => number;
 }
 
@@ -19,21 +19,21 @@ export function diceOf(seed: number): Dice {
   };
 }
 
-/** The item at an index, counted around: there is always one. */
+/** Returns the item at `index` modulo the length. */
 export function pick<Item>(items: readonly Item[], index: number): Item {
   const item = items[index % items.length];
   if (item === undefined) throw new Error("there is nothing to pick from");
   return item;
 }
 
-/** An object that takes one operation at a time. */
+/** A sequential reference implementation of an object. */
 export interface RealObject<Input, Output> {
   readonly chooseInput: (dice: Dice, unique: number) => Input;
-  /** Does it and answers; the object changes itself. */
+  /** Applies an operation in place and returns its output. */
   readonly apply: (input: Input) => Output;
 }
 
-/** How a generated history looks. */
+/** The parameters of a generated history. */
 export interface Shape {
   readonly operations: number;
   readonly clients: number;
@@ -43,8 +43,8 @@ export interface Shape {
 }
 
 /**
- * A history that is linearizable by construction: real objects take the operations one by one, each at a random moment
- * between its call and its return. An unknown operation is taken late, or never; a refused one never.
+ * Generates a history that is linearizable by construction: reference objects apply each operation at a random time
+ * between its call and its return. An unknown operation is applied late or never, and a rejected one is never applied.
  */
 export function realHistory<Input, Output>(
   makeObject: () => RealObject<Input, Output>,

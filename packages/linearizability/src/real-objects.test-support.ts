@@ -3,11 +3,11 @@ import type { CounterInput } from "./models/counter.ts";
 import type { MachineInput, MachineLike, MachineOutput } from "./models/machine.ts";
 import type { RealObject } from "./real-object.test-support.ts";
 
-/** What the generated registers take and answer; every written value is written once. */
+/** The input of a generated register operation. Each written value is unique. */
 export type SetInput = CompareAndSetInput<number>;
 export type SetAnswer = number | boolean | null;
 
-/** A register with compare-and-set that begins with 0. */
+/** A compare-and-set register whose initial value is 0. */
 export function realRegister(): RealObject<SetInput, SetAnswer> {
   let value = 0;
   return {
@@ -15,7 +15,7 @@ export function realRegister(): RealObject<SetInput, SetAnswer> {
       const kind = dice.below(4);
       if (kind < 2) return { kind: "read" };
       if (kind === 2) return { kind: "write", value: unique };
-      // What was written last is the likeliest to be there when this is taken.
+      // Expect a recently written value, which is the most likely to be current when this operation is applied.
       return { kind: "compare-and-set", expected: Math.max(0, unique - 1 - dice.below(4)), value: unique };
     },
     apply: (input) => {
@@ -31,7 +31,7 @@ export function realRegister(): RealObject<SetInput, SetAnswer> {
   };
 }
 
-/** A counter that only grows; some of its adds do not tell the total. */
+/** A counter that only increases. Some adds do not return the total. */
 export function realCounter(): RealObject<CounterInput, number | null> {
   let total = 0;
   return {
@@ -44,7 +44,7 @@ export function realCounter(): RealObject<CounterInput, number | null> {
   };
 }
 
-/** A list to append to, as a machine; an append answers how many items there are, and a full list refuses by a throw. */
+/** A state machine for an append-only list. An append returns the new length, and throws if the list is full. */
 export const list: MachineLike = {
   name: "list",
   initial: { items: [] as number[] },
@@ -53,7 +53,7 @@ export const list: MachineLike = {
     append: {
       apply: (state: { items: number[] }, item: number) => {
         if (state.items.length === 12) throw new Error("full");
-        // The state is a copy: a machine may change the one it gets.
+        // A transition may mutate the state, because it receives a copy.
         state.items.push(item);
         return { state, output: state.items.length };
       },
@@ -61,7 +61,7 @@ export const list: MachineLike = {
   },
 };
 
-/** The real list. */
+/** The reference implementation of `list`. */
 export function realList(): RealObject<MachineInput, MachineOutput> {
   const items: number[] = [];
   return {

@@ -1,21 +1,21 @@
 import type { Operation } from "./operation.ts";
 
-/** What an operation of an enumerated history does; without an output it is unknown. */
+/** The input and output of an enumerated operation. Without an output, its outcome is unknown. */
 export interface Label<Input, Output> {
   readonly input: Input;
   readonly output?: Output;
 }
 
-/** The call and the return of an operation, as the numbers of groups of events; Infinity for no return. */
+/** The call and return times of an operation. `return` is Infinity if the operation never returns. */
 export interface Span {
   readonly call: number;
   readonly return: number;
 }
 
 /**
- * All ways in which the spans of `count` operations can lie to each other, each way once. Events come in turns: a group
- * of calls (even times), then a group of returns (odd times), and so on; no group in between is empty. Only `unknown`
- * of the operations never return. Equal spans follow each other, so that equal operations can be told apart from a swap.
+ * Yields every distinct way in which `count` operations can overlap in time. Non-empty groups of calls (even times)
+ * alternate with non-empty groups of returns (odd times). Exactly `unknown` operations never return. Equal spans are
+ * adjacent, so that permutations of equal operations can be skipped.
  */
 export function* arrangements(count: number, unknown: number): Generator<readonly Span[]> {
   for (let turns = 1; turns <= count + 1; turns++) yield* arrangementsOf(turns, count, unknown);
@@ -30,7 +30,7 @@ function* arrangementsOf(turns: number, count: number, unknown: number): Generat
   }
   const groups = Array.from({ length: turns - 1 }, (_, turn) => turn);
   for (const returned of multisets(returning, count - unknown)) {
-    // Most choices end here, before those of the unknown operations multiply them.
+    // Prune here, before the spans of the unknown operations multiply the candidates.
     if (!groups.every((turn) => returned.some((span) => span.return === 2 * turn + 1))) continue;
     for (const unreturned of multisets(open, unknown)) {
       const spans = [...returned, ...unreturned];
@@ -41,7 +41,7 @@ function* arrangementsOf(turns: number, count: number, unknown: number): Generat
   }
 }
 
-/** Every choice of labels for an arrangement; of operations with the same span only one order of labels. */
+/** Yields every assignment of labels to an arrangement, omitting permutations among operations with the same span. */
 export function* histories<Input, Output>(
   spans: readonly Span[],
   labels: readonly Label<Input, Output>[],

@@ -18,12 +18,12 @@ const history: readonly Texts[] = [
   { ...of, client: "ann", input: { kind: "read" }, output: "one", call: 21, return: 30 },
 ];
 
-/** The bars of a page: their classes and titles. */
+/** Returns the CSS classes and the title of each bar on a page. */
 function barsOf(html: string): readonly string[] {
   return [...html.matchAll(/<g class="bar ([^"]*)"><title>([^<]*)<\/title>/g)].map((bar) => `${bar[1]}: ${bar[2]}`);
 }
 
-/** Whether every tag that is opened in a page is closed in its turn. */
+/** Returns whether all HTML tags are closed and properly nested. */
 function isBalanced(html: string): boolean {
   const open: string[] = [];
   for (const [, slash, name, rest] of html.matchAll(/<(\/?)([a-z0-9]+)([^<>]*)>/g)) {
@@ -34,8 +34,8 @@ function isBalanced(html: string): boolean {
   return open.length === 0;
 }
 
-describe("a timeline", () => {
-  it("shows a violation: what has its place, what is free, and where it gets stuck", () => {
+describe("renderTimeline", () => {
+  it("marks the ordered, unordered and non-linearizable operations of a violation", () => {
     const verdict = checkHistory(model, history, { statesMax: 1000 });
     if (verdict.kind !== "violation") throw new Error(verdict.kind);
     const html = renderTimeline(model, verdict);
@@ -59,13 +59,13 @@ describe("a timeline", () => {
     expect(isBalanced(html)).toBe(true);
   });
 
-  it("draws an open end exactly for what is unknown", () => {
+  it("draws an open-ended bar only for an operation with an unknown outcome", () => {
     const html = renderTimeline(model, history);
     expect([...html.matchAll(/<path d="[^"]*Z"\/>/g)]).toHaveLength(1);
     expect(barsOf(html).filter((bar) => bar.startsWith("unknown open:"))).toHaveLength(1);
   });
 
-  it("draws 500 operations at most and says how many it leaves out, but keeps the contradiction", () => {
+  it("draws at most 500 operations, reports how many are omitted, and always includes the counterexample", () => {
     const many = Array.from({ length: 700 }, (_, index) => write("ann", `v${index}`, 100 + 2 * index, 101 + 2 * index));
     const page = renderTimeline(model, many);
     expect(barsOf(page)).toHaveLength(500);
@@ -83,7 +83,7 @@ describe("a timeline", () => {
     expect(bars.filter((bar) => bar.includes("part"))).toHaveLength(3);
   });
 
-  it("refuses a history that makes no sense", () => {
+  it("throws for a malformed history", () => {
     expect(() => renderTimeline(model, [write("ann", "one", 5, 1)])).toThrow("earlier than call");
   });
 });

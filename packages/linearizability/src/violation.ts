@@ -11,7 +11,9 @@ export interface Effort {
   readonly statesMax: number;
 }
 
-/** The counterexample of a longer history may not be minimal. */
+/**
+ * Caps the history length used to compute the shrink budget. The counterexample of a longer history may not be minimal.
+ */
 const countMax = 1_000;
 
 /** Builds the violation for one object from the result of a failed search. */
@@ -41,7 +43,9 @@ export function explain<State, Input, Output>(
   };
 }
 
-/** Proving that a few writes conflict regardless of many free ones is quadratic in the number of free writes. */
+/**
+ * Returns the shrink budget. Proving that a few writes conflict takes time quadratic in the number of relaxed writes.
+ */
 function boundsFor(count: number, { steps, statesMax }: Effort): ShrinkBounds {
   const square = 4 * Math.min(count, countMax) ** 2;
   const stepsPerAttempt = 1_000 + 2 * steps + square;

@@ -19,17 +19,16 @@ interface Stamps {
   readonly bank: number;
 }
 
-/** A completely read cut, and the history timestamps between which it was taken. */
+/** The contents of a backup snapshot, and the history timestamps between which it was taken. */
 interface Taken {
   readonly held: ReadonlyMap<string, Held>;
   readonly begun: Stamps;
   readonly taken: Stamps;
 }
 
-/** The timeout of a cut. */
 const cutMs = 2_000;
 
-/** Later than any timestamp in the history. */
+/** Call and return times that are later than any timestamp in the history. */
 const last = { call: 2 ** 52, return: 2 ** 52 + 1 };
 
 /** Takes backups and checks the consistency guarantees of each (R25). */
@@ -41,7 +40,7 @@ export class Archivist {
     this.#options = options;
   }
 
-  /** Takes the cuts of the plan, and resolves when the last one ended. */
+  /** Takes the backups that the plan specifies, and resolves when the last one has ended. */
   async run(isOver: () => boolean): Promise<void> {
     const { plan, stream, time, cluster, watch } = this.#options;
     const overlaps = stream.fork("overlaps");
@@ -50,7 +49,7 @@ export class Archivist {
       const able = cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
       if (able.length === 0) continue;
       const first = stream.pick(able);
-      // Backups that overlap share a cut on one node, and compete for the next epoch on different ones.
+      // Concurrent backups share a snapshot if they run on the same node, and compete for the next epoch otherwise.
       const others = Array.from({ length: overlaps.pick([0, 0, 2, 3]) }, async () => {
         const node = overlaps.chance(0.7) ? first : overlaps.pick(able);
         await time.sleep(overlaps.between(0, 30));
@@ -64,7 +63,7 @@ export class Archivist {
     }
   }
 
-  /** Describes the first inconsistent cut, if any. Call it after all operations have ended. */
+  /** Describes the first inconsistent backup, if any. Call it after all operations have ended. */
   check(): string | undefined {
     const { workload, bank } = this.#options;
     for (const { held, begun, taken } of this.#taken) {
@@ -98,9 +97,9 @@ export class Archivist {
       const cut = await cluster.call(node, (replica, nowMs) => replica.cut(nowMs + cutMs * plan.timeScale));
       const taken = this.#stamps();
       trace.note("cut", node.name, cut.epoch, () => `of ${cut.members.join(", ")}`);
-      // Meanwhile clients write, and the membership may change.
+      // Delay the read, so that clients can write and the membership can change in the meantime.
       if (stream.chance(0.5)) await time.sleep(stream.between(1, 300));
-      // A cut is lost with the process that took it.
+      // A snapshot does not survive a restart of the process that took it.
       if (node.starts !== starts) throw new ProcessDied(`${node.name} died`);
       const entries = await this.#read(node, cut);
       await cluster.call(node, () => cut.close());

@@ -1,4 +1,4 @@
-/** A revision and version that a caller was told for the value of one write. */
+/** The revision and version that were reported to a caller for one write. */
 export interface Sighting {
   readonly key: string;
   /** Identifies the write. It is stored as the value's tag. */
@@ -8,14 +8,14 @@ export interface Sighting {
 }
 
 /**
- * Checks that every caller is told the same revision and version for a write, whether it saw the write inside its group
- * or in the register, and that no revision names two writes (R15, R23).
+ * Checks that every caller receives the same revision and version for a write, whether it observed the write inside its
+ * group or in the register, and that no revision identifies two writes (R15, R23).
  */
 export class Revisions {
   readonly #byWrite = new Map<string, string>();
   readonly #byRevision = new Map<string, string>();
 
-  /** Records a sighting, and describes the contradiction if there is one. */
+  /** Records a report, and describes the contradiction if there is one. */
   add({ key, write, revision, version }: Sighting): string | undefined {
     const told = `revision ${revision} and version ${version}`;
     const earlier = this.#byWrite.get(`${key} ${write}`) ?? told;

@@ -14,7 +14,7 @@ import { type BankInput, type BankOutput, after, placesIn } from "./watching/ban
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
-/** Few, so that transactions meet. */
+/** There are few accounts, so that transactions conflict. */
 const accounts = ["account-a", "account-b", "account-c"] as const;
 
 const clients = 3;
@@ -22,9 +22,8 @@ const clients = 3;
 /** The number of operations that a client sometimes sends to one node at once, so that they form a group. */
 const burst = 3;
 
-/** How one operation is run. */
 interface Call {
-  /** Unique. A transaction stores it as the tag of its writes. */
+  /** A unique id, which a transaction stores as the tag of its writes. */
   readonly name: string;
   readonly deadline: number;
   /** Makes the transform asynchronous and slow. */
@@ -32,7 +31,7 @@ interface Call {
   readonly see: (sighting: Sighting) => void;
 }
 
-/** Clients that move money between accounts, in transactions and beside them (R23). */
+/** Clients that move money between accounts, using both transactions and single-key operations (R23). */
 export class Bank {
   readonly history: Operation<BankInput, BankOutput>[] = [];
   readonly #options: ActorOptions;
@@ -51,7 +50,7 @@ export class Bank {
     return accounts.length;
   }
 
-  /** A number behind all calls and returns so far, and before all later ones. */
+  /** Returns a logical timestamp that is later than all calls and returns so far, and earlier than all future ones. */
   stamp(): number {
     return this.#stamps++;
   }
@@ -61,12 +60,12 @@ export class Bank {
     return accounts.map((key) => Number(contentOf(key) ?? 0));
   }
 
-  /** Operations that were called and have not ended. */
+  /** The number of operations in flight. */
   get waiting(): number {
     return this.#waiting;
   }
 
-  /** Calls the operations of the plan, and resolves when all of them ended. */
+  /** Runs the operations that the plan specifies, and resolves when all have ended. */
   async run(): Promise<void> {
     const { stream } = this.#options;
     await Promise.all(
@@ -94,7 +93,10 @@ export class Bank {
     }
   }
 
-  /** Some transforms of a burst are slow and some deadlines short, so that members time out while their group runs. */
+  /**
+   * Sends several operations at once. Some have slow transforms and some short deadlines, so that transactions time out
+   * while their group runs.
+   */
   async #burst(client: string, node: SimNode, stream: Stream): Promise<void> {
     const { plan } = this.#options;
     this.#left = Math.max(0, this.#left - (burst - 1));
@@ -106,7 +108,10 @@ export class Bank {
     await Promise.all(calls);
   }
 
-  /** Each account of a list was read at some moment during the call (R21). */
+  /**
+   * Lists the accounts and records one read for each, because a list reads each key at some point during the call
+   * (R21).
+   */
   async #list(client: string, node: SimNode): Promise<void> {
     const { cluster, plan } = this.#options;
     const calls = accounts.map((key, at) => ({ key, at, call: this.#stamps++ }));
@@ -206,7 +211,7 @@ async function ask(replica: Replica, input: BankInput, { name, deadline, delay, 
     return { writes: new Map(writes), tags, output: contents };
   };
   const transform = delay === undefined ? resolve : (contents: Contents) => delay().then(() => resolve(contents));
-  // Sums with a delay take locks, so that groups also have members that only read.
+  // Sums with a delay take locks, so that groups also contain read-only transactions.
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =
     (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??

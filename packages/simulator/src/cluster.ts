@@ -74,7 +74,7 @@ export class Cluster {
     });
   }
 
-  /** Enables or disables fault injection. */
+  /** Enables or disables fault injection, which starts or ends the fault phase. */
   storm(isOn: boolean): void {
     this.#faults = isOn ? this.#options.plan.faults : noFaults;
   }
@@ -95,7 +95,10 @@ export class Cluster {
     return node;
   }
 
-  /** Starts a process on a node's disk. It serves once the replica is open, and refuses a damaged disk. */
+  /**
+   * Starts a process on a node's disk. It serves requests once the replica is open, and fails to start on a damaged
+   * disk.
+   */
   start(node: SimNode): void {
     if (node.owner.alive) return;
     const { trace, time, watch } = this.#options;
@@ -162,7 +165,7 @@ export class Cluster {
     if (badKey !== undefined) disk.badKeys.add(badKey);
   }
 
-  /** Gives a node whose disk was lost an empty one, as its operator would. */
+  /** Replaces a node's lost disk with an empty one and restarts the node, as an operator would. */
   repair(node: SimNode): void {
     this.crash(node, "its disk was replaced");
     node.disk.wipe();
@@ -279,7 +282,7 @@ export class Cluster {
   }
 }
 
-/** Later than any run ends. */
+/** A duration that is longer than any run. */
 const never = 1e9;
 
 /** Gives each process an unrelated clock offset. */

@@ -23,7 +23,7 @@ const durationsMs = [
 const kindsWithout: readonly ValueKind[] = ["tombstone", "value"];
 const kindsWithTransactions: readonly ValueKind[] = ["commit record", "commit record", "commit record", "lock"];
 
-/** How long an isolation waits for a value of the kind that it drew, before it takes any value. */
+/** How long an isolation waits for a value of the selected kind before it is triggered by any value. */
 const selectiveMs = 1_500;
 
 /**
@@ -81,8 +81,8 @@ export class Isolation {
   }
 
   /**
-   * Calls `act` just as a node starts a round on another key than `key`, so that this round runs before the node has
-   * learned what became of `key`. A node that starts none is not waited for long.
+   * Calls `act` when a node starts a round on a key other than `key`, so that this round runs before the node has
+   * learned the outcome for `key`. Calls it anyway after two round timeouts.
    */
   #atNextRound(node: SimNode, key: string, act: () => void): Promise<void> {
     const { plan, time, cluster } = this.#options;

@@ -36,7 +36,10 @@ const untoldMsMax = 15_000;
 /** The polling interval. */
 const lookMs = 50;
 
-/** Waits until one stable configuration is in force on all members that have a disk, then reads every key through each. */
+/**
+ * Runs the liveness checks after the faults have stopped: waits until all members with a disk have adopted one stable
+ * configuration, and then reads every key through each of them.
+ */
 export async function finish(options: FinishOptions): Promise<void> {
   const { cluster, time, watch } = options;
   // These checks come before any read, because a read repairs lagging members and resolves the transactions it meets.
@@ -161,7 +164,7 @@ async function told(options: FinishOptions): Promise<void> {
       continue;
     }
     // A voter whose known members were all replaced never learns of its removal. The services end the watches of a node
-    // without a quorum, but a spectator uses the replica directly.
+    // without a quorum, but the watch checker uses the replica directly.
     const stranded = cluster.nodes.filter((node) => node.isUp && node.isVoter && !members.includes(node));
     if (stranded.length === 0)
       return watch.accuse("watchers get the last state of every key", "R22, liveness", difference);

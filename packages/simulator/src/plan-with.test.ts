@@ -3,8 +3,8 @@ import { type Plan, planOfSeed, planWith } from "./index.ts";
 
 const drawn = planOfSeed(1);
 
-describe("a plan with other parts", () => {
-  it("differs in nothing else", () => {
+describe("planWith", () => {
+  it("replaces the given fields, including nested ones, and keeps all others", () => {
     const plan = planWith(drawn, { clients: 1, birth: "form-with", faults: { loss: 1 }, storm: { crash: 2.5 } });
     expect(plan).toEqual({
       ...drawn,
@@ -15,7 +15,7 @@ describe("a plan with other parts", () => {
     });
   });
 
-  it("takes whatever a seed draws", () => {
+  it("accepts the field values of every generated plan", () => {
     for (let seed = 0; seed < 2_000; seed++) {
       const { seed: _, ...parts }: Plan = planOfSeed(seed);
       expect(planWith(drawn, parts)).toEqual({ ...parts, seed: 1 });
@@ -48,18 +48,18 @@ describe("a plan with other parts", () => {
     [{ faults: { eio: -0.1 } }, "plan.faults.eio must be a probability from 0 to 1, got -0.1"],
     [{ storm: { wipe: -1 } }, "plan.storm.wipe must be a finite number of at least 0, got -1"],
     [{ mix: { read: Number.NaN } }, "plan.mix.read must be a finite number of at least 0, got NaN"],
-  ])("%j is refused, with its name and value", (difference, message) => {
+  ])("throws a TypeError that names the field and its value for %j", (difference, message) => {
     expect(() => planWith(drawn, difference)).toThrow(TypeError);
     expect(() => planWith(drawn, difference)).toThrow(message);
   });
 });
 
-describe("a plan with a witness", () => {
-  it("is rejected if the witness is requested for an impossible layout", () => {
+describe("planWith and the witness field", () => {
+  it("throws if a witness is requested for an unsupported number of nodes", () => {
     expect(() => planWith(drawn, { witness: true, nodes: 5 })).toThrow(/plan.witness requires 2 or 3 nodes.*"nodes":5/);
   });
 
-  it("loses a witness that the seed chose, if an override conflicts with it", () => {
+  it("drops a witness that the seed chose if an override conflicts with it", () => {
     expect(planOfSeed(9).witness).toBe(true);
     expect(planWith(planOfSeed(9), { nodes: 5 })).toMatchObject({ nodes: 5, witness: false });
   });

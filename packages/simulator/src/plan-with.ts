@@ -95,7 +95,7 @@ export function checkedPlan(drawn: WholePlan, plan: Plan): WholePlan {
   if (seed !== drawn.seed) {
     throw new TypeError(`plan.seed must match the seed being run, ${drawn.seed}, got ${textOf(seed)}`);
   }
-  // A plan that was written without these fields describes a run without what they add.
+  // If a plan omits these fields, the features that they control are disabled.
   const absent = { witness: false, witnessChanges: 0, drills: 0, isolation: false, largeKeys: 0, timeScale: 1 };
   return planWith(drawn, { ...absent, ...parts });
 }

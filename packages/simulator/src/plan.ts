@@ -36,7 +36,7 @@ export interface Faults {
   readonly fullDisk: number;
 }
 
-/** The fault probabilities outside the fault period. */
+/** The fault probabilities outside the fault phase. */
 export const noFaults: Faults = {
   loss: 0,
   duplicate: 0,
@@ -123,9 +123,9 @@ export interface Plan {
   readonly transfers?: number;
   /** The number of backups to take (R25). Generated from the seed by default. */
   readonly cuts?: number;
-  /** The format level at which a cluster with `upgrades` begins; drawn from the seed unless given. */
+  /** The initial format level of a cluster with `upgrades`. Generated from the seed by default. */
   readonly firstLevel?: number;
-  /** How many links of the configuration chain each store retains (T4); drawn from the seed unless given. */
+  /** How many entries of the configuration history each store retains (T4). Generated from the seed by default. */
   readonly retainedLinks?: number;
   /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, `form`, and no `upgrades`. */
   readonly witness?: boolean;
@@ -242,12 +242,12 @@ export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
     watches: stream.pick([0, 1, 2]),
     transfers: stream.pick([0, 60]),
     cuts: stream.pick([0, 3]),
-    // Only a silent voter causes a failover.
+    // Only an unresponsive voter causes a failover.
     storm: { ...plan.storm, [stream.pick(["crash", "pause", "cut", "partition"])]: 3 },
   };
 }
 
-/** Gives some plans isolations, a slow network or transactions at the size limit. */
+/** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */
 export function withExtremes(plan: WholePlan, stream: Stream): WholePlan {
   const dice = stream.below(100);
   if (dice < 30) return withIsolation(plan, stream);

@@ -3,19 +3,19 @@ import { streamOf } from "./random.ts";
 
 const byValue = (a: number, b: number) => a - b;
 
-describe("a stream of random numbers", () => {
+describe("streamOf", () => {
   const numbers = (seed: number) => {
     const stream = streamOf(seed);
     return Array.from({ length: 20 }, () => stream.uint32());
   };
 
-  it("is the same for the same seed, and another one for another, also above 2^32", () => {
+  it("returns the same numbers for the same seed and different ones for different seeds, including seeds above 2^32", () => {
     expect(numbers(7)).toEqual(numbers(7));
     const all = [7, 8, 7 + 2 ** 32, 7 + 2 ** 33].map((seed) => numbers(seed).join());
     expect(new Set(all).size).toBe(4);
   });
 
-  it("has forks that depend on their names alone, not on what was drawn before", () => {
+  it("derives a fork from its name only, regardless of earlier draws", () => {
     const [fresh, used] = [streamOf(1), streamOf(1)];
     for (let draw = 0; draw < 10; draw++) used.uint32();
     expect(used.fork("disk").uint32()).toBe(fresh.fork("disk").uint32());
@@ -23,7 +23,7 @@ describe("a stream of random numbers", () => {
     expect(fresh.fork("disk").fork("a").uint32()).not.toBe(fresh.fork("disk").fork("b").uint32());
   });
 
-  it("draws from the whole of a range, and nothing outside", () => {
+  it("returns every value in the requested range and no value outside it", () => {
     const stream = streamOf(3);
     const drawn = new Set(Array.from({ length: 500 }, () => stream.between(2, 5)));
     expect([...drawn].toSorted(byValue)).toEqual([2, 3, 4, 5]);

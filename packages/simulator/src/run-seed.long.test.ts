@@ -17,7 +17,7 @@ const calm = {
   aborts: 0,
 };
 
-/** The plan of a seed with one kind of fault alone. */
+/** Returns the plan of a seed with only one kind of fault enabled. */
 function planOfOne(seed: number, part: "faults" | "storm", kind: string, strength: number): Plan {
   const quiet = planWith(planOfSeed(seed), calm);
   return planWith(quiet, { [part]: { [kind]: strength } });
@@ -31,21 +31,21 @@ function wrong(results: readonly SeedResult[]): readonly string[] {
   );
 }
 
-describe("a seed", () => {
-  it("gives the same trace every time", long, async () => {
+describe("runSeed", () => {
+  it("returns the same result every time for the same seed", long, async () => {
     for (const seed of seeds.slice(0, 10)) {
       const [once, again] = [await runSeed(seed), await runSeed(seed)];
       expect(again).toEqual(once);
     }
   });
 
-  it("gives another trace than another seed", async () => {
+  it("produces different trace hashes for different seeds", async () => {
     const hashes = [];
     for (const seed of seeds.slice(0, 5)) hashes.push((await runSeed(seed)).hash);
     expect(new Set(hashes).size).toBe(5);
   });
 
-  it("gives the same trace when the event loop itself lets all promise reactions run", long, async () => {
+  it("produces the same trace when microtasks are drained with setImmediate", long, async () => {
     const settle = () => new Promise<void>((resolve) => void setImmediate(resolve));
     for (const seed of seeds.slice(0, 10)) {
       const [pure, host] = [await runSeed(seed), await runSeed(seed, { settle })];
@@ -53,27 +53,27 @@ describe("a seed", () => {
     }
   });
 
-  it("shows each call and return with the numbers by which its history is judged", async () => {
-    // A look at all keys is one line, however many reads it stands for.
+  it("traces each call and return with the logical timestamps that the linearizability check uses", async () => {
+    // Lists and watches are disabled because each is traced as one line, however many reads it represents.
     const plan = planWith(planOfSeed(firstSeed), { lists: 0, watches: 0 });
     const { trace } = await runSeed(firstSeed, { plan, traceEvents: 100_000 });
     const textsOf = (wanted: string) => trace.flatMap(({ kind, detail }) => (kind === wanted ? [detail] : []));
     const calls = textsOf("call").map((text) => /^#(\d+) n\d+ \S+: /.exec(text)?.[1]);
     const returns = textsOf("return").map((text) => /^#(\d+)(?: to #(\d+))? \S+: \w+/.exec(text));
     expect(new Set(returns.map((match) => match?.[1]))).toEqual(new Set(calls));
-    // Every number there is stands at one line, by which it can be found.
+    // Every timestamp appears on exactly one line.
     const numbers = [...calls, ...returns.flatMap((match) => match?.[2] ?? [])].map(Number);
     expect(numbers.toSorted((x, y) => x - y)).toEqual(numbers.map((_, index) => index));
   });
 
-  it("does the same while its trace is kept", async () => {
+  it("produces the same trace hash whether or not trace events are kept", async () => {
     const [bare, kept] = [await runSeed(firstSeed), await runSeed(firstSeed, { traceEvents: 100_000 })];
     expect(kept.hash).toBe(bare.hash);
     expect(kept.trace.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["send", "arrive", "durable", "call"]));
   });
 });
 
-describe("a run that cannot be", () => {
+describe("runSeed argument validation", () => {
   const whole = planOfSeed(1);
   const { keys: _, ...keyless } = whole;
   const { loss: __, ...lossless } = whole.faults;
@@ -86,29 +86,32 @@ describe("a run that cannot be", () => {
     [{ ...whole, settleMs: 0 }, "plan.settleMs must be a finite number of at least 1, got 0"],
     [planOfSeed(2), "plan.seed must match the seed being run, 1, got 2"],
     [null, "plan must be an object, got null"],
-  ])("is refused for its plan: %#", async (plan, message) => {
+  ])("rejects with a TypeError for invalid plan %#", async (plan, message) => {
     const refused = await runSeed(1, { plan: plan as never }).catch((error: unknown) => error);
     expect(refused).toBeInstanceOf(TypeError);
     expect(String(refused)).toContain(message);
   });
 
-  it.each([-1, 1.5, Number.NaN, 2 ** 53, "1", undefined])("is refused for its seed: %s", async (seed) => {
-    expect(() => planOfSeed(seed as never)).toThrow(
-      new TypeError(`seed must be an integer from 0 to 9007199254740991, got ${seed}`),
-    );
-    await expect(runSeed(seed as never)).rejects.toThrow(TypeError);
-  });
+  it.each([-1, 1.5, Number.NaN, 2 ** 53, "1", undefined])(
+    "rejects with a TypeError for the invalid seed %s",
+    async (seed) => {
+      expect(() => planOfSeed(seed as never)).toThrow(
+        new TypeError(`seed must be an integer from 0 to 9007199254740991, got ${seed}`),
+      );
+      await expect(runSeed(seed as never)).rejects.toThrow(TypeError);
+    },
+  );
 });
 
-describe("what simulations found", () => {
-  it("a change ends though a page has room for one key, which once was always the configuration's", async () => {
+describe("regressions found by simulation", () => {
+  it("completes a membership change when a page holds only one key, which could be the configuration key", async () => {
     const plan = planWith(planOfSeed(14), { ...calm, keys: 3, pageEntries: 1, changes: 1 });
     const result = await runSeed(14, { plan });
     expect(wrong([result])).toEqual([]);
     expect(result.reconfigurations.completed).toBe(2);
   });
 
-  it("deleted keys are collected though answers take longer than a quarter of a round, or a try than they settle", async () => {
+  it("collects deleted keys when a response takes over a quarter of the round timeout and an attempt outlasts the collection delay", async () => {
     const slow = { delayMs: 12, syncMs: 4, roundMs: 60, settleMs: 30 };
     const mix = { read: 1, write: 1, append: 1, compareAndSet: 0, create: 1, delete: 3 };
     const result = await runSeed(30, { plan: planWith(planOfSeed(30), { ...calm, ...slow, mix, nodes: 3, keys: 3 }) });
@@ -117,7 +120,7 @@ describe("what simulations found", () => {
   });
 });
 
-describe("each kind of fault", () => {
+describe("fault injection", () => {
   it.each([
     ["faults", "loss", 0.2, ["loss"]],
     ["faults", "duplicate", 0.3, ["duplicate"]],
@@ -140,31 +143,39 @@ describe("each kind of fault", () => {
     ["storm", "tornBatch", 1, ["torn"]],
     ["storm", "corruption", 1, ["corrupt"]],
     ["storm", "misdirection", 1, ["misdirected"]],
-  ] as const)("%s.%s happens alone and breaks nothing", long, async (part, kind, strength, expected) => {
-    const counts: Record<string, number> = {};
-    for (const seed of seeds) {
-      const result = await runSeed(seed, { plan: planOfOne(seed, part, kind, strength) });
-      expect(wrong([result])).toEqual([]);
-      for (const [name, count] of Object.entries(result.faults)) counts[name] = (counts[name] ?? 0) + count;
-      if (expected.every((name) => (counts[name] ?? 0) > 0)) break;
-    }
-    expect(Object.keys(counts).toSorted(byCodeUnits)).toEqual([...expected].toSorted(byCodeUnits));
-  });
+  ] as const)(
+    "injects only %s.%s when it is the only fault enabled, and no invariant is violated",
+    long,
+    async (part, kind, strength, expected) => {
+      const counts: Record<string, number> = {};
+      for (const seed of seeds) {
+        const result = await runSeed(seed, { plan: planOfOne(seed, part, kind, strength) });
+        expect(wrong([result])).toEqual([]);
+        for (const [name, count] of Object.entries(result.faults)) counts[name] = (counts[name] ?? 0) + count;
+        if (expected.every((name) => (counts[name] ?? 0) > 0)) break;
+      }
+      expect(Object.keys(counts).toSorted(byCodeUnits)).toEqual([...expected].toSorted(byCodeUnits));
+    },
+  );
 
-  it("an isolation outlasts the other faults, and leaves a value that only a minority accepted", long, async () => {
-    const results: SeedResult[] = [];
-    const isStranded = ({ situations }: SeedResult) => situations.some((each) => each.includes("long isolation"));
-    for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(isStranded); seed++) {
-      results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
-    }
-    expect(wrong(results)).toEqual([]);
-    expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(byCodeUnits)).toEqual([
-      "cut-frame",
-      "isolation",
-    ]);
-  });
+  it(
+    "isolates a node for longer than the fault phase, leaving a value that only a minority accepted",
+    long,
+    async () => {
+      const results: SeedResult[] = [];
+      const isStranded = ({ situations }: SeedResult) => situations.some((each) => each.includes("long isolation"));
+      for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(isStranded); seed++) {
+        results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
+      }
+      expect(wrong(results)).toEqual([]);
+      expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(byCodeUnits)).toEqual([
+        "cut-frame",
+        "isolation",
+      ]);
+    },
+  );
 
-  it("does not happen where the plan has none", async () => {
+  it("injects no faults if the plan has none", async () => {
     const result = await runSeed(firstSeed, { plan: planWith(planOfSeed(firstSeed), calm) });
     expect(wrong([result])).toEqual([]);
     expect(result.faults).toEqual({});

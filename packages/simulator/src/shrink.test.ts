@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Plan, type SeedResult, differenceOf, planOfSeed, planWith, runSeed, shrink } from "./index.ts";
 
-/** A failure that needs losses and two operations, and nothing else. */
+/** A fake run that fails exactly if the plan has message loss and at least two operations. */
 async function broken(plan: Plan): Promise<SeedResult> {
   const isBroken = plan.faults.loss > 0 && plan.operations >= 2;
   const violation = isBroken ? { invariant: "it holds", rule: "R0", detail: "it does not", atMs: 700 } : undefined;
@@ -9,8 +9,8 @@ async function broken(plan: Plan): Promise<SeedResult> {
 }
 const base = runSeed(1, { plan: planWith(planOfSeed(1), { operations: 0, changes: 0 }) });
 
-describe("shrinking", () => {
-  it("takes away everything that the violation does not need", async () => {
+describe("shrink", () => {
+  it("removes all faults and load that the violation does not depend on", async () => {
     const full = planWith(planOfSeed(1), { faults: { loss: 0.1, duplicate: 0.2 }, storm: { crash: 3 }, clients: 5 });
     const { plan, result } = await shrink(await broken(full), 1_000, broken);
     expect(plan.faults).toMatchObject({ loss: 0.1, duplicate: 0 });
@@ -21,7 +21,7 @@ describe("shrinking", () => {
     expect(result.violation?.invariant).toBe("it holds");
   });
 
-  it("stops after its runs, and keeps what still fails", async () => {
+  it("stops after runsMax runs and returns a plan that still fails", async () => {
     let runs = 0;
     const { result } = await shrink(await broken(planWith(planOfSeed(1), { faults: { loss: 0.1 } })), 3, (plan) => {
       runs++;
@@ -31,13 +31,13 @@ describe("shrinking", () => {
     expect(result.violation).toBeDefined();
   });
 
-  it("refuses a run in which nothing broke", async () => {
+  it("rejects a run that has no violation", async () => {
     await expect(shrink(await base, 10)).rejects.toThrow("has no violation");
   });
 });
 
-describe("the difference of two plans", () => {
-  it("makes the one of the other", () => {
+describe("differenceOf", () => {
+  it("returns the overrides with which planWith turns the first plan into the second", () => {
     const drawn = planOfSeed(3);
     const plan = planWith(drawn, { clients: 1, faults: { loss: 0.123 } });
     expect(differenceOf(drawn, plan)).toEqual({ clients: 1, faults: { loss: 0.123 } });

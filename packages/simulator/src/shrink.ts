@@ -10,7 +10,8 @@ export interface Shrunken {
 
 /**
  * Reduces the plan of a failing run while it still violates the same invariant: fewer faults, membership changes,
- * clients, keys and operations, and a shorter fault period. Stops after `runsMax` runs, or when no reduction fails.
+ * clients, keys and operations, and a shorter fault phase. Stops after `runsMax` runs, or when no reduction reproduces
+ * the violation.
  */
 export async function shrink(
   failed: SeedResult,

@@ -9,7 +9,7 @@ export interface Finding {
   readonly detail: string;
 }
 
-/** Aggregated results of many seeds. Plain data; combine summaries with {@link merged}. */
+/** Aggregated results of many seeds. Plain data; combine summaries with {@link mergeSummaries}. */
 export interface Summary {
   readonly seeds: number;
   readonly events: number;
@@ -26,7 +26,7 @@ export interface Summary {
   readonly findings: readonly Finding[];
 }
 
-/** The summary of zero seeds: the initial value for {@link merged}. */
+/** The summary of zero seeds: the initial value for {@link mergeSummaries}. */
 export const emptySummary: Summary = {
   seeds: 0,
   events: 0,

@@ -56,7 +56,7 @@ it.each([250, 1_001, 2_050, 9_001])(
   },
 );
 
-describe("the failure of an alarm", () => {
+describe("failure record of an alarm", () => {
   it("expires after a day if its transition called reject, also across restarts", async () => {
     const { cluster, fail, failed } = await start();
     await fail("rejected", "refuse");
@@ -68,7 +68,7 @@ describe("the failure of an alarm", () => {
     expect(await failed()).toEqual(["thrown"]);
   });
 
-  it("counts the day from its last occurrence, and stays if any occurrence was an error", async () => {
+  it("expires a day after its last occurrence, and never if any occurrence was an unexpected error", async () => {
     const { cluster, fail, failed } = await start();
     await fail("rejected", "refuse");
     await fail("mixed", "crash");

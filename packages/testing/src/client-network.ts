@@ -51,17 +51,17 @@ export class ClientNetwork {
     this.#serverAt = serverAt;
   }
 
-  /** Draws the one-way latency of a message. */
+  /** Returns a random one-way latency for a message. */
   latencyMs(): number {
     return this.#stream.between(0, this.#latency.delayMs);
   }
 
-  /** Draws the additional delay of a response, which is usually 0. */
+  /** Returns a random additional delay for a response, which is usually 0. */
   spikeMs(): number {
     return this.#stream.chance(this.#latency.lateResponses) ? this.#stream.between(1, 400) : 0;
   }
 
-  /** Creates the transport of a client process. `onCall` is told the path of every call. */
+  /** Creates the transport of a client process. `onCall` receives the path of every call. */
   transportOf(client: Owner, onCall: (path: string) => void = () => {}): Transport {
     const { time } = this.simulation;
     return {
@@ -219,7 +219,7 @@ export class SimulatedConnection implements Connection {
     this.#send(() => this.responses.send(onAlive));
   }
 
-  /** The requests in flight still arrive, as they do after a socket is closed. */
+  /** Closes the connection. Requests in flight still arrive, as they do after a socket is closed. */
   destroy(): void {
     this.requests.close(() => this.#closeServerSide());
     this.responses.cut();
@@ -249,7 +249,7 @@ export class SimulatedConnection implements Connection {
     this.#closeClientSide();
   }
 
-  /** Nothing leaves the client once it has noticed that the connection is closed. */
+  /** Sends data to the server, unless the client has noticed that the connection is closed. */
   #send(deliver: () => void): void {
     if (this.isOpen) this.requests.send(deliver);
   }

@@ -42,7 +42,7 @@ const firedAt = async ({ client }: TestCluster, id = "a") => (await client.machi
 
 afterEach(() => void vi.useRealTimers());
 
-describe("virtual time", () => {
+describe("testCluster: virtual time", () => {
   it.each([1, 3, 5])("fires an alarm when it is due and not before, on %i nodes", async (nodes) => {
     const cluster = await start({ nodes, now: new Date("2031-05-05") });
     expect(cluster.now).toBe(Date.parse("2031-05-05"));
@@ -53,7 +53,7 @@ describe("virtual time", () => {
     expect(await firedAt(cluster)).toHaveLength(1);
   });
 
-  it("skips 30 days, and stops for each alarm on time", async () => {
+  it("skips 30 days and fires each daily alarm on time", async () => {
     const cluster = await start();
     const began = cluster.now;
     await startTimer(cluster, day, 29);
@@ -109,7 +109,7 @@ describe("virtual time", () => {
     expect(cluster.now - Date.UTC(2030, 0)).toBeLessThan(2_000);
   });
 
-  it("is separate for each cluster, and leaves the globals alone", async () => {
+  it("is separate for each cluster, and does not replace any global", async () => {
     const globals = () => [setTimeout, setImmediate, Date.now, Math.random, Object.getOwnPropertyNames(performance)];
     const before = globals();
     const [a, b] = await Promise.all([start(), start()]);
@@ -129,7 +129,7 @@ describe("virtual time", () => {
   });
 });
 
-describe("faults", () => {
+describe("testCluster: faults", () => {
   it("keeps data and alarms when every node restarts", async () => {
     const cluster = await start();
     await startTimer(cluster, minute);
@@ -152,7 +152,7 @@ describe("faults", () => {
     }
   });
 
-  it("refuses a connection that was being established when its node was cut off", async () => {
+  it("fails a call as not applied if its node is partitioned while the connection is being established", async () => {
     const { client, partition } = await start({ nodes: 1 });
     const reading = client.get("key");
     partition("n1");
@@ -190,13 +190,13 @@ it("waits for real I/O in the function of a transaction or an update", async () 
   expect((await client.update<number>("key", (old = 0) => realSleep(100, old + 1))).value).toBe(2);
 });
 
-it("draws the random numbers of transitions from the seed", async () => {
+it("derives the random numbers of transitions from the seed", async () => {
   const draw = async (seed: number) => (await startTimer(await start({ seed }), 1)).output;
   expect(await draw(7)).toBe(await draw(7));
   expect(await draw(7)).not.toBe(await draw(8));
 });
 
-it("rejects pending and later waits when it is closed", async () => {
+it("rejects pending and later calls after the cluster is closed", async () => {
   const cluster = await start();
   const waits = Promise.allSettled([cluster.advance("1h"), cluster.client.get("key")]);
   await cluster.close();
@@ -207,7 +207,7 @@ it("rejects pending and later waits when it is closed", async () => {
   await expect(cluster.settle()).rejects.toThrow("closed");
 });
 
-it("rejects invalid arguments with their cause", async () => {
+it("rejects invalid arguments with a message that explains the problem", async () => {
   const invalid = (options: object, message: string) =>
     expect(testCluster({ machines: [], ...options })).rejects.toThrow(message);
   await invalid({ node: 3 }, 'unknown option "node"');

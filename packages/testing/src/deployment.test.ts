@@ -20,7 +20,10 @@ const addCurrency = (input: object, version: number): object => ({ ...input, cur
 const [usd, eur] = [{ cents: 5 }, { cents: 5, currency: "EUR" }];
 const migrated = { cents: 5, currency: "USD from 1" };
 
-/** Appends what it is given to its state. `do` returns its input as the result. */
+/**
+ * Returns a machine whose `book` transition appends its input to the state. `do` returns its input as the transition's
+ * result.
+ */
 function ledgerOf(version: number, inputVersion = version): AnyMachine {
   const migrateInput = inputVersion > 1 ? addCurrency : undefined;
   return defineMachine({
@@ -87,7 +90,10 @@ const charge = (input: object) => ({
   retry: { attempts: 1 },
 });
 
-/** Has no transition `book`, so that a message to it becomes a failure, which a test can make pending at any time. */
+/**
+ * Returns a ledger without the transition `book`. A message to it becomes a failure, which a test can retry at any
+ * time.
+ */
 const closedLedger = (version: number): AnyMachine =>
   defineMachine({
     name: "ledger",
@@ -97,13 +103,13 @@ const closedLedger = (version: number): AnyMachine =>
     transitions: { other: { apply: (state) => ({ state }) } },
   });
 
-describe("a message", () => {
+describe("messages across a deployment", () => {
   it.each([
     ["both machines", [closedLedger(2), orderOf(2, ledger2)], v2],
     ["the receiver, given by definition", [closedLedger(2), orderOf(1, ledger2)], [ledger2]],
     ["the receiver, given by name", [closedLedger(2), orderOf(1, "ledger")], [ledger2]],
     ["the sender", [closedLedger(1), orderOf(2, ledger1)], [ledgerOf(1, 2), orderOf(2, ledger1)]],
-  ])("of newer code waits for the one node that has the new version of %s", async (_, sending, upgraded) => {
+  ])("holds a message from newer code until a node has the new version of %s", async (_, sending, upgraded) => {
     const { cluster, run, booked, reasons, retryAll } = await start(sending, 3);
     await run("order", "pay", eur);
     await cluster.settle();
@@ -116,7 +122,7 @@ describe("a message", () => {
     expect([await booked(), await reasons()]).toEqual([[eur], []]);
   });
 
-  it("is migrated from the version that its sender knew, whatever the node has loaded", async () => {
+  it("migrates the input from the version that the sender knew, regardless of the version that the node has loaded", async () => {
     const { cluster, run, booked } = await start([ledger2, orderOf(3, ledger1)]);
     await run("order", "pay", usd);
     await run("ledger", "do", { send: [{ machine: "ledger", id: "a", transition: "book", input: eur }] });
@@ -124,7 +130,7 @@ describe("a message", () => {
     expect(await booked()).toEqual([migrated, eur]);
   });
 
-  it("keeps its version when newer code retries it", async () => {
+  it("keeps a message's original version when newer code retries it", async () => {
     const { cluster, run, booked, retryAll } = await start([closedLedger(1), orderOf(1, ledger1)]);
     await run("order", "pay", usd);
     await cluster.settle();
@@ -134,14 +140,14 @@ describe("a message", () => {
     expect(await booked()).toEqual([migrated]);
   });
 
-  it("records the versions when a transaction sends it", async () => {
+  it("records the versions of a message that a transaction sends", async () => {
     const { cluster, client, booked } = await start([ledger2, orderOf(1, ledger1)]);
     await client.transaction(async (tx) => void (await tx.machine("order", "a").execute("pay", usd)));
     await cluster.settle();
     expect(await booked()).toEqual([migrated]);
   });
 
-  it("that release 0.3.0 stored without a version is migrated from version 1", async () => {
+  it("migrates a message that release 0.3.0 stored without a version from version 1", async () => {
     const { cluster, client, booked } = await start(v2);
     const stored = { machine: "ledger", id: "a", transition: "book", key: "k", at: cluster.now, code: "fingerprint" };
     const tag = JSON.stringify({ outbox: [{ ...stored, input: JSON.stringify(usd) }] });
@@ -151,8 +157,8 @@ describe("a message", () => {
   });
 });
 
-describe("an alarm", () => {
-  it("of an earlier version has its input migrated, unlike the input of a client", async () => {
+describe("alarms across a deployment", () => {
+  it("migrates the input of an alarm from an earlier version, but not the input of a client call", async () => {
     const { cluster, run, booked } = await start(v1);
     await run("ledger", "do", alarm(usd));
     cluster.deploy(v2);
@@ -162,8 +168,8 @@ describe("an alarm", () => {
   });
 });
 
-describe("an effect", () => {
-  it("of an earlier version has its input migrated, and the result of the newer worker is not", async () => {
+describe("effects across a deployment", () => {
+  it("migrates the input of an effect from an earlier version, but not the result of a newer worker", async () => {
     const { cluster, client, run, booked } = await start(v1);
     await run("ledger", "do", { effects: { one: charge(usd) } });
     cluster.deploy(v2);
@@ -177,20 +183,23 @@ describe("an effect", () => {
   it.each([
     ["definition", ledger1, {}],
     ["version", "ledger", { version: 1 }],
-  ])("is not given to a worker with an older %s, whose own results are migrated", async (_, machine, options) => {
-    const { cluster, client, run, booked } = await start(v1);
-    await run("ledger", "do", { effects: { old: { ...charge(usd), queue: "q" } } });
-    cluster.deploy(v2);
-    await run("ledger", "do", { effects: { new: charge(eur) } });
-    client.work(machine, { charge: () => usd }, options);
-    await cluster.advance("1m");
-    expect(await booked()).toEqual([migrated]);
-    client.work(ledger2, { charge: (input: object) => input });
-    await cluster.settle();
-    expect(await booked()).toEqual([migrated, eur]);
-  });
+  ])(
+    "does not give a newer effect to a worker with an older %s, and migrates that worker's results",
+    async (_, machine, options) => {
+      const { cluster, client, run, booked } = await start(v1);
+      await run("ledger", "do", { effects: { old: { ...charge(usd), queue: "q" } } });
+      cluster.deploy(v2);
+      await run("ledger", "do", { effects: { new: charge(eur) } });
+      client.work(machine, { charge: () => usd }, options);
+      await cluster.advance("1m");
+      expect(await booked()).toEqual([migrated]);
+      client.work(ledger2, { charge: (input: object) => input });
+      await cluster.settle();
+      expect(await booked()).toEqual([migrated, eur]);
+    },
+  );
 
-  it("keeps the result of a newer worker until a node has that version, and does not run again", async () => {
+  it("holds the result of a newer worker until a node has that version, without running the effect again", async () => {
     const { cluster, client, run, booked } = await start(v1);
     let runs = 0;
     client.work(ledger2, { charge: () => ({ ...eur, runs: ++runs }) });
@@ -202,7 +211,7 @@ describe("an effect", () => {
     expect([await booked(), runs]).toEqual([[eur], 1]);
   });
 
-  it("tells its result transition which earlier version started it", async () => {
+  it("passes the version that started the effect to its result transition", async () => {
     const { cluster, client, run, booked } = await start(v1);
     await run("ledger", "do", { effects: { one: charge(usd) } });
     cluster.deploy(v2);
@@ -212,7 +221,7 @@ describe("an effect", () => {
   });
 });
 
-it("lists the work of newer code an hour after a rollback, and runs it unchanged after the next deployment", async () => {
+it("lists work from newer code as failed an hour after a rollback, and runs it unchanged after the next deployment", async () => {
   const { cluster, client, run, booked, reasons, retryAll } = await start([closedLedger(2), orderOf(2, ledger2)]);
   await run("order", "pay", eur);
   await cluster.settle();

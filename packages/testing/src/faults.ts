@@ -25,7 +25,7 @@ export interface InjectedFault {
   readonly description: string;
 }
 
-/** Each costs an effect at most one attempt, so they cannot exhaust the default of five. */
+/** Each worker fault costs an effect at most one attempt, so this many cannot exhaust the default of five. */
 const workerFaultsMax = 3;
 /** After a fault of a node or the network, the cluster has this long to recover before the next. */
 const calmMs = 1_500;
@@ -44,7 +44,10 @@ export class FaultInjector {
   readonly #beganAtMs: number;
   /** The probability that a write or call triggers a fault. */
   readonly #rate: number;
-  /** The same for a handler. A high rate reaches the only effect of a short scenario, a low one the last of a long one. */
+  /**
+   * The probability that a handler triggers a fault. A high rate reaches the only effect of a short scenario, and a low
+   * rate the last effect of a long one.
+   */
   readonly #workerRate: number;
   #workerFaults = 0;
   #isDisturbed = false;
@@ -110,7 +113,10 @@ export class FaultInjector {
     return world.crash(node);
   }
 
-  /** Spares the node that serves a call of the scenario, unless the scenario expects unknown outcomes. */
+  /**
+   * Picks a node for a fault. Avoids a node that is serving a call of the scenario, unless the scenario expects unknown
+   * outcomes.
+   */
   #pickNode(): TestNode | undefined {
     const world = this.#world;
     const expectsUnknown = this.#kinds.includes("lost-response");

@@ -7,7 +7,10 @@ import type { Timeline } from "./timeline.ts";
 const checkMs = 1_000;
 /** The cluster is idle after this long without activity. */
 const quietMs = 2_000;
-/** Overdue work may be waiting for a takeover or a reconnect, so it gets longer. */
+/**
+ * The idle threshold while work is overdue. It is longer, because such work may be waiting for a takeover or a
+ * reconnect.
+ */
 const overdueQuietMs = 10_000;
 
 export interface IdleHost {

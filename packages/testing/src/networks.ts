@@ -5,14 +5,14 @@ import type { TestNode } from "./node.ts";
 import type { Timeline } from "./timeline.ts";
 import type { WorkerProcess } from "./worker.ts";
 
-/** What can crash or be cut off. */
+/** A process that can crash or be partitioned. */
 export type Target = TestNode | WorkerProcess;
 
 /** The networks between the nodes and between clients and nodes, and their partitions. A partition outlasts a restart. */
 export class Networks {
-  /** Loses frames only in a partition. */
+  /** The network between nodes, which loses frames only in a partition. */
   readonly peers: Network;
-  /** A fault may change it. */
+  /** The current latency, which an injected fault may change. */
   readonly latency: { delayMs: number; lateResponses: number };
   readonly #clients: ClientNetwork;
   readonly #nodes: () => readonly TestNode[];

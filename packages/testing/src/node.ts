@@ -112,7 +112,7 @@ function assign<Value>(map: Map<string, Value>, key: string, value: Value | unde
   else map.set(key, value);
 }
 
-/** The payload may be a view of a buffer that is reused. */
+/** Copies a value, because its payload may be a view of a buffer that is reused. */
 function copyOf({ payload, revision, version }: Current): Current {
   return { payload: Uint8Array.from(payload), revision, version };
 }

@@ -22,7 +22,7 @@ export function observedClient(client: Client, observe: Observe, realIo: RealIo)
     operation.then(endWait, endWait);
     return operation;
   };
-  /** Anything but a function is left for the client to reject. */
+  /** Wraps a callback to track its real I/O. A non-function is passed through, so that the client rejects it. */
   const tracked = <Given, Result>(act: (given: Given) => Result, wrap: (given: Given) => unknown = (given) => given) =>
     typeof act === "function" ? (given: Given) => realIo.track(() => act(wrap(given) as Given)) : act;
   const tracking: Pick<Client, "transaction" | "update"> = {
@@ -35,7 +35,9 @@ export function observedClient(client: Client, observe: Observe, realIo: RealIo)
   return observed(Object.setPrototypeOf(tracking, client), "client", observe) as Client;
 }
 
-/** `name` is the property or method that produced the value. */
+/**
+ * Wraps a value so that its promises pass through `observe`. `name` is the property or method that produced the value.
+ */
 function observed(value: unknown, name: string, observe: Observe): unknown {
   if (subscriptions.has(name) || typeof value !== "object" || value === null || Array.isArray(value)) return value;
   if (value instanceof Promise) return observe(value, !unbounded.has(name));

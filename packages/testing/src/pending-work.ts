@@ -42,7 +42,10 @@ export function isCommitting({ running }: TestNode): boolean {
   return held > 0 && pendingOperations > 0;
 }
 
-/** Resolves with undefined if the read fails. It needs its own timer, because the node may crash meanwhile. */
+/**
+ * Reads an instance's tag from a quorum. Resolves with undefined if the read fails. It needs its own timer, because the
+ * node may crash meanwhile.
+ */
 function readTag(time: Timeline, { replica, clock }: Services, register: string): Promise<Tag | undefined> {
   return new Promise((resolve) => {
     const cancel = time.afterElapsed(readMs, () => resolve(undefined));

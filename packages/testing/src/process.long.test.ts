@@ -14,7 +14,7 @@ function run(program: string): string {
   return stdout;
 }
 
-it("works in node:test within a second of CPU time, and leaves no handle behind", () => {
+it("runs under node:test within a second of CPU time, and leaves no open handles", () => {
   const output = run(`
     test("a job", async () => {
       const began = process.cpuUsage();

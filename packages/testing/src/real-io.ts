@@ -3,7 +3,10 @@ import { performance } from "node:perf_hooks";
 
 /** How long virtual time waits after user code has started a real timer or I/O request. */
 const ioMsMax = 10_000;
-/** The same after only a deferred callback, which is the only trace of a write to a socket that is already open. */
+/**
+ * How long virtual time waits after user code has only scheduled a deferred callback, which is the only sign of a write
+ * to an open socket.
+ */
 const callbackMsMax = 1_000;
 
 /** One run of a handler, scenario, invariant or transaction function. */

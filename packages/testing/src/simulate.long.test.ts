@@ -18,17 +18,20 @@ async function invariant({ client }: SimulatedCluster): Promise<void> {
   for (const id of ids) expect((await client.machine(job, id).get()).state).toMatch(/^done/);
 }
 
-it.each([1, 2, 3, 5])("the default faults fail no call and exhaust no effect, on %i nodes", async (nodes) => {
-  const { seeds, faults } = await simulate({
-    machines: [job],
-    nodes,
-    seeds: 60,
-    scenario: scenarioWith(false),
-    invariant,
-  });
-  expect(seeds).toBe(60);
-  expect(Object.keys(faults)).toHaveLength(nodes === 2 ? 3 : 5);
-});
+it.each([1, 2, 3, 5])(
+  "with the default faults, no call fails and no effect runs out of attempts, on %i nodes",
+  async (nodes) => {
+    const { seeds, faults } = await simulate({
+      machines: [job],
+      nodes,
+      seeds: 60,
+      scenario: scenarioWith(false),
+      invariant,
+    });
+    expect(seeds).toBe(60);
+    expect(Object.keys(faults)).toHaveLength(nodes === 2 ? 3 : 5);
+  },
+);
 
 it("lost responses fail a scenario unless its calls have idempotency keys", async () => {
   const options = {
@@ -43,7 +46,7 @@ it("lost responses fail a scenario unless its calls have idempotency keys", asyn
 });
 
 it.each(["crash", "partition"] as const)(
-  "the end of an injected fault does not undo the scenario's %s",
+  "recovery from an injected fault does not undo a %s that the scenario caused",
   async (fault) => {
     await simulate({
       machines: [job],

@@ -28,7 +28,7 @@ function failureOf<Result>(options: Omit<SimulateOptions<Result>, "machines">): 
 }
 
 it.each(["worker-crash", "lost-completion"] as const)(
-  "repeats a handler through a %s, and replays the seed",
+  "reruns a handler after an injected %s, and reproduces the failing seed with QUORATE_SEED",
   async (fault) => {
     const options = {
       nodes: 1,
@@ -46,7 +46,7 @@ it.each(["worker-crash", "lost-completion"] as const)(
   },
 );
 
-it("repeats a seed exactly, however long its real I/O takes", async () => {
+it("produces the same run for the same seed, regardless of how long real I/O takes", async () => {
   const logs: string[] = [];
   await simulate({
     machines: [job],

@@ -99,7 +99,7 @@ async function runSeed<Result>(
   try {
     const result = await runPhase(world, () => scenario(cluster));
     phase = "after the scenario";
-    // The effects that the scenario started last must meet faults too.
+    // The effects that the scenario started last must also be exposed to faults.
     await cluster.settle();
     await injector.stop();
     await cluster.settle();

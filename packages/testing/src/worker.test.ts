@@ -46,7 +46,7 @@ it("a handler that hangs times out in virtual time", async () => {
   expect(await state()).toBe("done in attempt 3");
 });
 
-it("a handler's sleep ends only when the test lets the time pass", async () => {
+it("a handler's sleep ends only when the test advances virtual time", async () => {
   const { cluster, state } = await start(({ sleep }) => ({
     run: (_, { attempt }) => sleep("20s").then(() => attempt),
   }));
@@ -56,7 +56,7 @@ it("a handler's sleep ends only when the test lets the time pass", async () => {
   expect(await state()).toBe("done in attempt 1");
 });
 
-it("advance leaves later retries pending, and settle uses them up", async () => {
+it("advance leaves later retries pending, and settle runs them until the attempts are exhausted", async () => {
   let attempts = 0;
   const { cluster, state } = await start(() => ({ run: () => Promise.reject(new Error(`error ${++attempts}`)) }));
   await cluster.advance(0);
@@ -90,7 +90,7 @@ it("a crash aborts the running handler and loses its result, and a restart repea
   expect(calls[1]?.effectId).toBe(calls[0]?.effectId);
 });
 
-it("a worker takes no effects while it is cut off, or after it is closed", async () => {
+it("a worker runs no effects while it is partitioned, or after it is closed", async () => {
   const { cluster, worker } = await start(() => ({ run: (_, { attempt }) => attempt }));
   const run = async (id: string) => {
     const instance = cluster.client.machine(job, id);
@@ -111,7 +111,7 @@ it("a worker takes no effects while it is cut off, or after it is closed", async
   expect(await (await run("closed"))()).toBe("running");
 });
 
-it("settle does not overlook the work of nodes that are down or starting", async () => {
+it("settle waits for the pending work of nodes that are down or starting", async () => {
   const { cluster, state } = await start(({ sleep }) => ({ run: () => sleep("1s").then(() => 0) }));
   for (const node of cluster.nodes) cluster.crash(node);
   await expect(cluster.settle({ timeout: "1s" })).rejects.toThrow("the cluster has no quorum");
@@ -129,7 +129,7 @@ it("runs a machine's default handlers", async () => {
   expect((await cluster.client.machine(job, "a").get()).state).toBe("done in attempt 0");
 });
 
-it("a message loop does not stop the clock", async () => {
+it("virtual time advances during an endless message loop", async () => {
   await using cluster = await testCluster({ machines: [job], nodes: 1 });
   await cluster.client.machine(job, "a").execute("loop");
   await expect(cluster.settle({ timeout: "50ms" })).rejects.toThrow(
@@ -142,7 +142,7 @@ it.each([
   ["before a restart", ({ partition, restart }, worker) => [partition(worker), restart(worker)]],
   ["while it is down", ({ crash, partition, restart }, worker) => [crash(worker), partition(worker), restart(worker)]],
 ] satisfies [string, (cluster: TestCluster, worker: Worker) => unknown][])(
-  "a worker that is cut off %s takes no effects until the partition heals",
+  "a worker that is partitioned %s runs no effects until the partition heals",
   async (_, cutOff) => {
     await using cluster = await testCluster({ machines: [job], nodes: 1 });
     const instance = cluster.client.machine(job, "a");

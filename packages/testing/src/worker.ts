@@ -103,7 +103,10 @@ export class WorkerProcess {
     return this.#isClosed || this.#work.options?.signal?.aborted === true;
   }
 
-  /** A test expects outages, timeouts and calls of `reject`. Any other error may be a bug in a handler. */
+  /**
+   * Logs expected errors (outages, timeouts and calls of `reject`) as warnings. Any other error may be a bug in a
+   * handler.
+   */
   readonly #logError: NonNullable<WorkOptions["onError"]> = (err, attempt) => {
     const isExpected =
       (err instanceof QuorateError && err.reason !== "UNKNOWN_MACHINE") ||

@@ -52,7 +52,7 @@ export class World {
   readonly #main: ClientProcess;
   /** How often each target has crashed. */
   readonly #crashes = new Map<Target, number>();
-  /** Rejects the pending sleeps. */
+  /** The reject functions of the pending sleeps. */
   readonly #sleepers = new Set<(error: Error) => void>();
   #calls = 0;
   #ended: Error | undefined;
@@ -117,7 +117,7 @@ export class World {
     return await this.driver.drive(this.#finishWork(limitMs, includesRetries)).finally(endWait);
   }
 
-  /** The returned function starts the target again, unless it has been crashed again since. */
+  /** Crashes a node or worker. The returned function restarts it, unless it has been crashed again since. */
   crash(target: Target): () => void {
     this.#idle.touch();
     const count = (this.#crashes.get(target) ?? 0) + 1;

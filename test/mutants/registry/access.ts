@@ -2,7 +2,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const accessTest = "apps/node/src/integration/access.test.ts";
 
-/** Who may do what. */
+/** Mutants of authentication and authorization. */
 export const access: readonly Mutant[] = [
   {
     name: "caller-known-for-ever",
@@ -20,7 +20,7 @@ export const access: readonly Mutant[] = [
   {
     name: "users-never-asked-for-again",
     rule: "R27",
-    breaks: "a node that was cut off goes by the users that it knew, however long ago",
+    breaks: "a partitioned node keeps using its cached users, however stale they are",
     rewrites: [
       {
         file: "packages/services/src/auth/access.ts",
@@ -33,7 +33,7 @@ export const access: readonly Mutant[] = [
   {
     name: "comparisons-need-no-right",
     rule: "R27",
-    breaks: "a transaction compares what its caller may not read, and so finds it out",
+    breaks: "a transaction may compare keys that its caller cannot read, which leaks their values",
     rewrites: [
       {
         file: "packages/services/src/api/operations/kv.ts",
@@ -46,7 +46,7 @@ export const access: readonly Mutant[] = [
   {
     name: "list-tells-where-it-ends",
     rule: "R27",
-    breaks: "a list looks through all keys, those too that its caller may not read",
+    breaks: "a list scans all keys, including those that its caller may not read",
     rewrites: [
       {
         file: "packages/services/src/auth/readable-ranges.ts",

@@ -2,7 +2,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const room = "packages/replica/src/archive/";
 
-/** What outlives a cluster. */
+/** Mutants of restore and disaster recovery. */
 export const archive: readonly Mutant[] = [
   {
     name: "half-restored-store",

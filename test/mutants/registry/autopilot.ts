@@ -9,7 +9,7 @@ const [decide, observations, placement] = [
 const decisions = `${folder}/decide.test.ts`;
 const onReplicas = "packages/services/src/autopilot/autopilot.long.test.ts";
 
-/** Automatic membership changes. */
+/** Mutants of automatic membership changes. */
 export const autopilot: readonly Mutant[] = [
   {
     name: "autopilot-ignores-the-epoch",
@@ -41,7 +41,7 @@ export const autopilot: readonly Mutant[] = [
   {
     name: "autopilot-trusts-one-observer",
     rule: "G6",
-    breaks: "a voter is replaced when one member misses it",
+    breaks: "a voter is replaced although only one member cannot reach it",
     rewrites: [
       { file: observations, from: "majority(contacts.length)", to: "1" },
       {
@@ -55,14 +55,14 @@ export const autopilot: readonly Mutant[] = [
   {
     name: "autopilot-replaces-during-reboot",
     rule: "G6",
-    breaks: "a voter is replaced as soon as a majority misses it",
+    breaks: "a voter is replaced as soon as a majority cannot reach it",
     rewrites: [{ file: decide, from: "settings.replaceAfterMs - health.forMs", to: "0" }],
     killer: scripted(decisions, "removes no voter that may be rebooting"),
   },
   {
     name: "autopilot-credits-across-restart",
     rule: "G6",
-    breaks: "silence is counted across the observer's restart",
+    breaks: "the time that a voter has been unreachable is counted across the observer's restart",
     rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
     killer: scripted(`${folder}/observations.test.ts`, "after the observer's restart"),
   },

@@ -126,7 +126,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "repetition-lowers-the-promise",
     rule: "Acceptor",
-    breaks: "a repeated accept sets the promise back to its own `next`",
+    breaks: "a duplicate accept lowers the promise to its own `next` ballot",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",

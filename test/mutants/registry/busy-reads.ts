@@ -3,7 +3,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 const transactions = "packages/client/src/transactions";
 const test = "apps/node/src/grpc/busy-reads.test.ts";
 
-/** Transaction functions that finish without validation, because their reads form a snapshot. */
+/** Mutants of transaction functions that skip validation because their reads form a snapshot. */
 export const busyReads: readonly Mutant[] = [
   {
     name: "partial-snapshot-trusted",

@@ -1,6 +1,6 @@
 import { type Mutant, scripted, simulated } from "../mutant.ts";
 
-/** Decisions that are taken from a value that may never be chosen. */
+/** Mutants that act on a value that may never be chosen. */
 export const chosenValues: readonly Mutant[] = [
   {
     name: "unchosen-commit-record-applied",

@@ -48,7 +48,7 @@ export const clients: readonly Mutant[] = [
   {
     name: "sent-write-called-unreachable",
     rule: "R16",
-    breaks: "an idempotent write that one node refused and another did not answer is reported as not applied",
+    breaks: "an idempotent write that one node rejected and another did not respond to is reported as not applied",
     rewrites: [
       {
         file: "packages/client/src/operations/operation.ts",

@@ -1,6 +1,6 @@
 import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
 
-/** Mutants of the collection of deleted keys. */
+/** Mutants of the garbage collection of deleted keys. */
 export const collection: readonly Mutant[] = [
   {
     name: "collection-of-a-majority",
@@ -189,7 +189,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "tombstone-not-copied",
     rule: "R6",
-    breaks: "the listing of a catch-up leaves deleted keys out",
+    breaks: "the listing of a catch-up omits deleted keys",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/store-requests.ts",

@@ -38,7 +38,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "reads-not-fenced",
     rule: "R2",
-    breaks: "a store answers reads of older epochs",
+    breaks: "a store serves reads of older epochs",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -51,7 +51,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "listing-not-fenced",
     rule: "R5",
-    breaks: "a store that has not adopted the joint configuration answers with a page",
+    breaks: "a store that has not adopted the joint configuration serves a listing page",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -257,7 +257,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "other-stores-answers",
     rule: "R12",
-    breaks: "a store answers requests addressed to another store",
+    breaks: "a store serves requests addressed to another store",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",

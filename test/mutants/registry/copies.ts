@@ -1,6 +1,6 @@
 import { type Mutant, scripted, simulated } from "../mutant.ts";
 
-/** Mutants of a catch-up by copies. */
+/** Mutants of the catch-up that copies pages of keys to new members. */
 export const copies: readonly Mutant[] = [
   {
     name: "copy-past-a-promise",
@@ -31,7 +31,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "refused-copy-counted",
     rule: "R7",
-    breaks: "a key whose copy was refused counts as caught up",
+    breaks: "a key whose copy was rejected counts as caught up",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
@@ -78,7 +78,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "tombstone-not-shown",
     rule: "R6",
-    breaks: "the pages of a scan leave deleted keys out",
+    breaks: "the pages of a scan omit deleted keys",
     rewrites: [
       {
         file: "packages/replica/src/content/pages.ts",
@@ -96,7 +96,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "scan-not-fenced",
     rule: "R5",
-    breaks: "a store that has not adopted the joint configuration answers with a page of a scan",
+    breaks: "a store that has not adopted the joint configuration serves a page of a scan",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",

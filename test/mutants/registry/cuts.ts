@@ -4,12 +4,12 @@ const rules = "packages/membership/src/cut.ts";
 const explored = "packages/simulator/src/explorer/cuts.test.ts";
 const taken = "packages/replica/src/cuts/cuts.test.ts";
 
-/** Mutants of the cut that a backup is read from. */
+/** Mutants of the snapshot that a backup is read from. */
 export const cuts: readonly Mutant[] = [
   {
     name: "rounds-before-all-are-there",
     rule: "R25",
-    breaks: "rounds start in the epoch of a cut before all snapshotting stores have adopted it",
+    breaks: "rounds start in the epoch of a snapshot before all snapshotting stores have adopted it",
     rewrites: [
       { file: rules, from: "return cutOf(configuration).every((store) => adopted.has(store));", to: "return true;" },
     ],
@@ -18,7 +18,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "rounds-begin-by-hearsay",
     rule: "R25",
-    breaks: "a store in a later epoch reports that rounds may start in the epoch of the cut",
+    breaks: "a store in a later epoch reports that rounds may start in the epoch of the snapshot",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/kept-cuts.ts",
@@ -31,7 +31,8 @@ export const cuts: readonly Mutant[] = [
   {
     name: "cut-not-confirmed",
     rule: "R25",
-    breaks: "a cut counts as valid although members may have left its epoch before all snapshots were taken",
+    breaks:
+      "a snapshot counts as valid although members may have left its epoch before all stores had saved their data",
     rewrites: [
       { file: rules, from: 'return configuration.kind === "stable" && isQuorum(', to: "return true || isQuorum(" },
     ],
@@ -40,7 +41,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "snapshot-of-another-moment",
     rule: "R25",
-    breaks: "a store returns its current data instead of its snapshot of the cut",
+    breaks: "a store returns its current data instead of the data that it saved for the snapshot",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/kept-cuts.ts",
@@ -79,7 +80,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "change-lost-to-a-cut",
     rule: "R25",
-    breaks: "a membership change is rejected because a cut was chosen first",
+    breaks: "a membership change is rejected because a backup snapshot was chosen first",
     rewrites: [
       {
         file: "packages/replica/src/membership/reconfigurations.ts",
@@ -92,7 +93,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "cut-shared-with-later-request",
     rule: "R25",
-    breaks: "a backup shares a cut that was proposed before the backup was requested",
+    breaks: "a backup shares a snapshot that was proposed before the backup was requested",
     rewrites: [
       {
         file: "packages/replica/src/cuts/cut-queue.ts",
@@ -108,7 +109,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "cut-confirmed-by-later-cut",
     rule: "R25",
-    breaks: "a cut counts because its members hold snapshots for a later cut",
+    breaks: "a snapshot counts as valid because its members have saved their data for a later snapshot",
     rewrites: [
       {
         file: "packages/replica/src/cuts/cutter.ts",

@@ -12,7 +12,7 @@ const waiting = `${services}/transitions/waiting.test.ts`;
 const alarms = "packages/testing/src/alarms.test.ts";
 const test = "packages/testing/src/deployment.test.ts";
 
-/** Pending work during a deployment of new machine code. */
+/** Mutants of pending work during a deployment of new machine code. */
 export const deployments: readonly Mutant[] = [
   {
     name: "newer-work-run-by-older-code",

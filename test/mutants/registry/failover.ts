@@ -43,7 +43,7 @@ export const failover: readonly Mutant[] = [
   {
     name: "one-of-two-reads-locally",
     rule: "W1",
-    breaks: "one of two voters answers reads from its own store, also after it was deposed",
+    breaks: "one of two voters serves reads from its own store, even after it was deposed",
     rewrites: [
       {
         file: "packages/replica/src/open-replica.ts",

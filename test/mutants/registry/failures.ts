@@ -9,7 +9,7 @@ const [fire, list, resolve, consume] = [
   "transitions/consume-work",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string];
 
-/** Failed alarms, messages and effects. */
+/** Mutants of the handling of failed alarms, messages and effects. */
 export const failures: readonly Mutant[] = [
   {
     name: "failed-alarm-cleared-first",

@@ -47,7 +47,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "owner-ignores-birth",
     rule: "R17, Forwarding",
-    breaks: "forwarded operations are carried by a ballot that is not above their birth",
+    breaks: "forwarded operations are proposed at a ballot that is not above their lower-bound ballot",
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",

@@ -4,7 +4,7 @@ const folder = "packages/replica/src/transactions/";
 const tests = `${folder}group.test.ts`;
 const modelChecked = scripted("packages/simulator/src/explorer/groups.test.ts", "in every state of a small group");
 
-/** Group commit. */
+/** Mutants of group commit. */
 export const groups: readonly Mutant[] = [
   {
     name: "group-revision-reused",
@@ -25,28 +25,28 @@ export const groups: readonly Mutant[] = [
   {
     name: "group-revision-not-stored",
     rule: "R15, R23",
-    breaks: "a commit record loses the revisions and versions that the group's members were told",
+    breaks: "a commit record loses the revisions and versions that were reported for the group's transactions",
     rewrites: [{ file: "packages/replica/src/content/marks.ts", from: "{ ...write, assigned }", to: "write" }],
     killer: simulated(400),
   },
   {
     name: "group-applies-withdrawn-member",
     rule: "R16, R23",
-    breaks: "a group commits the writes of a member that has timed out as not applied",
+    breaks: "a group commits the writes of a transaction that has timed out as not applied",
     rewrites: [{ file: `${folder}group.ts`, from: "isWriting && member.isDone()", to: "isWriting && !member" }],
     killer: scripted(tests, "does not apply a member that timed out"),
   },
   {
     name: "group-withdraws-sent-member",
     rule: "R16, R23",
-    breaks: "a member times out as not applied after its group has sent the commit",
+    breaks: "a transaction times out as not applied after its group has sent the commit",
     rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
     killer: simulated(400),
   },
   {
     name: "group-answers-reader-early",
     rule: "R16, R23",
-    breaks: "a member that writes nothing gets its result before its group commits",
+    breaks: "a read-only transaction gets its result before its group commits",
     rewrites: [
       {
         file: `${folder}group.ts`,
@@ -59,7 +59,7 @@ export const groups: readonly Mutant[] = [
   {
     name: "group-keeps-unlocked-member",
     rule: "R23",
-    breaks: "a group evaluates a member although one of its keys could not be locked",
+    breaks: "a group evaluates a transaction although one of its keys could not be locked",
     rewrites: [{ file: `${folder}group.ts`, from: "    this.#keep(isLocked);\n", to: "" }],
     killer: simulated(400),
   },
@@ -120,7 +120,7 @@ export const groups: readonly Mutant[] = [
   {
     name: "turns-not-taken",
     rule: "R23",
-    breaks: "a node locks a hot key again at once, although other nodes wait for it",
+    breaks: "a node immediately locks a hot key again, although other nodes wait for it",
     rewrites: [{ file: `${folder}turns.ts`, from: "return slots * this.#slotMs();", to: "return 0;" }],
     killer: scripted(`${folder}turns.long.test.ts`, "are shared fairly"),
   },

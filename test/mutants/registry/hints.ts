@@ -3,7 +3,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 const file = "packages/client/src/operations/owner-route.ts";
 const routeTest = "packages/client/src/operations/owner-route.test.ts";
 
-/** How clients follow hints at the owner of their keys. */
+/** Mutants of how clients follow hints about which node owns their keys. */
 export const hints: readonly Mutant[] = [
   {
     name: "hint-followed-unchecked",

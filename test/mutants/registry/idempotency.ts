@@ -4,7 +4,7 @@ const record = "packages/services/src/idempotency/record.ts";
 const recordTest = "apps/node/src/integration/idempotency.test.ts";
 const retentionTest = "packages/services/src/idempotency/retention.long.test.ts";
 
-/** Requests with an idempotency key. */
+/** Mutants of requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [
   {
     name: "rejection-unrecorded",
@@ -108,7 +108,7 @@ export const idempotency: readonly Mutant[] = [
   {
     name: "last-attempt-decides",
     rule: "R16",
-    breaks: "the client reports the outcome of its last attempt, although an earlier one got no answer",
+    breaks: "the client reports the outcome of its last attempt, although an earlier one got no response",
     rewrites: [
       { file: "packages/client/src/operations/sent-attempts.ts", from: "this.isInDoubt ||=", to: "this.isInDoubt =" },
     ],

@@ -92,7 +92,7 @@ export const mutants: readonly Mutant[] = [
   ...clientFaults,
 ];
 
-/** The mutant of that name. Throws on a name that is not in the registry. */
+/** Returns the mutant with this name. Throws if it is not in the registry. */
 export function mutantNamed(name: string): Mutant {
   const mutant = mutants.find((each) => each.name === name);
   if (mutant === undefined) {

@@ -6,7 +6,7 @@ const finder = `${room}/finder.ts`;
 const watcher = `${room}/watcher.ts`;
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 
-/** Watches. */
+/** Mutants of watches and of the learner that serves them. */
 export const learning: readonly Mutant[] = [
   {
     name: "told-by-one-store",

@@ -1,6 +1,6 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-/** Mutants of the level of formats. */
+/** Mutants of format level upgrades. */
 export const levels: readonly Mutant[] = [
   {
     name: "level-before-all-noted",

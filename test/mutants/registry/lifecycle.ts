@@ -10,7 +10,7 @@ export const lifecycle: readonly Mutant[] = [
   {
     name: "work-ids-from-moment",
     rule: "R33",
-    breaks: "a replayed moment produces the same message keys and effect ids",
+    breaks: "a replayed transition context produces the same message keys and effect ids",
     rewrites: [{ file: commit, from: "randomId(hostOf(writer).random, 16)", to: "nameOf(writer.step)" }],
     killer: scripted(commitTest, "when a client replays a moment"),
   },
@@ -72,7 +72,7 @@ export const lifecycle: readonly Mutant[] = [
   {
     name: "repeat-overtaken-by-absence",
     rule: "R22",
-    breaks: "a late answer that a key is absent overrides a later write that caused no event",
+    breaks: "a late response that reports a key as absent overrides a later write that caused no event",
     rewrites: [{ file: "packages/replica/src/learning/view.ts", from: "Math.max(at, repeatedAt)", to: "at" }],
     killer: scripted("packages/replica/src/learning/view.test.ts", "reports no repeated content"),
   },

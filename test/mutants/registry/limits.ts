@@ -4,7 +4,7 @@ const transactions = "packages/replica/src/transactions";
 const leases = "packages/services/src/leases";
 const endingTest = `${leases}/ending.test.ts`;
 
-/** Operations at the stated limits. */
+/** Mutants of operations at the documented size limits. */
 export const limits: readonly Mutant[] = [
   {
     name: "keys-count-as-values",

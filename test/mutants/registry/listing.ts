@@ -3,7 +3,7 @@ import { type Mutant, scripted, simulated } from "../mutant.ts";
 const file = "packages/replica/src/listing/pass.ts";
 const snapshots = "packages/replica/src/listing/snapshots.ts";
 
-/** Lists of keys. */
+/** Mutants of key listings and range snapshots. */
 export const listing: readonly Mutant[] = [
   {
     name: "list-of-one-store",

@@ -6,12 +6,12 @@ const tests = `${folder}lock-free-reader.test.ts`;
 const txn = "packages/services/src/txn/txn.ts";
 const comparisons = "packages/services/src/txn/failed-comparison.test.ts";
 
-/** Reads and failed comparisons that take no locks. */
+/** Mutants of reads and failed comparisons that take no locks. */
 export const lockFreeReads: readonly Mutant[] = [
   {
     name: "group-answers-late-reader",
     rule: "R23",
-    breaks: "a group answers a read that arrived after its commit was sent",
+    breaks: "a group serves a read that arrived after its commit was sent",
     rewrites: [{ file, from: ".filter((group) => !group.isCommitSent)", to: "" }],
     killer: scripted(tests, "sees a write that overtook a group"),
   },
@@ -25,7 +25,7 @@ export const lockFreeReads: readonly Mutant[] = [
   {
     name: "keys-read-once",
     rule: "R23",
-    breaks: "one read of each key is taken for an atomic read of all",
+    breaks: "a single read of each key is treated as an atomic read of all keys",
     rewrites: [{ file, from: "keys.every(isConfirmed)", to: "keys.some(isConfirmed)" }],
     killer: scripted(tests, "reads again if a transaction commits between"),
   },

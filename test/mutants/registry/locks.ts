@@ -18,7 +18,7 @@ function mutant(
   };
 }
 
-/** The deletion of free locks, and the pages of long wait queues. */
+/** Mutants of the deletion of free locks, and of the paging of long wait queues. */
 export const locks: readonly Mutant[] = [
   {
     name: "token-floor-not-raised",

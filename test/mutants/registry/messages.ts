@@ -3,7 +3,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 const file = (name: string): string => `packages/services/src/messages/${name}.ts`;
 const [applyTest, deliveryTest, loadTest] = [file("apply.test"), file("delivery.test"), file("load.long.test")];
 
-/** The delivery of messages between instances. */
+/** Mutants of message delivery between state machine instances. */
 export const messages: readonly Mutant[] = [
   {
     name: "message-stays-in-outbox",

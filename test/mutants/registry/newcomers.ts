@@ -1,6 +1,6 @@
 import { type Mutant, scripted, simulated } from "../mutant.ts";
 
-/** Mutants of what a change of the members waits for beyond a majority. */
+/** Mutants of the conditions, beyond a majority, that a membership change waits for. */
 export const newcomers: readonly Mutant[] = [
   {
     name: "majority-of-newcomers",

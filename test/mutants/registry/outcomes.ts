@@ -1,6 +1,6 @@
 import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
 
-/** Mutants of what operations answer, and of retries. */
+/** Mutants of operation outcomes and retries. */
 export const outcomes: readonly Mutant[] = [
   {
     name: "unknown-called-not-applied",
@@ -99,7 +99,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "birth-not-kept",
     rule: "R17",
-    breaks: "an operation gets a new birth ballot on each attempt",
+    breaks: "an operation gets a new lower-bound ballot on each attempt",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",

@@ -5,19 +5,20 @@ const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
 const fullDisks = "packages/services/src/cluster/full-disks.long.test.ts";
 const expiry = "packages/services/src/directory/expiry.long.test.ts";
 
-/** Recovery from broken cluster states. */
+/** Mutants of recovery from abnormal cluster states. */
 export const recovery: readonly Mutant[] = [
   {
     name: "batch-reported-before-voting",
     rule: "R19",
-    breaks: "a process on an old copy reports its batches before it may vote, so the intact disk is refused",
+    breaks: "a process on an old disk copy reports its batches before it may vote, so the intact disk is rejected",
     rewrites: [{ file: host, from: "return this.#hasVoted && this.#checkedBy", to: "return this.#checkedBy" }],
     killer: scripted(wrongDisk, "could not detect it"),
   },
   {
     name: "batch-reported-before-check",
     rule: "R19",
-    breaks: "a process on an old copy reports its batches to the peer that refuses it, so the intact disk is refused",
+    breaks:
+      "a process on an old disk copy reports its batches to the peer that rejects it, so the intact disk is rejected",
     rewrites: [{ file: host, from: " && this.#checkedBy.has(peer as StoreId)", to: "" }],
     killer: scripted(wrongDisk, "outwaited an unreachable witness"),
   },
@@ -31,7 +32,7 @@ export const recovery: readonly Mutant[] = [
   {
     name: "copy-silence-counts-after-return",
     rule: "W9",
-    breaks: "silence that was tolerated during the copy causes a failover right after the return",
+    breaks: "missed heartbeats that were tolerated during the copy cause a failover right after the voter returns",
     rewrites: [
       { file: "packages/membership/src/failover.ts", from: " || isCaughtUp(store) || isCaughtUp(self)", to: "" },
     ],
@@ -73,7 +74,7 @@ export const recovery: readonly Mutant[] = [
   {
     name: "leaving-mark-outlives-process",
     rule: "G7",
-    breaks: "a running voter is removed on the mark of its previous process",
+    breaks: "a running voter is removed because its previous process was marked as leaving",
     rewrites: [
       {
         file: "packages/services/src/autopilot/content.ts",

@@ -5,7 +5,7 @@ const session = `${services}/txn/relay-session.ts`;
 const routerTest = `${services}/txn/router.long.test.ts`;
 const authTest = `${services}/api/relayed-auth.test.ts`;
 
-/** Transactions that a node sends to the coordinator, and retries that reserve their keys. */
+/** Mutants of transaction forwarding to the coordinator, and of retries that reserve their keys. */
 export const relay: readonly Mutant[] = [
   {
     name: "relayed-result-not-stored",
@@ -74,7 +74,7 @@ export const relay: readonly Mutant[] = [
   {
     name: "relayed-without-user",
     rule: "R27",
-    breaks: "a relayed transition schedules its alarms for no user",
+    breaks: "a forwarded transition schedules its alarms without a user",
     rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor, ", to: "" }],
     killer: scripted(authTest, "records the user in an alarm"),
   },

@@ -2,7 +2,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const roles = "packages/services/src/cluster/roles.test.ts";
 
-/** Bugs in how the services treat witnesses and suspended voters. */
+/** Mutants of how the services treat witnesses and suspended voters. */
 export const roleServices: readonly Mutant[] = [
   {
     name: "witness-ranked-for-expiry",

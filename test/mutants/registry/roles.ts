@@ -12,7 +12,7 @@ export const roles: readonly Mutant[] = [
   {
     name: "roles-not-compared",
     rule: "R12",
-    breaks: "member lists are compared without roles, so the abort of a return passes for its commit",
+    breaks: "member lists are compared without roles, so the abort of a voter's return is mistaken for its commit",
     rewrites: [{ file: configuration, from: " && other.role === role", to: "" }],
     killer: scripted(rolesTest, "tells its abort from its commit"),
   },
@@ -86,7 +86,7 @@ export const roles: readonly Mutant[] = [
   {
     name: "returning-voter-not-a-newcomer",
     rule: "R31",
-    breaks: "a change restores a suspended voter that does not answer",
+    breaks: "a change restores a suspended voter that does not respond",
     rewrites: [
       { file: "packages/membership/src/commit-rule.ts", from: '.filter(({ role }) => role !== "suspended")', to: "" },
     ],
@@ -95,7 +95,7 @@ export const roles: readonly Mutant[] = [
   {
     name: "non-voter-serves-data",
     rule: "W1",
-    breaks: "a witness or suspended voter answers requests for data",
+    breaks: "a witness or suspended voter serves requests for data",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",

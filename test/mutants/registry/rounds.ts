@@ -156,7 +156,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "late-arrivals-answered",
     rule: "R16",
-    breaks: "promises are used to answer operations that arrived after the prepare was sent",
+    breaks: "promises are used to complete operations that arrived after the prepare was sent",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",

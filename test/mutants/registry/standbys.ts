@@ -8,7 +8,7 @@ const registrationTest = `${folder}/relay/registration.test.ts`;
 const relayTest = `${folder}/relay/relay.test.ts`;
 const retirementTest = `${folder}/relay/retirement.test.ts`;
 
-/** The directory of standbys, the relay, and the return of a removed member. */
+/** Mutants of the standby directory, of request proxying, and of the return of a removed member. */
 export const standbys: readonly Mutant[] = [
   {
     name: "directory-survives-a-restore",
@@ -42,21 +42,21 @@ export const standbys: readonly Mutant[] = [
   {
     name: "relay-repeats-an-unknown-outcome",
     rule: "G2",
-    breaks: "a relayed write whose outcome is unknown goes to a second voter, and is applied twice",
+    breaks: "a proxied write whose outcome is unknown goes to a second voter, and is applied twice",
     rewrites: [{ file: `${folder}/relay/voters.ts`, from: 'outcome === "not-applied" && ', to: "" }],
     killer: scripted(relayTest, "is not repeated after"),
   },
   {
     name: "relay-treats-a-write-as-a-read",
     rule: "G2",
-    breaks: "a relayed write whose response is lost is applied twice",
+    breaks: "a proxied write whose response is lost is applied twice",
     rewrites: [{ file: `${folder}/api/rpc/relayed-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
     killer: scripted(relayTest, "is not repeated after"),
   },
   {
     name: "relay-session-repeats-after-a-failure",
     rule: "G2",
-    breaks: "the unanswered writes of a relayed session that fails are applied twice",
+    breaks: "the pending writes of a proxied session that fails are applied twice",
     rewrites: [
       {
         file: `${folder}/relay/session.ts`,

@@ -3,12 +3,12 @@ import { type Mutant, scripted } from "../mutant.ts";
 const keeperTest = "packages/services/src/leases/expiry.test.ts";
 const handlersTest = "apps/node/src/grpc/leases.long.test.ts";
 
-/** What ends by time. */
+/** Mutants of leases, locks, alarms and the clocks that they depend on. */
 export const time: readonly Mutant[] = [
   {
     name: "ended-by-age",
     rule: "R24",
-    breaks: "a lease that was renewed is ended at the time of its first revision",
+    breaks: "a renewed lease expires at the time computed from its first revision",
     rewrites: [
       {
         file: "packages/services/src/leases/expiry.ts",
@@ -34,7 +34,7 @@ export const time: readonly Mutant[] = [
   {
     name: "counted-from-the-answer",
     rule: "R24",
-    breaks: "a holder counts on its lease from the answer to a renewal, and for the whole of its time",
+    breaks: "a holder measures its lease from the response to a renewal instead of from the request",
     rewrites: [
       {
         file: "packages/client/src/leases/lease.ts",
@@ -50,7 +50,7 @@ export const time: readonly Mutant[] = [
   {
     name: "sleep-not-noticed",
     rule: "R24",
-    breaks: "a holder counts by the clock alone that stands still while the machine sleeps",
+    breaks: "a holder measures its lease only by the monotonic clock, which stops while the machine sleeps",
     rewrites: [
       {
         file: "packages/client/src/leases/lease.ts",
@@ -89,7 +89,7 @@ export const time: readonly Mutant[] = [
   {
     name: "one-clock-decides",
     rule: "R24",
-    breaks: "an alarm is due by the clock of the node alone",
+    breaks: "an alarm is considered due by the local clock alone",
     rewrites: [
       {
         file: "packages/replica/src/rounds/wall-clocks.ts",
@@ -105,7 +105,7 @@ export const time: readonly Mutant[] = [
   {
     name: "newcomer-guesses",
     rule: "R24",
-    breaks: "a node that has just started takes one of two clocks, though a peer knows all three",
+    breaks: "a node that has just started picks one of two clocks, although a peer knows all three",
     rewrites: [
       {
         file: "packages/replica/src/rounds/wall-clocks.ts",
@@ -118,7 +118,7 @@ export const time: readonly Mutant[] = [
   {
     name: "set-by-the-earlier-clock",
     rule: "R24",
-    breaks: "an alarm is set by the earlier one of two clocks that differ, and comes early by the other",
+    breaks: "an alarm is set by the earlier of two differing clocks, and fires early by the other",
     rewrites: [
       {
         file: "packages/services/src/base/agreed-time.ts",
@@ -131,7 +131,7 @@ export const time: readonly Mutant[] = [
   {
     name: "ended-half-way",
     rule: "R24",
-    breaks: "a lease is ended after half of its time",
+    breaks: "a lease expires after half of its TTL",
     rewrites: [
       {
         file: "packages/services/src/leases/expiry.ts",
@@ -144,7 +144,7 @@ export const time: readonly Mutant[] = [
   {
     name: "alarm-rung-again",
     rule: "R24",
-    breaks: "an alarm is taken for one that was set later under the same name",
+    breaks: "an alarm is mistaken for one that was set later under the same name",
     rewrites: [
       {
         file: "packages/services/src/transitions/consume-work.ts",
@@ -157,7 +157,7 @@ export const time: readonly Mutant[] = [
   {
     name: "dead-request-releases",
     rule: "R24",
-    breaks: "a failed request removes a place that its retry has claimed",
+    breaks: "a failed lock request removes a queue entry that its retry has claimed",
     rewrites: [
       {
         file: "packages/services/src/leases/queue.ts",
@@ -170,7 +170,7 @@ export const time: readonly Mutant[] = [
   {
     name: "timeout-releases-holder",
     rule: "R24",
-    breaks: "a request that times out removes its place although that has become the first",
+    breaks: "a lock request that times out removes its queue entry although that entry has become the holder",
     rewrites: [
       {
         file: "packages/services/src/leases/queue.ts",
@@ -196,7 +196,7 @@ export const time: readonly Mutant[] = [
   {
     name: "regrant-revives-lock",
     rule: "R24",
-    breaks: "a place counts for any lease with its id",
+    breaks: "a lock queue entry is valid for any lease with the same id",
     rewrites: [
       {
         file: "packages/services/src/leases/content.ts",

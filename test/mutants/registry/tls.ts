@@ -15,12 +15,12 @@ const userCertificates = scripted(
   "does not take the certificate of a restricted or deleted user for a node's",
 );
 
-/** Who may speak as a node. */
+/** Mutants of peer authentication. */
 export const tls: readonly Mutant[] = [
   {
     name: "client-calls-as-node",
     rule: "R27",
-    breaks: "the calls of nodes are taken from everybody who is let in",
+    breaks: "peer calls are accepted from any admitted client",
     rewrites: [
       {
         file: "apps/node/src/grpc/server.ts",
@@ -33,14 +33,14 @@ export const tls: readonly Mutant[] = [
   {
     name: "client-called-a-node",
     rule: "R27",
-    breaks: "any certificate of an authority that nodes and clients share is one of a node",
+    breaks: "any certificate from an authority that nodes and clients share is treated as a node's certificate",
     rewrites: [{ file: "apps/node/src/net/tls/callers.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' }],
     killer: nodesOnly,
   },
   {
     name: "open-peer-stream-stays-trusted",
     rule: "R27",
-    breaks: "a peer stream that was opened before authentication was enabled is still answered",
+    breaks: "a peer stream that was opened before authentication was enabled is still served",
     rewrites: [
       {
         file: "packages/transport-grpc/src/transport.ts",

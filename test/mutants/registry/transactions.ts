@@ -3,7 +3,7 @@ import { groups } from "./groups.ts";
 
 const room = "packages/replica/src/transactions/";
 
-/** Transactions over several keys. */
+/** Mutants of multi-key transactions. */
 export const transactions: readonly Mutant[] = [
   {
     name: "held-register-shown",

@@ -6,12 +6,12 @@ const adoption = "packages/replica/src/acceptor/adoption.ts";
 const steps = "packages/replica/src/acceptor/truncation.test.ts";
 const absence = "packages/replica/src/membership/long-absence.long.test.ts";
 
-/** Mutants of the truncation of the configuration chain. */
+/** Mutants of the truncation of the configuration history. */
 export const truncation: readonly Mutant[] = [
   {
     name: "since-from-retained-links",
     rule: "T1",
-    breaks: "`since` is derived from the retained links, so that truncation makes reads rewrite keys",
+    breaks: "`since` is derived from the retained configuration entries, so that truncation makes reads rewrite keys",
     rewrites: [
       { file: "packages/membership/src/cut.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
     ],
@@ -33,7 +33,7 @@ export const truncation: readonly Mutant[] = [
   {
     name: "retirement-not-stored",
     rule: "T2",
-    breaks: "retirement is derived from the retained links only",
+    breaks: "retirement is derived from the retained configuration entries only",
     rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
     killer: simulated(50),
   },
@@ -53,21 +53,21 @@ export const truncation: readonly Mutant[] = [
   {
     name: "jump-ignores-joined",
     rule: "T3",
-    breaks: "a store that was left out and named again votes after a jump",
+    breaks: "a store that was removed and added again votes after skipping those epochs",
     rewrites: [{ file: adoption, from: " || rejoinedAfter(first, identity.store, adopted.epoch)", to: "" }],
     killer: scripted(steps, "retires a store after a jump exactly if"),
   },
   {
     name: "no-jump",
     rule: "T3",
-    breaks: "a member that missed more links than are retained never catches up",
+    breaks: "a member that missed more configuration entries than are retained never catches up",
     rewrites: [{ file: chain, from: "ahead > 1 && !allowsJump(link)", to: "ahead > 1" }],
     killer: scripted(absence, "forms a majority with a newcomer after 300 backups"),
   },
   {
     name: "rescue-ignores-joined",
     rule: "T3",
-    breaks: "a rescue reads a store that was left out and named again",
+    breaks: "a rescue reads a store that was removed and added again",
     rewrites: [
       { file: "packages/replica/src/archive/survey.ts", from: " || wasLeftOut(state, configuration)", to: "" },
     ],
@@ -76,7 +76,7 @@ export const truncation: readonly Mutant[] = [
   {
     name: "old-links-not-deleted",
     rule: "T4",
-    breaks: "links stay on disk, so that the chain grows and a jump leaves a gap",
+    breaks: "old configuration entries stay on disk, so that the history grows and skipping epochs leaves a gap",
     rewrites: [{ file: adoption, from: "link.configuration.epoch < retainedFrom", to: "false" }],
     killer: simulated(20),
   },
@@ -96,21 +96,21 @@ export const truncation: readonly Mutant[] = [
   {
     name: "truncation-at-any-level",
     rule: "T5",
-    breaks: "links are deleted while a member may run a release that cannot jump",
+    breaks: "configuration entries are deleted while a member may run a release that cannot skip epochs",
     rewrites: [{ file: chain, from: "last !== undefined && allowsJump(last) ?", to: "last !== undefined ?" }],
     killer: simulated(50),
   },
   {
     name: "joined-at-the-upgrade",
     rule: "T5",
-    breaks: "members count as joined in the epoch of the upgrade, so that one that only noted the level retires",
+    breaks: "members count as joined in the epoch of the upgrade, so that one that only recorded the level retires",
     rewrites: [{ file: configuration, from: "store) ?? parent.epoch)", to: "store) ?? child.epoch)" }],
     killer: scripted(absence, "keeps a member that noted the level"),
   },
   {
     name: "short-history-for-newcomers",
     rule: "T5",
-    breaks: "below level 4 a newcomer receives only 256 links, too few for a member that was down",
+    breaks: "below level 4 a new member receives only 256 configuration entries, too few for a member that was down",
     rewrites: [
       {
         file: "packages/replica/src/membership/configuration-in-force.ts",

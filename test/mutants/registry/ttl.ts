@@ -3,7 +3,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 const services = "packages/services/src";
 const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
 
-/** Keys whose TTL is stored in their own register. */
+/** Mutants of keys whose TTL is stored in their own register. */
 export const ttl: readonly Mutant[] = [
   {
     name: "ttl-deletes-later-write",

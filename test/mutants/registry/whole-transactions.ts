@@ -11,7 +11,7 @@ const byStaging = (test: string): Killer => scripted(`${room}/staging.test.ts`, 
 const byClient = (test: string): Killer => scripted(`${client}/groups.test.ts`, test);
 const bySnapshots = (test: string): Killer => scripted("packages/replica/src/listing/snapshots.test.ts", test);
 
-/** Whole transactions for watches and snapshots. */
+/** Mutants of the atomic visibility of transactions to watches and snapshots. */
 export const wholeTransactions: readonly Mutant[] = [
   {
     name: "write-not-stamped",

@@ -128,7 +128,7 @@ export class ActorWorkload implements Workload {
         this.#workers.delete(process);
       } else {
         process.paused = true;
-        // The longest outlasts the timeout of an attempt.
+        // The longest pause exceeds the timeout of an attempt.
         simulation.time.after(stream.between(1, 2_500), () => simulation.time.resume(process));
       }
     }

@@ -101,7 +101,7 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
   return ["ok", done];
 };
 
-/** Sends a request through `client.txn`. `accounts` tells the subjects that are machines from those that are keys. */
+/** Sends a request through `client.txn`. `accounts` lists the subjects that are machines; all others are keys. */
 export function sendTxn(accounts: readonly string[]): Send {
   const subjectOf = (name: string) => (accounts.includes(name) ? { machine: account.name, id: name } : { key: name });
   const comparisonOf = ({ subject, revision }: Condition): TxnComparison => ({

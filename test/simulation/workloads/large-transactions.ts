@@ -61,7 +61,7 @@ export class LargeTransactionWorkload implements Workload {
     }
   }
 
-  /** Starts again whenever the map is closed. */
+  /** Follows the keys until stopped, and starts again whenever the map is closed. */
   async #follow(process: ClientProcess): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {

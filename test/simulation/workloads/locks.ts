@@ -7,7 +7,7 @@ import { postLock } from "./rest-lock.ts";
 const name = "lock";
 const ttlMs = 2_000;
 
-/** A caller that was told that it holds the lock. */
+/** A caller whose lock request succeeded. */
 interface Holder {
   readonly name: string;
   readonly fence: number;
@@ -39,7 +39,10 @@ export class LockWorkload {
     }
   }
 
-  /** Takes the lock once more while all clients are still open. This fails if a live lease keeps an abandoned place. */
+  /**
+   * Acquires the lock once more while all clients are still open. This fails if a live lease keeps an abandoned queue
+   * entry.
+   */
   async checkFree(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
       this.#context.simulation.watch.accuse("an abandoned lock becomes free", "R24, liveness", String(error));

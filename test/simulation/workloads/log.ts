@@ -9,7 +9,7 @@ export class LogWorkload {
   readonly #context: Context;
   readonly #stream: Stream;
   readonly #logs = new WeakMap<Client, Log<number>>();
-  /** Where each event is, and which event each position has, by what producers and the consumer were told. */
+  /** The position of each event, and the event at each position, as reported to the producers and the consumer. */
   readonly #positions = new Map<number, number>();
   readonly #events = new Map<number, number>();
   readonly #acknowledged = new Set<number>();
@@ -57,7 +57,7 @@ export class LogWorkload {
     }
   }
 
-  /** Reads the rest of the log, and compares what the consumer saw with what the producers were told. */
+  /** Reads the rest of the log, and compares what the consumer read with the results that the producers received. */
   async check(process: ClientProcess): Promise<void> {
     while (!(await this.#read(process))) await sleep(100);
     for (const event of this.#acknowledged) {

@@ -106,7 +106,7 @@ export class StoreWorkload {
     return found && `${found} has not expired`;
   }
 
-  /** Tells the history from when each lease may expire. Call it after the last renewal. */
+  /** Records in the history when each lease may expire. Call it after the last renewal. */
   allowExpiry(): void {
     for (const [lease, atMs] of this.#renewedAt) this.#context.history.allowExpiry(lease, atMs + guaranteedMs);
   }

@@ -23,7 +23,7 @@ export function withRequired<State>(from: Configuration<State>, number: number, 
   return { state, ahead: inserted(from.ahead, number), spent: from.spent, path };
 }
 
-/** The configuration after more required operations that leave the state as it is, in their order. */
+/** Returns the configuration after linearizing the given read-only required operations, in order. */
 export function withUnchanging<State>(from: Configuration<State>, numbers: readonly number[]): Configuration<State> {
   const [only] = numbers;
   if (only === undefined) return from;

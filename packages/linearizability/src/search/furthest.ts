@@ -19,7 +19,7 @@ export class Furthest<State> {
   #longest: Configuration<State> | undefined;
   #states: State[] = [];
 
-  /** Notes a configuration from which a decision was tried. */
+  /** Records a configuration from which a decision was tried. */
   note(decision: number, configuration: Configuration<State>): void {
     if (decision < this.#decision) return;
     if (decision > this.#decision) {

@@ -21,13 +21,13 @@ export interface Entry<Input, Output> {
 export interface Schedule<Input, Output> {
   readonly required: readonly Entry<Input, Output>[];
   readonly optional: readonly Entry<Input, Output>[];
-  /** Per required operation: it changes no state. */
+  /** For each required operation, whether it is read-only. */
   readonly readOnly: readonly boolean[];
-  /** The numbers of the required operations by their call. */
+  /** The numbers of the required operations, sorted by call time. */
   readonly callOrder: readonly number[];
   /** How many optional operations were called by decision `d`. */
   readonly optionalCount: readonly number[];
-  /** Per optional operation: the one before it with the same input and output, or -1. */
+  /** For each optional operation, the previous one with the same input and output, or -1. */
   readonly twin: readonly number[];
 }
 

@@ -179,7 +179,7 @@ class Search<State, Input, Output> {
     const count = optionalCount[frame.decision] ?? 0;
     for (let number = 0; number < count; number++) {
       this.#chores++;
-      // Of optional operations that are the same, the earliest call can stand for any other.
+      // Identical optional operations are interchangeable, so only the earliest unused one is tried.
       const sameBefore = twin[number] ?? -1;
       if (contains(from.spent, number) || (sameBefore >= 0 && !contains(from.spent, sameBefore))) continue;
       for (const state of this.#step(from, optional[number])) this.#enqueue(frame, withOptional(from, number, state));

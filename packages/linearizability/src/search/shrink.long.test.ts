@@ -17,8 +17,8 @@ const entries = [
 ].map(entryOf);
 const stuck = entries.at(-1)!;
 
-describe("shrinking", () => {
-  it("sets free what does not matter", () => {
+describe("shrink", () => {
+  it("removes operations that do not contribute to the violation", () => {
     const bounds = { stepsPerAttempt: 1000, stepsMax: 10_000 };
     expect(shrink(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({
       part: entries.slice(1),
@@ -26,7 +26,7 @@ describe("shrinking", () => {
     });
   });
 
-  it("keeps whatever it could not decide within its bounds, and says so", () => {
+  it("keeps all operations and reports a non-minimal result if it reaches its step limit", () => {
     for (const bounds of [
       { stepsPerAttempt: 1, stepsMax: 10_000 },
       { stepsPerAttempt: 1000, stepsMax: 0 },
@@ -38,7 +38,7 @@ describe("shrinking", () => {
     }
   });
 
-  it.each([101, 1000])("leaves three of %i writes one after the other and a read of a stale one", (count) => {
+  it.each([101, 1000])("shrinks %i sequential writes and a stale read to three operations", (count) => {
     const writes = Array.from({ length: count }, (_, value) => write(value, 2 * value));
     const stale = { ...of, input: { kind: "read" } as const, output: 5, call: 2 * count, return: 2 * count + 1 };
     const verdict = checkHistory(registerModel<number>(-1), [...writes, stale], { statesMax: 1_000_000 });
@@ -46,13 +46,13 @@ describe("shrinking", () => {
     expect(verdict).toMatchObject({ kind: "violation", isMinimal: true, part });
   });
 
-  it("keeps the read that says when a write took effect", () => {
+  it("keeps a read that determines when a concurrent write took effect", () => {
     const open = { ...write(5, 0), return: 2_000 };
     const seen = { ...of, input: { kind: "read" } as const, output: 5, call: 10, return: 11 };
     const later = Array.from({ length: 200 }, (_, index) => write(10 + index, 20 + 2 * index));
     const stale = { ...seen, call: 1_000, return: 1_001 };
     const verdict = checkHistory(registerModel<number>(0), [open, seen, ...later, stale], { statesMax: 1_000_000 });
-    // The write itself is still open, and as free as it can be.
+    // The write is still open, so it constrains nothing and is not part of the counterexample.
     const part = [seen, later.at(-1), stale];
     expect(verdict).toMatchObject({ kind: "violation", isMinimal: true, part });
   });

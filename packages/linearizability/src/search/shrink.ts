@@ -11,9 +11,9 @@ export interface ShrinkBounds {
 /** Entries that cannot be linearized. */
 export interface Contradiction<State, Input, Output> {
   readonly entries: readonly Entry<Input, Output>[];
-  /** The entry that is never freed. Without its output, the entries can be linearized. */
+  /** The entry that cannot be linearized. It is never relaxed: without its output, the entries can be linearized. */
   readonly stuck: Entry<Input, Output>;
-  /** States the object can have had when it was tried. */
+  /** The states that the object could have had when `stuck` was tried. */
   readonly states: readonly State[];
 }
 
@@ -24,9 +24,9 @@ export interface Shrunken<Input, Output> {
 }
 
 /**
- * Frees operations, singly and in groups, while the rest still cannot be linearized. A free operation is treated as
- * unknown: it takes effect at any time after its call, or never. That only weakens the history, so the remainder is a
- * real violation. Removing a write instead could create a spurious one.
+ * Relaxes operations, singly and in groups, as long as the rest still cannot be linearized. A relaxed operation is
+ * treated as unknown: it takes effect at any time after its call, or never. That only weakens the history, so the
+ * remainder is a real violation. Removing a write instead could create a spurious one.
  */
 export function shrink<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -43,7 +43,7 @@ class Shrink<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #contradiction: Contradiction<State, Input, Output>;
   readonly #bounds: ShrinkBounds;
-  /** The entries that are not free, in call order, excluding the stuck one. */
+  /** The entries that are not relaxed, in call order, excluding the stuck one. */
   #fixed: Set<Entry<Input, Output>>;
   #steps = 0;
   #isMinimal = true;
@@ -65,7 +65,7 @@ class Shrink<State, Input, Output> {
   }
 
   run(): Shrunken<Input, Output> {
-    // Free reads first: that makes the search cheaper, and a write explains a violation better than another read.
+    // Relax reads first: that makes the search cheaper, and a write explains a violation better than another read.
     this.#setFree([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
     this.#guess();
     this.#setFree([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
@@ -78,7 +78,7 @@ class Shrink<State, Input, Output> {
    */
   #guess(): void {
     const { size } = this.#fixed;
-    // Each of many free writes is tried after each other one.
+    // The search tries every pair of relaxed writes, so its cost is quadratic.
     if (2 * size ** 2 > this.#bounds.stepsPerAttempt) return;
     const isKept = (entry: Entry<Input, Output>) => this.#isReadOnly(entry) || this.#couldExplain(entry);
     const certain = [...this.#fixed].filter(isKept);
@@ -109,7 +109,7 @@ class Shrink<State, Input, Output> {
     }
   }
 
-  /** Checks whether the violation remains if all entries except these and the stuck one are free. */
+  /** Checks whether the violation remains if all entries except `kept` and the stuck one are relaxed. */
   #attempt(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
     const { entries, stuck } = this.#contradiction;
     const { stepsPerAttempt, stepsMax } = this.#bounds;

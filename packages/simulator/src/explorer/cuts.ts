@@ -20,13 +20,13 @@ interface Held {
 
 interface Store extends Held {
   readonly epoch: number;
-  /** The state that the store saved when it adopted the cut. */
+  /** The state that the store saved when it adopted the snapshot's configuration. */
   readonly kept: Held | undefined;
 }
 
 /**
  * A state of the backup model. One client writes x, and another writes y after x was acknowledged or read. Meanwhile
- * the members move from epoch 1 to a cut (the backup snapshot), and possibly to epoch 3.
+ * the members move from epoch 1 to the epoch of the backup snapshot, and possibly to epoch 3.
  */
 export interface CutState {
   readonly stores: readonly Store[];
@@ -42,12 +42,12 @@ export interface CutState {
   readonly isAcknowledged: boolean;
   readonly isKnown: boolean;
   readonly isFollowed: boolean;
-  /** The stores that were still in the cut's epoch after all had adopted it. */
+  /** The stores that were still in the snapshot's epoch after all had adopted it. */
   readonly remained: readonly number[];
 }
 
 export interface CutScope {
-  /** The indexes of the stores that the cut is read from. */
+  /** The indexes of the stores that the snapshot is read from. */
   readonly named: readonly number[];
   /** Whether members may advance to epoch 3, where rounds start immediately. */
   readonly goesOn: boolean;
@@ -58,7 +58,7 @@ const members = names.map((name): Member => ({ node: name as NodeId, store: name
 const first: Stable = { kind: "stable", epoch: 1, id: "1" as ConfigurationId, parent: undefined, level: 3, members };
 const needed = majority(names.length);
 
-/** Builds the model of a backup snapshot: three stores, two registers and one cut (R25). */
+/** Builds the model of a backup: three stores, two registers and one snapshot (R25). */
 export function cutSystem({ named, goesOn }: CutScope): System<CutState> {
   const cut = withCut(
     first,
@@ -68,7 +68,7 @@ export function cutSystem({ named, goesOn }: CutScope): System<CutState> {
   const store: Store = { epoch: 1, x: 0, y: false, kept: undefined };
   const initial: CutState = {
     stores: names.map(() => store),
-    // The first round of x is under way.
+    // The first round on x is in flight.
     rounds: [undefined, true, undefined, undefined],
     acceptedX: [[], [], [], []],
     acceptedY: [],
@@ -111,7 +111,7 @@ function adopt(
   }
 }
 
-/** Whether every store that the cut names has adopted it. */
+/** Whether every store that the snapshot is read from has adopted it. */
 function isThere({ stores }: CutState, cut: Configuration): boolean {
   return cutOf(cut).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
 }
@@ -170,7 +170,7 @@ function withStore(state: CutState, place: number, store: Store): CutState {
   return { ...state, stores: state.stores.map((each, index) => (index === place ? store : each)) };
 }
 
-/** Describes the violation in a valid cut, if any. */
+/** Describes the violation in a valid snapshot, if any. */
 function problemOf(state: CutState, cut: Configuration): string | undefined {
   const remained = new Set(state.remained.map((place) => names[place] as StoreId));
   if (!isThere(state, cut) || !countsAsCut(cut, remained)) return undefined;

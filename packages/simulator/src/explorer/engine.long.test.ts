@@ -15,22 +15,22 @@ function scriptOf({ violation }: Exploration): string {
   return `${violation.reason}\n${violation.steps.map((step) => `\n${step}`).join("")}\n`;
 }
 
-describe("the teaching engine of 2016", () => {
-  it("loses an acknowledged update, because its acceptor promises without comparing", async () => {
+describe("teaching engine from 2016", () => {
+  it("loses an acknowledged update because its acceptor promises without comparing ballots", async () => {
     const found = explore(engineSystem(teachingScope(teachingEngine)), bounds);
     expect(found.ended).toBe("violation");
     await expect(scriptOf(found)).toMatchFileSnapshot("scripts/engine-of-2016.txt");
   });
 
-  it("loses none once it compares, in every run there is", () => {
+  it("loses no update in any execution once its acceptor compares ballots", () => {
     const found = explore(engineSystem(teachingScope(repairedTeachingEngine)), bounds);
     expect(found).toMatchObject({ ended: "fixpoint", violation: undefined });
-    // Less would mean that clients no longer get to try twice.
+    // Fewer states would mean that clients no longer make a second attempt.
     expect(found.states).toBeGreaterThan(20_000);
   });
 });
 
-describe("an engine with one acceptor and one client of one ballot", () => {
+describe("engineSystem with one acceptor, one client and one ballot", () => {
   const scope: EngineScope<TeachingSlot> = {
     engine: repairedTeachingEngine,
     acceptors: 1,
@@ -38,11 +38,11 @@ describe("an engine with one acceptor and one client of one ballot", () => {
     invariant: () => undefined,
   };
 
-  it("has one run: asked, promised, proposed, accepted, told", () => {
+  it("has a single execution: prepare, promise, propose, accept, acknowledge", () => {
     expect(explore(engineSystem(scope), bounds)).toMatchObject({ states: 6, transitions: 5, depth: 5 });
   });
 
-  it("is judged in every state", () => {
+  it("checks the invariant in every state", () => {
     const invariant: typeof scope.invariant = ({ slots }) => (slots[0]?.value === "p" ? "it was written" : undefined);
     const { violation } = explore(engineSystem({ ...scope, invariant }), bounds);
     expect(violation?.steps).toEqual([
@@ -66,13 +66,13 @@ describe("an engine with one acceptor and one client of one ballot", () => {
       { engine: { ...repairedTeachingEngine, blank: { promised: Number.NaN } } },
       /the blank slot must contain only .*, got NaN$/,
     ],
-  ])("is refused with what makes no sense: %j", (wrong, message) => {
+  ])("throws a TypeError for the invalid scope %j", (wrong, message) => {
     const build = () => engineSystem({ ...scope, ...wrong } as never);
     expect(build).toThrow(TypeError);
     expect(build).toThrow(message);
   });
 
-  it("is refused where a step leaves a slot that is not plain data", () => {
+  it("throws if a step returns a slot that is not plain data", () => {
     const prepare = () => ({ slot: { seen: [new Set([1])] }, promise: undefined });
     const accept = () => ({ slot: () => 1, isAccepted: true });
     const run = (steps: object) => () =>
@@ -85,7 +85,7 @@ describe("an engine with one acceptor and one client of one ballot", () => {
     return () => explore(engineSystem({ ...scope, ...more, engine } as never), bounds);
   };
 
-  it("is refused where a step changes the slot it was given, which stays as it was", () => {
+  it("throws if a step mutates its slot, and leaves the caller's initial slot unchanged", () => {
     const blank = { promised: 0, seen: [0] };
     const hasty = (slot: { promised: number }, ballot: number) => {
       slot.promised = ballot;
@@ -124,12 +124,12 @@ describe("an engine with one acceptor and one client of one ballot", () => {
       { accept: () => ({ slot: undefined, isAccepted: true }) },
       /the slot after an accept must contain only .*, got a value of type undefined$/,
     ],
-  ])("is refused where a step returns what is no answer: %j", (steps, message) => {
+  ])("throws a TypeError if a step returns a malformed result: %j", (steps, message) => {
     expect(running(steps)).toThrow(TypeError);
     expect(running(steps)).toThrow(message);
   });
 
-  it("is refused where a change or the invariant returns no text", () => {
+  it("throws if a change function or the invariant does not return a string", () => {
     const clients = [{ name: "P", ballots: [1], change: () => undefined }];
     expect(running({}, { clients })).toThrow(new TypeError("change of client P must return a string, got undefined"));
     expect(running({}, { invariant: () => false })).toThrow(
@@ -137,7 +137,7 @@ describe("an engine with one acceptor and one client of one ballot", () => {
     );
   });
 
-  it("may be an object that keeps nothing but its own methods", () => {
+  it("accepts an engine that is a class instance whose methods use `this`", () => {
     class Own {
       readonly blank = { promised: 0, accepted: 0, value: "" };
       readonly steps = repairedTeachingEngine;

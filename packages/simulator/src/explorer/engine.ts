@@ -59,7 +59,7 @@ export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState
   };
 }
 
-/** Any request ever sent may arrive at any acceptor. */
+/** Emits the delivery of every request ever sent to every acceptor. */
 function deliver<Slot>(
   { engine, clients }: EngineScope<Slot>,
   state: EngineState<Slot>,
@@ -72,7 +72,7 @@ function deliver<Slot>(
       const { slot, answer } = answered(engine, text, question);
       const asks = state.clients[question.client]?.asks;
       const isAwaited = asks !== undefined && asks.ballot === question.ballot && asks.value === question.value;
-      // Only the first response counts. A refusal is equivalent to no response.
+      // Only the first response counts. A rejection is equivalent to no response.
       const isNews = isAwaited && answer !== undefined && cell.answers[question.client] === undefined;
       const answers = isNews ? cell.answers.with(question.client, answer) : cell.answers;
       if (!isNews && slot === text) continue;
@@ -94,7 +94,7 @@ function answered<Slot>(
   text: string,
   { ballot, value }: Sent,
 ): { readonly slot: string; readonly answer: EnginePromise | "accepted" | undefined } {
-  // A copy, so that a step that changes its slot harms neither the other states nor the caller's blank.
+  // Pass a copy, so that a step that mutates its slot affects neither other states nor the caller's initial slot.
   const given = copyOf<Slot>(text);
   if (value === undefined) {
     const step = stepOf(engine.prepare(given, ballot), "prepare", given, text);
@@ -155,7 +155,7 @@ function asking<Slot>(
 
 function highestOfMajorities(promises: readonly EnginePromise[], acceptors: number): readonly string[] {
   const needed = Math.floor(acceptors / 2) + 1;
-  // The lowest promises of a majority leave out the others; every promise from the needed-th upwards can be the highest.
+  // In ballot order, each promise from position `needed` onward is the highest of some majority.
   return promises
     .toSorted((a, b) => a.ballot - b.ballot)
     .slice(needed - 1)

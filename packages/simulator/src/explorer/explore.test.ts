@@ -23,7 +23,9 @@ const jugs: System<readonly [three: number, five: number]> = {
   invariant: ([, five]) => (five === 4 ? "four litres are in the large jug" : undefined),
 };
 
-/** Two tokens that each go `last` steps; interchangeable if the key forgets which is which. */
+/**
+ * A system of two tokens that each advance `last` steps. With `isSymmetric`, the state key makes them interchangeable.
+ */
 function tokens(last: number, isSymmetric: boolean): System<readonly number[]> {
   return {
     initial: [[0, 0]],
@@ -35,23 +37,23 @@ function tokens(last: number, isSymmetric: boolean): System<readonly number[]> {
   };
 }
 
-describe("an exploration", () => {
-  it("sees each reachable state once and ends at the fixpoint", () => {
+describe("explore", () => {
+  it("visits each reachable state once and ends at the fixpoint", () => {
     const found = explore(tokens(9, false), bounds);
     expect(found).toEqual({ states: 100, transitions: 180, depth: 18, ended: "fixpoint", violation: undefined });
   });
 
-  it("takes states with the same key for one", () => {
+  it("treats states with the same key as one state", () => {
     expect(explore(tokens(9, true), bounds)).toMatchObject({ states: 55, depth: 18, ended: "fixpoint" });
   });
 
-  it("ends at the bound on states, and at the bound on depth", () => {
+  it("stops at statesMax and at depthMax", () => {
     expect(explore(tokens(9, false), { ...bounds, statesMax: 20 })).toMatchObject({ ended: "states", states: 20 });
-    // Three steps away are the states whose tokens have gone at most three steps together.
+    // Depth 3 covers the states in which the tokens have advanced at most three steps in total.
     expect(explore(tokens(9, false), { ...bounds, depthMax: 3 })).toMatchObject({ ended: "depth", states: 10 });
   });
 
-  it("prints a shortest run to what is wrong", () => {
+  it("returns a shortest path to a violation", () => {
     const found = explore(jugs, bounds);
     expect(found.ended).toBe("violation");
     expect(found.violation).toEqual({
@@ -60,7 +62,7 @@ describe("an exploration", () => {
     });
   });
 
-  it("counts a transition that is wrong though its state was seen before", () => {
+  it("reports an invalid transition even if its target state was already visited", () => {
     const system: System<number> = {
       initial: [0],
       expand: (state, emit) => {
@@ -101,18 +103,18 @@ describe("an exploration", () => {
     [{ statesMax: Number.NaN, depthMax: 10 }, "statesMax must be a positive integer, got NaN"],
     [{ statesMax: 0, depthMax: 10 }, "statesMax must be a positive integer, got 0"],
     [{ statesMax: 10, depthMax: 1.5 }, "depthMax must be a positive integer, got 1.5"],
-  ])("is refused without bounds: %j", (wrong, message) => {
+  ])("throws a TypeError for the invalid bounds %j", (wrong, message) => {
     expect(() => explore(jugs, wrong as never)).toThrow(TypeError);
     expect(() => explore(jugs, wrong as never)).toThrow(message);
   });
 
-  it("reports each depth", () => {
+  it("calls onDepth after each depth", () => {
     const seen: number[] = [];
     explore(tokens(2, false), { ...bounds, onDepth: (depth, states) => seen.push(depth, states) });
     expect(seen).toEqual([1, 3, 2, 6, 3, 8, 4, 9, 4, 9]);
   });
 
-  it("starts after a prefix, and says what could be done instead of a step that cannot", () => {
+  it("starts after a directed prefix, and lists the available steps if a prefix step does not exist", () => {
     expect(explore(directed(jugs, ["fill 5", "pour 5 into 3"]), bounds).violation?.steps).toHaveLength(4);
     expect(() => directed(jugs, ["fill 5", "drink"])).toThrow(
       'step "drink" is not available; available steps: fill 3; fill 5; empty 3',
@@ -120,8 +122,8 @@ describe("an exploration", () => {
   });
 });
 
-describe("the table of states", () => {
-  it("numbers keys in the order in which they are first seen, across its growth", () => {
+describe("StateTable", () => {
+  it("numbers keys in insertion order, including after the table grows", () => {
     const table = new StateTable();
     const keys = Array.from({ length: 50_000 }, (_, index) => (index % 2 === 0 ? `state ${index}` : [index, 7, -1]));
     expect(keys.every((key) => table.seen(key) === -1)).toBe(true);
@@ -130,7 +132,7 @@ describe("the table of states", () => {
   });
 
   it.each([[[[], [0], [0, 0], [0, 1], [1, 0], [1], [-1], [2 ** 30]]], [["", "0", "00", "01", "10", "\u0100"]]])(
-    "tells keys apart that differ in order, in length or in one place: %j",
+    "distinguishes keys that differ in order, length or one element: %j",
     (keys) => {
       const table = new StateTable();
       expect(keys.map((key) => table.seen(key))).toEqual(keys.map(() => -1));

@@ -116,7 +116,7 @@ class Search<State> {
     this.#next.push(state);
   }
 
-  /** The labels from an initial state to `parent`, and of the transition at `position` from there. */
+  /** Returns the step labels from an initial state to `parent`, followed by that of its transition at `position`. */
   #script(parent: number, position: number): readonly string[] {
     const path: number[] = [];
     let [number, at] = [parent, position];

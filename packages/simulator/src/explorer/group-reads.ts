@@ -11,10 +11,10 @@ interface Reader {
   readonly isEarly: boolean;
   /** Every state that its keys have had since it arrived. */
   readonly states: readonly string[];
-  /** The previous result, or the remembered revisions. */
+  /** The previous result, or the cached revisions. */
   readonly before: Texts;
   readonly after: Texts;
-  /** The keys on which it has met the group's lock, and that it has not resolved yet. */
+  /** The keys on which the read has encountered the group's lock, and that it has not resolved yet. */
   readonly met: string;
 }
 
@@ -31,7 +31,7 @@ export interface GroupReadState {
 export interface GroupReadScope extends GroupScope {
   /** The keys to read. */
   readonly read: string;
-  /** A rule to break. */
+  /** A deliberate bug to inject, which the exploration should detect. */
   readonly flaw?: "answers a late reader" | "reads behind a sent commit" | "reads once";
 }
 
@@ -83,7 +83,7 @@ function followed(scope: GroupReadScope, state: GroupReadState, groups: GroupSta
   return { ...next, reader: { ...state.reader, states } };
 }
 
-/** The reader's node may remember any committed revision of each key. */
+/** Starts the read once for each combination of committed revisions that the reader's node may have cached. */
 function arrive(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
   let memories: readonly Texts[] = [{}];
   for (const key of scope.read) {

@@ -10,7 +10,7 @@ interface Register {
   readonly envelope: Envelope;
 }
 
-/** The state of a key as a caller was told it. `text` has one letter for each write. */
+/** The state of a key as it was reported to a caller. `text` has one letter for each write. */
 interface Report {
   readonly key: string;
   readonly text: string;
@@ -25,7 +25,7 @@ interface Coordinator {
   readonly asked: string;
   readonly locked: Readonly<Record<string, Locked>>;
   readonly step: "home" | "others" | "decide" | "finish" | "abort" | "over";
-  /** The members that it is deciding, and their results. */
+  /** The transactions that it is committing, and their results. */
   readonly members: string;
   readonly reports: readonly Report[];
   readonly updates: readonly Finish[];
@@ -37,26 +37,26 @@ export interface GroupState {
   readonly coordinators: readonly Coordinator[];
   /** A blocked operation that has read a group's outcome and is about to unlock a key. */
   readonly settler: (Finish & { readonly group: string }) | undefined;
-  /** The outcome that each transaction and plain write has been told, by its letter. */
+  /** The outcome that was reported for each transaction and plain write, by its letter. */
   readonly told: Readonly<Record<string, "applied" | "not-applied">>;
   readonly reports: readonly Report[];
 }
 
 /** The groups and writes to explore. */
 export interface GroupScope {
-  /** The members of each group in arrival order: a letter, and the keys to which the member appends it. */
+  /** The transactions of each group in arrival order: a letter, and the keys to which the transaction appends it. */
   readonly groups: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Plain writes: a key and the letter to append to it. */
   readonly writes: readonly (readonly [key: string, letter: string])[];
-  /** Whether a member may time out as not applied after the commit was sent, which is unsafe. */
+  /** Whether a transaction may time out as not applied after the commit was sent, which is unsafe. */
   readonly mayWithdrawLate?: boolean;
 }
 
 const proposer = "p" as ProposerId;
 
 /**
- * Builds the model of group commit (R23). A group commits any subset of its members whose keys it has locked: the others
- * were refused a lock, timed out or did not fit. Blocked operations may abort or complete a group at any time.
+ * Builds the model of group commit (R23). A group commits any subset of the transactions whose keys it has locked: the
+ * others failed to get a lock, timed out or did not fit. Blocked operations may abort or complete a group at any time.
  */
 export function groupSystem(scope: GroupScope): System<GroupState> {
   const names = Object.keys(scope.groups);
@@ -225,7 +225,7 @@ class Moves {
     return this.#state.registers[key] as Register;
   }
 
-  /** A caller hears only its first outcome. */
+  /** Records an outcome for these letters. A caller receives only its first outcome. */
   #told(letters: readonly string[], outcome: "applied" | "not-applied"): GroupState["told"] {
     return { ...Object.fromEntries(letters.map((letter) => [letter, outcome])), ...this.#state.told };
   }
@@ -240,7 +240,7 @@ function textIn(payload: Uint8Array | undefined): string {
   return payload === undefined ? "" : textOf(payload);
 }
 
-/** Evaluates one member, and returns what it will be told about its keys. */
+/** Evaluates one transaction, and returns the key states that will be reported to its caller. */
 function appended(draft: Draft, keys: readonly string[], letter: string): readonly Report[] {
   const writes = new Map(keys.map((key) => [key, bytesOf(textIn(draft.currentOf(key)?.payload) + letter)]));
   draft.apply({ writes, output: undefined });
@@ -250,7 +250,7 @@ function appended(draft: Draft, keys: readonly string[], letter: string): readon
   });
 }
 
-/** The value that a read of the key would return. */
+/** Returns the value that a read of the key would return. */
 export function shown({ registers }: GroupState, key: string): string {
   const { payload, marks } = registers[key]?.envelope ?? {};
   const note = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
@@ -258,7 +258,10 @@ export function shown({ registers }: GroupState, key: string): string {
   return textIn(update?.write?.payload ?? payload);
 }
 
-/** Checks that each member is atomic and has the outcome that it was told, and that all keys agree on their order. */
+/**
+ * Checks that each transaction is atomic and has the outcome that was reported, and that all keys agree on the order of
+ * transactions.
+ */
 function outcomeProblem({ groups, writes }: GroupScope, state: GroupState): string | undefined {
   const members = Object.values(groups).flatMap((group) => Object.entries(group));
   for (const [letter, keys] of [...members, ...writes.map(([key, letter]) => [letter, key] as const)]) {

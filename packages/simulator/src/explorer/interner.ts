@@ -1,4 +1,4 @@
-/** Gives equal things one number, so that a state is a few numbers and its steps are looked up. */
+/** Maps equal values to the same integer, so that a state is a few integers and its transitions can be memoized. */
 export class Interner<Thing> {
   readonly #numbers = new Map<string, number>();
   readonly #things: Thing[] = [];

@@ -15,7 +15,7 @@ import {
 } from "./wrong-cores.test-support.ts";
 
 const depthMax = 1_000;
-/** Room for a machine that does much else. */
+/** A generous timeout, for a heavily loaded machine. */
 const slow = { timeout: 120_000 };
 
 function scopeNamed(start: string): Scope {
@@ -24,24 +24,24 @@ function scopeNamed(start: string): Scope {
   return found;
 }
 
-describe("the scopes", () => {
-  it.each(scopes.map(({ name }) => name))("%s: nothing is wrong near its beginning", slow, (name) => {
+describe("register protocol scopes", () => {
+  it.each(scopes.map(({ name }) => name))("%s: has no violation in its first 4,000 states", slow, (name) => {
     const found = explore(scopeNamed(name).system(shippedCore), { statesMax: 4_000, depthMax });
     expect(found.violation).toBeUndefined();
     expect(found.ended === "fixpoint" || found.states >= 4_000).toBe(true);
   });
 
-  it("have names of their own", () => {
+  it("have unique names", () => {
     expect(new Set(scopes.map(({ name }) => name)).size).toBe(scopes.length);
   });
 
-  it.each(["S2 two rounds", "S4 abandoned", "W delete"])("%s comes to its fixpoint", slow, (name) => {
+  it.each(["S2 two rounds", "S4 abandoned", "W delete"])("%s reaches its fixpoint", slow, (name) => {
     const scope = scopeNamed(name);
     expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
   });
 });
 
-describe("the scopes with a witness", () => {
+describe("register protocol scopes with a witness", () => {
   /** Without W7: the catch-up acknowledges copies without storing them. */
   const dropsCopies: Core = {
     ...shippedCore,
@@ -51,14 +51,18 @@ describe("the scopes with a witness", () => {
     },
   };
 
-  it.each(["W return", "W replace", "W from three voters"])("%s finds a catch-up that copies nothing", slow, (name) => {
-    const scope = scopeNamed(name);
-    const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
-    expect(violation?.reason).toMatch(/the later does not continue from the earlier/);
-  });
+  it.each(["W return", "W replace", "W from three voters"])(
+    "%s detects a catch-up that acknowledges copies without storing them",
+    slow,
+    (name) => {
+      const scope = scopeNamed(name);
+      const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
+      expect(violation?.reason).toMatch(/the later does not continue from the earlier/);
+    },
+  );
 });
 
-describe("a rule that is left out is found", () => {
+describe("counterexample found when a safety rule is removed", () => {
   const cases: readonly (readonly [file: string, what: string, core: Core, scope: string])[] = [
     ["C1", "R1: ballots do not carry their epoch", flatBallots, "S3 copies, after c alone"],
     ["C2", "R5: a listing does not fence", unfencedListing, "S3 copies"],

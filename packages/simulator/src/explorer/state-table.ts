@@ -1,12 +1,12 @@
 import type { StateKey } from "./system.ts";
 
 const slotsAtFirst = 1 << 12;
-/** The share of slots in use at which the table doubles. */
+/** The load factor at which the table doubles. */
 const loadMax = 0.6;
 
 /**
- * The set of states seen, each as 64 bits of hash beside its number. Two states that share all 64 bits would be
- * taken for one: among 10^7 states that happens with a probability below 10^-5.
+ * The set of visited states, each stored as a 64-bit hash and its number. States whose hashes collide are treated as
+ * one; among 10^7 states, the probability of that is below 10^-5.
  */
 export class StateTable {
   #high = new Uint32Array(slotsAtFirst);
@@ -20,7 +20,7 @@ export class StateTable {
     return this.#size;
   }
 
-  /** The number of the state with this key if it was seen, else -1 after it was added. */
+  /** Returns the number of the state with this key. If the key is new, adds it and returns -1. */
   seen(key: StateKey): number {
     const [high, low] = typeof key === "string" ? hashOfText(key) : hashOfNumbers(key);
     const slot = this.#find(high, low);
@@ -60,7 +60,8 @@ export class StateTable {
   }
 }
 
-// Two lanes of 32 bits with different multipliers, each finished by an avalanche so that close keys fall far apart.
+// Uses two 32-bit lanes with different multipliers, each with a final avalanche step so that similar keys get unrelated
+// hashes.
 
 function hashOfText(text: string): readonly [high: number, low: number] {
   let [high, low] = [0x9e3779b9, 0x85ebca6b];

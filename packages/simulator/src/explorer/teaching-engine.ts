@@ -39,7 +39,7 @@ function appending(name: string, ballots: readonly number[]): EngineClient {
   return { name, ballots, change: (found, ballot) => `${found}${name.toLowerCase()}${ballot}` };
 }
 
-/** A later acknowledged value holds every update that was acknowledged before it. */
+/** Checks that each acknowledged value includes every update that was acknowledged before it. */
 function keepsAll({ acknowledged }: EngineView<TeachingSlot>): string | undefined {
   const [longest = "", ...others] = acknowledged.toSorted((a, b) => b.length - a.length);
   const lost = others.find((value) => !longest.startsWith(value));

@@ -5,19 +5,19 @@ import { type TransactionState, transactionSystem } from "./transactions.ts";
 
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 
-describe("transactions (R23)", () => {
-  it.each(transactionScopes)("$name: nothing is wrong near its beginning", (scope) => {
+describe("transaction model (R23)", () => {
+  it.each(transactionScopes)("$name: has no violation in its first 4,000 states", (scope) => {
     const found = explore(transactionSystem(scope), { ...bounds, statesMax: 4_000 });
     expect(found.violation).toBeUndefined();
     expect(found.states).toBeGreaterThanOrEqual(4_000);
   });
 
-  it("over two keys each come to their fixpoint", () => {
+  it("reaches a fixpoint without a violation for two transactions of two keys each", () => {
     const system = transactionSystem({ transactions: { "1": "ab", "2": "bc" }, writes: [["b", "w"]] });
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
   });
 
-  it("may send all lock requests together if a lookup preempts the pending primary lock", () => {
+  it("is safe with concurrent lock requests if a status lookup preempts the pending primary lock", () => {
     const scope = { transactions: { "1": "ab", "2": "ab" }, writes: [], isHomeFirst: false, isLookupPreempting: true };
     const system = transactionSystem(scope);
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
@@ -27,7 +27,7 @@ describe("transactions (R23)", () => {
     expect(explore({ ...system, invariant }, bounds).violation?.reason).toBe("both committed");
   });
 
-  it("lose half of what was decided where the home is not held first", () => {
+  it("finds a partially applied transaction if the primary key is not locked first", () => {
     const system = transactionSystem({ transactions: { "1": "ab", "2": "ab" }, writes: [], isHomeFirst: false });
     expect(explore(system, bounds).violation).toMatchObject({
       reason: "transaction 1 was applied only to a",

@@ -250,7 +250,7 @@ function isHeldBy(register: Register | undefined, note: { readonly transaction: 
   return register?.marks?.hold?.transaction === note?.transaction;
 }
 
-/** What a transaction does to a key: it appends its letter to what it saw there. */
+/** Returns a transaction's write to a key, which appends its letter to the value that it read. */
 function finishOf(key: string, seen: Readonly<Record<string, string>>, letter: string): Finish {
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
 }

@@ -4,7 +4,7 @@ import { type Core, shippedCore } from "./model/core.ts";
 import { dataKey } from "./model/question.ts";
 import { type Store, pageOf, passesFence, stepFenced } from "./model/store.ts";
 
-// Cores with one rule left out each: whoever explores them has to find what goes wrong.
+// Each of these cores omits one safety rule. Exploring it must find a violation.
 
 /** Without R1: a ballot of the data register does not carry its epoch. */
 export const flatBallots: Core = {
@@ -26,7 +26,7 @@ export const unfencedListing: Core = {
     question.body.kind === "list" ? { store, answer: pageOf(store) } : shippedCore.stepStore(store, question),
 };
 
-/** Without R8's epoch rule: what a quorum reports alike is returned, though it may only have been copied there. */
+/** Without R8's epoch rule: a read returns a value that a quorum agrees on, even if it was only copied there. */
 export const readsCopies: Core = {
   ...shippedCore,
   readVerdict: (quorum, _epoch, answers) => {
@@ -50,7 +50,7 @@ export const collectsPromises: Core = {
 /** Without R10: while joint, both majorities decide the configuration register. */
 export const jointDecidesItself: Core = { ...shippedCore, registerQuorum: dataQuorum };
 
-/** Without R7: a copy of the joint epoch goes in past promises. */
+/** Without R7: a copy in the joint epoch is stored regardless of higher promises. */
 export const copiesPastPromises: Core = {
   ...shippedCore,
   stepStore: (store, question) => {
@@ -66,7 +66,7 @@ export const copiesPastPromises: Core = {
 /** Without R14(a): a majority's acceptance of the tombstone is enough. */
 export const collectsByMajority: Core = { ...shippedCore, collectQuorum: (stores) => ({ groups: [stores] }) };
 
-/** Without R17's memory of what was collected: a register that is created knows of no earlier life of its key. */
+/** Without R17's record of garbage collection: a re-created register has no trace of the key's earlier operations. */
 export const forgetsCollected: Core = {
   ...shippedCore,
   applyChain: (operations, input) => {

@@ -23,17 +23,17 @@ const refusal = frame(3, {
   body: { kind: "conflict", highest: ballot(3, 5) },
 });
 
-/** A store that adopted this epoch, as the invariant is shown it. */
+/** Returns the view of a store that has adopted this epoch. */
 const at = (epoch: number): StoreView => ({ id: store, configuration: { epoch } }) as unknown as StoreView;
 
-describe("answers belong to the adopted epoch", () => {
-  it("an answer to what arrived after the adoption does not", () => {
+describe("invariant: responses belong to the adopted epoch", () => {
+  it("reports a response to a request that arrived after the store adopted a later epoch", () => {
     const invariant = answersOfTheEpoch();
     invariant.onArrived?.(prepare(), at(4));
     expect(invariant.onSent?.(refusal, new Witness(), false)).toContain("responded conflict for epoch 3");
   });
 
-  it("an answer to what arrived before it does, though a copy came later", () => {
+  it("allows a response to a request that arrived before the adoption, even if a duplicate arrived after it", () => {
     const invariant = answersOfTheEpoch();
     const asked = prepare();
     const witness = new Witness();

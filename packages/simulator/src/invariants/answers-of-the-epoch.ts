@@ -37,7 +37,7 @@ export function answersOfTheEpoch(): Invariant {
       const adopted = witness.stores.get(from.store)?.configuration?.epoch ?? 0;
       for (const message of messages) {
         if (!isOfRegisters(message)) continue;
-        // Data saved for a cut belongs to the cut's epoch, regardless of the current one (R25).
+        // Data saved for a backup snapshot belongs to the snapshot's epoch, regardless of the current one (R25).
         if (witness.questionOf(message.process, message.attempt)?.kind === "cut") continue;
         const isLate = late.has(`${message.process} ${message.attempt} ${from.store}`);
         if (epoch > adopted || isLate)

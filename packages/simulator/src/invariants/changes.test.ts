@@ -7,26 +7,26 @@ import { configurationsAreChosen } from "./configurations-are-chosen.ts";
 import { newcomersAreWhole } from "./newcomers-are-whole.ts";
 import { Bench, ballot, chainTo, recordOf, register, tombstone } from "./observations.test-support.ts";
 
-describe("only chosen configurations are adopted", () => {
+describe("invariant: only chosen configurations are adopted", () => {
   const [first, joint, stable] = chainTo("a", "b", "c");
   const accepted = register(stable.ballot, stable.ballot, JSON.stringify(stable.configuration));
 
-  it("takes one that the deciding majority accepted", () => {
+  it("allows adopting a configuration that a majority of the deciding members accepted", () => {
     const bench = new Bench(configurationsAreChosen());
     bench.adopt("a", [first, joint]);
     bench.adopt("b", [first, joint]);
     expect(bench.problems).toEqual([]);
   });
 
-  it("refuses one that no majority of those who decide accepted", () => {
+  it("reports adopting a configuration that no majority of the deciding members accepted", () => {
     const bench = new Bench(configurationsAreChosen());
     bench.adopt("a", [first, joint]);
-    // Only a decides what follows the joint configuration, and a knows nothing of it.
+    // Only a decides the successor of the joint configuration, and a has not accepted it.
     bench.adopt("b", [first, joint, stable]);
     expect(bench.problems).toEqual(["b adopts configuration c3 of epoch 3, which is not chosen yet"]);
   });
 
-  it("refuses one whose own members do not hold it, though those who decide do", () => {
+  it("reports adopting a chosen configuration that is not stored on a majority of its own members", () => {
     const bench = new Bench(configurationsAreChosen());
     bench.adopt("a", [first, joint]);
     bench.write("a", { [configurationKey]: accepted });
@@ -34,7 +34,7 @@ describe("only chosen configurations are adopted", () => {
     expect(bench.problems).toEqual(["a adopts configuration c3 of epoch 3, which too few of its members hold"]);
   });
 
-  it("refuses the report of one that too few of its members adopted, or of a joint one", () => {
+  it("reports a change that returns a joint configuration, or one that too few members have adopted", () => {
     const bench = new Bench(configurationsAreChosen());
     for (const node of ["a", "b", "c"]) bench.write(node, { [configurationKey]: accepted });
     bench.adopt("b", [first, joint, stable]);
@@ -50,10 +50,10 @@ describe("only chosen configurations are adopted", () => {
   });
 });
 
-describe("after stable(N) a majority of N holds every chosen ballot", () => {
+describe("invariant: a majority of a new stable configuration stores every chosen value", () => {
   const [first, joint, stable] = chainTo("b", "c", "d");
 
-  /** A value is chosen on a alone, as the first configuration allows; b, c and d take over. */
+  /** Chooses a value while a is the only member, and then changes the membership to b, c and d. */
   function benchWith(holders: readonly string[]): Bench {
     const bench = new Bench(catchUpIsComplete());
     bench.adopt("a", [first]);
@@ -64,15 +64,15 @@ describe("after stable(N) a majority of N holds every chosen ballot", () => {
     return bench;
   }
 
-  it("takes a complete one", () => {
+  it("allows a change after which a majority of the new members stores the key", () => {
     expect(benchWith(["c", "d"]).problems).toEqual([]);
   });
 
-  it("refuses one that left a key behind", () => {
+  it("reports a change after which only a minority of the new members stores the key", () => {
     expect(benchWith(["d"]).problems).toEqual(["at epoch 3 only 1 of 3 members hold the chosen ballot 1.5.p of k"]);
   });
 
-  it("asks nothing for a key that was collected", () => {
+  it("ignores a key that was garbage-collected", () => {
     const bench = new Bench(catchUpIsComplete());
     bench.adopt("a", [first]);
     bench.write("a", { k: recordOf(ballot(1, 5), ballot(1, 5), tombstone) });
@@ -82,10 +82,10 @@ describe("after stable(N) a majority of N holds every chosen ballot", () => {
   });
 });
 
-describe("a committed change leaves every newcomer holding every register", () => {
+describe("invariant: after a committed change, every new member stores every register", () => {
   const [first, joint, stable] = chainTo("a", "b", "c");
 
-  /** Two keys are chosen on a; b and c join and hold what they are given. */
+  /** Chooses two keys on a. Then b and c join, and store the given keys. */
   function benchWith(held: Readonly<Record<"b" | "c", readonly string[]>>): Bench {
     const bench = new Bench(newcomersAreWhole());
     bench.adopt("a", [first]);
@@ -97,26 +97,26 @@ describe("a committed change leaves every newcomer holding every register", () =
     return bench;
   }
 
-  it("takes one that did", () => {
+  it("allows a change after which every new member stores every key", () => {
     const bench = benchWith({ b: ["k", "l"], c: ["l", "k"] });
     bench.adopt("a", [stable]);
     expect(bench.problems).toEqual([]);
   });
 
-  it("refuses one that left a newcomer behind, though a majority has everything", () => {
+  it("reports a new member that lacks a key, even if a majority stores every key", () => {
     const bench = benchWith({ b: ["k", "l"], c: ["k"] });
     bench.adopt("a", [stable]);
     expect(bench.problems).toEqual(["at epoch 3 c is missing ballot 1.5.p of l"]);
   });
 
-  it("takes the same where it was allowed", () => {
+  it("allows a new member to lack a key if the change was requested with allowDegraded", () => {
     const bench = benchWith({ b: ["k", "l"], c: ["k"] });
     bench.witness.allowDegraded([{ node: "c" }, { node: "a" }, { node: "b" }]);
     bench.adopt("a", [stable]);
     expect(bench.problems).toEqual([]);
   });
 
-  it("asks nothing for a key that was deleted meanwhile", () => {
+  it("ignores a key that was deleted during the change", () => {
     const bench = benchWith({ b: ["k", "l"], c: ["k"] });
     for (const node of ["a", "b"]) bench.write(node, { l: recordOf(ballot(2, 7), ballot(2, 7), tombstone) });
     bench.adopt("a", [stable]);
@@ -124,12 +124,12 @@ describe("a committed change leaves every newcomer holding every register", () =
   });
 });
 
-describe("answers belong to the adopted epoch", () => {
+describe("invariant: responses belong to the adopted epoch", () => {
   const [first, joint] = chainTo("a", "b");
   const observed = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
   const page = { kind: "page", page: { keys: [], last: true, total: 0 } } as const;
 
-  it("takes what was asked before a store adopted the next one, and what it was asked in that one", () => {
+  it("allows responses to requests that arrived before an adoption, and to requests of the adopted epoch", () => {
     const bench = new Bench(answersOfTheEpoch());
     bench.adopt("a", [first]);
     bench.arrive("a", { epoch: 1 });
@@ -139,7 +139,7 @@ describe("answers belong to the adopted epoch", () => {
     expect(bench.problems).toEqual([]);
   });
 
-  it("refuses an answer to what arrived after that", () => {
+  it("reports a response other than a rejection to a request of an old epoch that arrived after the adoption", () => {
     const bench = new Bench(answersOfTheEpoch());
     bench.adopt("a", [first, joint]);
     bench.arrive("a", { epoch: 1 });
@@ -149,7 +149,7 @@ describe("answers belong to the adopted epoch", () => {
     expect(bench.problems).toEqual(["a responded observed for epoch 1, but its adopted epoch is 2"]);
   });
 
-  it("refuses a page of an epoch that its store has not adopted", () => {
+  it("reports a page of an epoch that the store has not adopted", () => {
     const bench = new Bench(answersOfTheEpoch());
     bench.adopt("a", [first]);
     bench.send("a", { answer: page }, { epoch: 2 });

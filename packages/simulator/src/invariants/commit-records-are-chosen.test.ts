@@ -20,15 +20,15 @@ function problemsAfter(votes: Readonly<Record<string, Ballot>>): readonly string
   return bench.problems;
 }
 
-describe("only chosen commit records are applied", () => {
-  it("allows the write after a majority has accepted the commit record", () => {
+describe("invariant: only chosen commit records are applied", () => {
+  it("allows a write to a secondary key after a majority has accepted the commit record", () => {
     expect(problemsAfter({ a: ballot(3, 5), b: ballot(3, 5) })).toEqual([]);
   });
 
   it.each([
     ["one store", { a: ballot(3, 5) }],
     ["two stores at different ballots", { a: ballot(3, 5), b: ballot(3, 6) }],
-  ])("reports the write after %s accepted the commit record", (_, votes) => {
+  ])("reports a write to a secondary key after only %s accepted the commit record", (_, votes) => {
     expect(problemsAfter(votes)).toEqual(["transaction t writes y, but its commit record on x is not chosen"]);
   });
 });

@@ -23,7 +23,7 @@ import {
 } from "./truncation.ts";
 import { votesInTheEpoch } from "./votes-in-the-epoch.ts";
 
-/** Fresh invariants for one run. */
+/** Creates a new instance of every invariant, for one run. */
 export function allInvariants(retainedLinks: number = defaultRetainedLinks): readonly Invariant[] {
   return [
     oneValuePerBallot(),

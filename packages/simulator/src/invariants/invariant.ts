@@ -20,14 +20,17 @@ export interface Invariant {
   readonly name: string;
   /** The protocol rules that guarantee the property. */
   readonly rule: string;
-  /** A batch became durable, and the witness has recorded it. */
+  /** Called after a batch has become durable and the observer has recorded it. */
   readonly onDurable?: (step: DurableStep, witness: Witness) => string | undefined;
-  /** A process sends a frame, whether or not it arrives. `isOlder` means that the sender's disk was rolled back. */
+  /**
+   * Called when a process sends a frame, whether or not it arrives. `isOlder` means that the sender's disk was rolled
+   * back.
+   */
   readonly onSent?: (frame: Frame, witness: Witness, isOlder: boolean) => string | undefined;
-  /** A frame arrives at a process that runs on a store. */
+  /** Called when a frame arrives at a process that runs on a store. */
   readonly onArrived?: (frame: Frame, store: StoreView) => void;
-  /** A membership change returned this configuration to an administrator. */
+  /** Called when a membership change returns this configuration to an administrator. */
   readonly onReconfigured?: (configuration: Configuration, witness: Witness) => string | undefined;
-  /** A client received a result. */
+  /** Called when a client receives a result. */
   readonly onTold?: (told: Told) => string | undefined;
 }

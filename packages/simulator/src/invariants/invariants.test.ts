@@ -13,8 +13,8 @@ import { promisesNeverFall } from "./promises-never-fall.ts";
 import { revisionsGrow } from "./revisions-grow.ts";
 import { votesInTheEpoch } from "./votes-in-the-epoch.ts";
 
-describe("one value per ballot", () => {
-  it("takes the same value on two disks and the wire, and refuses another one", () => {
+describe("invariant: one value per ballot", () => {
+  it("allows the same value on two disks and in a message, and reports a different value at that ballot", () => {
     const bench = new Bench(oneValuePerBallot());
     bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "one") });
     bench.write("b", { k: register(ballot(1, 6), ballot(1, 5), "one") });
@@ -26,7 +26,7 @@ describe("one value per ballot", () => {
     expect(bench.problems).toEqual(["ballot 1.5.p of k carries two values"]);
   });
 
-  it("refuses two values that are only asked for", () => {
+  it("reports two accept requests with the same ballot and different values, even if neither is stored", () => {
     const bench = new Bench(oneValuePerBallot());
     for (const value of ["one", "two"]) {
       bench.send("a", {
@@ -37,17 +37,17 @@ describe("one value per ballot", () => {
   });
 });
 
-describe("one configuration per epoch", () => {
+describe("invariant: one configuration per epoch", () => {
   const [first, joint, stable] = chainTo("a", "b");
 
-  it("takes a chain, whoever tells it", () => {
+  it("allows the same configuration history on a disk and in a message", () => {
     const bench = new Bench(oneConfigurationPerEpoch());
     bench.adopt("a", [first, joint]);
     bench.send("a", { question: { kind: "adopt", links: [joint, stable] } });
     expect(bench.problems).toEqual([]);
   });
 
-  it("refuses a second configuration of an epoch", () => {
+  it("reports a second configuration for the same epoch", () => {
     const bench = new Bench(oneConfigurationPerEpoch());
     bench.adopt("a", [first, joint]);
     const other: Link = { ...joint, configuration: { ...joint.configuration, id: "other" as ConfigurationId } };
@@ -55,7 +55,7 @@ describe("one configuration per epoch", () => {
     expect(bench.problems).toEqual(["b: epoch 2 has two configurations, c2 and other"]);
   });
 
-  it("refuses one that does not follow the one before", () => {
+  it("reports a configuration whose parent is not the previous epoch's configuration", () => {
     const bench = new Bench(oneConfigurationPerEpoch());
     bench.adopt("a", [first]);
     const stranger: Link = { ...joint, configuration: { ...joint.configuration, parent: "c0" as ConfigurationId } };
@@ -64,8 +64,8 @@ describe("one configuration per epoch", () => {
   });
 });
 
-describe("promises and floors never fall", () => {
-  it("takes what grows, and a register that gives way to its floor", () => {
+describe("invariant: promises and floors never decrease", () => {
+  it("allows increasing ballots, and the removal of a register that the floor covers", () => {
     const bench = new Bench(promisesNeverFall());
     bench.write("a", { k: register(ballot(1, 1)) });
     bench.write("a", { k: register(ballot(1, 3), ballot(1, 2), "v") });
@@ -75,17 +75,25 @@ describe("promises and floors never fall", () => {
   });
 
   it.each([
-    ["a promise", register(ballot(1, 4), ballot(1, 3), "v"), "the promise of k on a fell from 1.5.p to 1.4.p"],
-    ["a register without a floor", undefined, "the promise of k on a fell from 1.5.p to 0.0."],
-    ["an accepted ballot", register(ballot(1, 6), ballot(1, 2), "v"), "the accepted ballot of k on a fell below 1.3.p"],
-  ])("refuses the fall of %s", (_, after, problem) => {
+    ["a lower promise", register(ballot(1, 4), ballot(1, 3), "v"), "the promise of k on a fell from 1.5.p to 1.4.p"],
+    [
+      "the removal of a register that the floor does not cover",
+      undefined,
+      "the promise of k on a fell from 1.5.p to 0.0.",
+    ],
+    [
+      "a lower accepted ballot",
+      register(ballot(1, 6), ballot(1, 2), "v"),
+      "the accepted ballot of k on a fell below 1.3.p",
+    ],
+  ])("reports %s", (_, after, problem) => {
     const bench = new Bench(promisesNeverFall());
     bench.write("a", { k: register(ballot(1, 5), ballot(1, 3), "v") });
     bench.write("a", { k: after });
     expect(bench.problems).toEqual([problem]);
   });
 
-  it("refuses the fall of a floor, unless the store is another one", () => {
+  it("reports a lower floor, unless the disk was wiped and holds a new store", () => {
     const bench = new Bench(promisesNeverFall());
     bench.write("a", {}, [], ballot(1, 5));
     bench.write("a", {}, [], ballot(1, 4));
@@ -96,10 +104,10 @@ describe("promises and floors never fall", () => {
   });
 });
 
-describe("votes belong to the adopted epoch", () => {
+describe("invariant: votes belong to the adopted epoch", () => {
   const [first, joint] = chainTo("a", "b");
 
-  it("takes votes of the epoch, and of both in the batch that adopts", () => {
+  it("allows votes of both the old and the new epoch in the batch that adopts the new one", () => {
     const bench = new Bench(votesInTheEpoch());
     bench.adopt("a", [first]);
     bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v"), l: register(ballot(2, 1)) }, [joint]);
@@ -107,23 +115,23 @@ describe("votes belong to the adopted epoch", () => {
   });
 
   it.each([
-    ["of an epoch not adopted", ballot(3, 1), "a promised 3.1.p of k at epoch 2"],
-    ["of an epoch that ended", ballot(1, 9), "a promised 1.9.p of k at epoch 2"],
-  ])("refuses a promise %s", (_, promised, problem) => {
+    ["for an epoch that the store has not adopted", ballot(3, 1), "a promised 3.1.p of k at epoch 2"],
+    ["for an epoch that has ended", ballot(1, 9), "a promised 1.9.p of k at epoch 2"],
+  ])("reports a promise %s", (_, promised, problem) => {
     const bench = new Bench(votesInTheEpoch());
     bench.adopt("a", [first, joint]);
     bench.write("a", { k: register(promised) });
     expect(bench.problems).toEqual([problem]);
   });
 
-  it("refuses a question of another epoch than its frame's", () => {
+  it("reports a request whose ballot's epoch differs from the frame's epoch", () => {
     const bench = new Bench(votesInTheEpoch());
     bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(2, 1) } });
     expect(bench.problems).toEqual(["a sent ballot 2.1.p of k in a frame of epoch 1"]);
   });
 });
 
-describe("no answer before its sync", () => {
+describe("invariant: state is durable before the response is sent", () => {
   const asker = { from: { node: "asker", store: "s" as StoreId, process: "process-asker" as never } };
   const accept = { kind: "accept", key: "k", ballot: ballot(1, 5), value: bytesOf("v"), next: ballot(1, 6) } as const;
 
@@ -154,7 +162,7 @@ describe("no answer before its sync", () => {
       { kind: "refused", why: "behind", epoch: 2 },
     ],
     [{ kind: "reserve", token: "t", list: [], former: "f" as StoreId }, { kind: "reserved" }],
-  ] as const)("refuses the answer to %j that tells what the disk does not hold: %j", (question, answer) => {
+  ] as const)("reports a response that depends on unsynced state: request %j, response %j", (question, answer) => {
     const bench = new Bench(durableBeforeAnswer());
     bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
     bench.send("asker", { question }, { from: { ...asker.from, store: "store-a" as StoreId } });
@@ -164,7 +172,7 @@ describe("no answer before its sync", () => {
     expect(bench.problems[0]).toMatch(/^a responded \w+ before .* was durable$/);
   });
 
-  it("takes the same answers once the disk holds it", () => {
+  it("allows an accept response once its value and next promise are on disk", () => {
     const bench = new Bench(durableBeforeAnswer());
     bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
     bench.send("asker", { question: accept }, { from: { ...asker.from, store: "store-a" as StoreId } });
@@ -173,7 +181,7 @@ describe("no answer before its sync", () => {
     expect(bench.problems).toEqual([]);
   });
 
-  it("refuses a number of batches that the disk does not have", () => {
+  it("reports a frame that claims more durable batches than the disk has", () => {
     const bench = new Bench(durableBeforeAnswer());
     bench.write("a", {});
     bench.send("a", { answer: { kind: "announced" } }, { durable: 9 });
@@ -181,8 +189,8 @@ describe("no answer before its sync", () => {
   });
 });
 
-describe("one cluster", () => {
-  it("refuses a second one", () => {
+describe("invariant: all stores belong to one cluster", () => {
+  it("reports a store with a different cluster id", () => {
     const bench = new Bench(oneCluster());
     bench.meta("a", "identity", { store: "store-a", cluster: "one" });
     bench.send("a", { question: { kind: "probe" } }, { cluster: "one" });
@@ -192,11 +200,11 @@ describe("one cluster", () => {
   });
 });
 
-describe("only members vote", () => {
+describe("invariant: only members vote", () => {
   const [first] = chainTo("b");
   const promised = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } as const;
 
-  it("takes the vote of a member", () => {
+  it("allows a vote from a member", () => {
     const bench = new Bench(onlyMembersVote());
     bench.adopt("a", [first]);
     bench.send("a", { answer: promised });
@@ -205,28 +213,28 @@ describe("only members vote", () => {
 
   it.each([
     [
-      "a store that is in no configuration in force",
+      "from a store that is not in the current configuration",
       "b",
       {},
       false,
       "b responded promised at epoch 1, in which its store is not a member",
     ],
     [
-      "an epoch that nobody adopted",
+      "in an epoch that no store has adopted",
       "a",
       { epoch: 4 },
       false,
       "a responded promised at epoch 4, which no store has adopted",
     ],
     [
-      "another configuration",
+      "in a configuration other than the chosen one",
       "a",
       { configuration: "x" },
       false,
       "a voted in a configuration other than the one chosen for epoch 1",
     ],
-    ["a disk that was put back", "a", {}, true, "a responded promised from a disk that was rolled back"],
-  ] as const)("refuses the vote of %s", (_, node, more, isOlder, problem) => {
+    ["from a disk that was rolled back", "a", {}, true, "a responded promised from a disk that was rolled back"],
+  ] as const)("reports a vote %s", (_, node, more, isOlder, problem) => {
     const bench = new Bench(onlyMembersVote());
     bench.adopt("a", [first]);
     bench.send(node, { answer: promised }, more, isOlder);
@@ -234,50 +242,50 @@ describe("only members vote", () => {
   });
 });
 
-describe("revisions grow", () => {
+describe("invariant: revisions increase", () => {
   const told = { key: "k", content: "v", isNew: false };
 
   it.each([
     [
-      "an older one",
+      "a revision with a lower counter than one already observed",
       { revision: "1.4.p.0", since: "1.5.p.0" },
       "revision 1.4.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
     [
-      "an older index",
+      "a revision with a lower index than one already observed",
       { revision: "1.5.p.0", since: "1.5.p.1" },
       "revision 1.5.p.0 of k was returned after 1.5.p.1 had been observed",
     ],
     [
-      "an older epoch",
+      "a revision with a lower epoch than one already observed",
       { revision: "1.9.p.0", since: "2.1.p.0" },
       "revision 1.9.p.0 of k was returned after 2.1.p.0 had been observed",
     ],
     [
-      "the same one for a new content",
+      "a write that reuses a revision already observed",
       { revision: "1.5.p.0", since: "1.5.p.0", isNew: true },
       "revision 1.5.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
-  ])("refuses %s", (_, more, problem) => {
+  ])("reports %s", (_, more, problem) => {
     expect(revisionsGrow().onTold?.({ ...told, ...more })).toBe(problem);
   });
 
-  it("takes newer ones and the same one again", () => {
+  it("allows a newer revision, a repeated read of the same revision, and an absent key", () => {
     const { onTold } = revisionsGrow();
     expect(onTold?.({ ...told, revision: "1.10.p.0", since: "1.9.q.3", isNew: true })).toBeUndefined();
     expect(onTold?.({ ...told, revision: "1.10.p.0", since: "1.10.p.0" })).toBeUndefined();
     expect(onTold?.({ ...told, revision: undefined, since: "1.10.p.0" })).toBeUndefined();
   });
 
-  it("refuses two contents of one revision", () => {
+  it("reports one revision that is returned with two different values", () => {
     const { onTold } = revisionsGrow();
     onTold?.({ ...told, revision: "1.1.p.0", since: undefined });
     expect(onTold?.({ ...told, content: "w", revision: "1.1.p.0", since: undefined })).toMatch("two different values");
   });
 });
 
-describe("counters and listings are sound", () => {
-  it("refuses an absurd counter and a reserved key in a page", () => {
+describe("invariant: ballot counters and listings are valid", () => {
+  it("reports an implausibly large ballot counter, and a reserved key in a page", () => {
     const bench = new Bench(framesAreSound());
     bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 2 ** 50) } });
     bench.send("a", { answer: { kind: "page", page: { keys: ["k", "\u0000configuration"], last: true, total: 2 } } });

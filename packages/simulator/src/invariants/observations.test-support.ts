@@ -17,22 +17,21 @@ import { bytesOf } from "../text.ts";
 import { type DurableStep, Witness, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** A ballot by a proposer named after its last argument. */
 export function ballot(epoch: number, counter: number, proposer: string = "p"): Ballot {
   return { epoch, counter, proposer: proposer as ProposerId };
 }
 
-/** A register that holds a value, or a promise alone. */
+/** Returns a register with a string value, or with only a promise. */
 export function register(promised: Ballot, accepted: Ballot = zeroBallot, value?: string): Register {
   return recordOf(promised, accepted, value === undefined ? undefined : bytesOf(value));
 }
 
-/** A register with these bytes. */
+/** Returns a register with a binary value. */
 export function recordOf(promised: Ballot, accepted: Ballot = zeroBallot, value?: Uint8Array): Register {
   return { promised, accepted, value };
 }
 
-/** What a register of a deleted key holds, and one of a key that is there. */
+/** The stored values of a deleted key and of a live key. */
 export const tombstone: Uint8Array = encodeEnvelope(enveloped(undefined));
 export const live: Uint8Array = encodeEnvelope(enveloped(Uint8Array.of(1)));
 
@@ -56,7 +55,10 @@ export function chainTo(...nodes: readonly string[]): readonly [Link, Link, Link
   return [linkOf(first, ballot(0, 1)), linkOf(joint, ballot(1, 2)), linkOf(stable, ballot(2, 3))];
 }
 
-/** Returns the chain to two voters `a` and `b` and the witness `w` at epoch 3, and the failover to `a` at epoch 4. */
+/**
+ * Returns the configuration history that leads to two voters `a` and `b` and the witness `w` at epoch 3, and the
+ * failover to `a` at epoch 4.
+ */
 export function witnessChain(): { readonly pair: readonly [Link, Link, Link]; readonly failover: Link } {
   const first = formed(member("a"), "c1" as ConfigurationId);
   const members = [member("a"), member("b"), { ...member("w"), role: "witness" } as const];
@@ -76,7 +78,7 @@ function frameOf(from: Frame["from"], more: Partial<Frame>): Frame {
   return { cluster: "", from, to: "", epoch: 1, configuration: "c1", durable: 0, seen: [], messages: [], ...more };
 }
 
-/** Disks that are written step by step, as an invariant and its witness see them. */
+/** Feeds scripted disk writes and messages to one invariant, and collects the violations that it reports. */
 export class Bench {
   readonly witness: Witness = new Witness();
   readonly problems: string[] = [];
@@ -100,7 +102,7 @@ export class Bench {
     this.#write(node, [], [[name, bytesOf(JSON.stringify(value))]]);
   }
 
-  /** A node adopts links and writes registers in one batch. */
+  /** Writes registers and adopts configuration entries on a node, in one batch. */
   write(
     node: string,
     registers: Readonly<Record<string, Register | undefined>>,
@@ -112,7 +114,7 @@ export class Bench {
     this.#write(node, Object.entries(registers), [...metas, ...floors]);
   }
 
-  /** A node adopts a chain, with the last configuration as its register's value. */
+  /** Makes a node adopt a configuration history, and stores the last configuration in its configuration register. */
   adopt(node: string, links: readonly Link[]): void {
     const last = links.at(-1);
     if (last === undefined) return;
@@ -120,7 +122,7 @@ export class Bench {
     this.write(node, { [configurationKey]: register(last.ballot, last.ballot, value) }, links);
   }
 
-  /** A node asks, or answers the question that `asker` asked under this attempt. */
+  /** Sends a request from a node, or a response to the request that the node `asker` sent. */
   send(
     node: string,
     message: { readonly question: QuestionBody } | { readonly answer: AnswerBody },
@@ -138,7 +140,7 @@ export class Bench {
     this.#note(this.#invariant.onSent?.(frame, this.witness, isOlder));
   }
 
-  /** A question of `asker` under this attempt arrives at a node. */
+  /** Delivers a read request from the node `asker` to a node. */
   arrive(node: string, { epoch }: { readonly epoch: number }): void {
     const store = this.witness.storeOn(this.disk(node));
     const from = { node: "asker", store: "store-asker" as StoreId, process: "process-asker" as ProposerId };
@@ -147,7 +149,7 @@ export class Bench {
     if (store !== undefined) this.#invariant.onArrived?.(frame, store);
   }
 
-  /** An administrator is told that a configuration is in force. */
+  /** Reports that a membership change returned this configuration. */
   reconfigured(configuration: Configuration): void {
     this.#note(this.#invariant.onReconfigured?.(configuration, this.witness));
   }

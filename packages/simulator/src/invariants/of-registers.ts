@@ -9,7 +9,7 @@ const others: ReadonlySet<Message["body"]["kind"]> = new Set<AnswerBody["kind"]>
   "reserved",
   "attempted",
   "chosen",
-  // Like "chosen", this is the result of whole Paxos rounds, each of which is checked on its own.
+  // Like "chosen", this is the result of complete Paxos rounds, each of which is checked on its own.
   "relayed",
   "declined",
   "refused",

@@ -2,7 +2,7 @@ import type { Frame } from "@quorate/replica";
 import type { DurableStep } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** R12, Birth: all stores that belong to a cluster belong to the one cluster, and no frame names another one. */
+/** R12, Birth: all stores that belong to a cluster have the same cluster id, and no frame carries a different one. */
 export function oneCluster(): Invariant {
   let cluster: string | undefined;
   const check = (name: string | undefined, who: string): string | undefined => {

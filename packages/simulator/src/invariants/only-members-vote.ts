@@ -12,7 +12,8 @@ export function onlyMembersVote(): Invariant {
       const { from, epoch, messages } = frame;
       for (const message of messages) {
         if (!isOfRegisters(message)) continue;
-        // Data saved for a cut is not a vote, and a member that has since been removed still serves it (R25).
+        // Data saved for a backup snapshot is not a vote, and a member that has since been removed still serves it
+        // (R25).
         if (witness.questionOf(message.process, message.attempt)?.kind === "cut") continue;
         const { body } = message;
         if (isOlder) return `${from.node} responded ${body.kind} from a disk that was rolled back`;

@@ -16,7 +16,7 @@ function benchWithWitness(invariant: Invariant): Bench {
   return bench;
 }
 
-describe("only voters handle user data", () => {
+describe("invariant: only voters handle user data", () => {
   const read = { question: { kind: "read", key: "k" } } as const;
 
   it("allows data requests to voters, and configuration requests to the witness", () => {
@@ -26,7 +26,7 @@ describe("only voters handle user data", () => {
     expect(bench.problems).toEqual([]);
   });
 
-  it("reports a data request to the witness, and an answer from a suspended voter", () => {
+  it("reports a data request to the witness, and a data response from a suspended voter", () => {
     const bench = benchWithWitness(onlyVotersHandleData());
     bench.adopt("a", [failover]);
     bench.send("asker", read, { epoch: 4, to: "store-w" as StoreId });
@@ -38,15 +38,15 @@ describe("only voters handle user data", () => {
   });
 });
 
-describe("a witness stores no user data", () => {
-  it("reports even a promise", () => {
+describe("invariant: a witness stores no user data", () => {
+  it("reports a promise for a data key on the witness", () => {
     const bench = benchWithWitness(witnessStoresNoData());
     for (const node of ["a", "w"]) bench.write(node, { k: register(ballot(3, 1)) });
     expect(bench.problems).toEqual(["the witness w stores k"]);
   });
 });
 
-describe("roles change only by a failover or a return", () => {
+describe("invariant: roles change only by a failover or a voter's return", () => {
   it("allows a failover, and reports a switch to the suspended voter", () => {
     const bench = benchWithWitness(rolesChangeLegally());
     bench.adopt("a", [failover]);
@@ -59,11 +59,11 @@ describe("roles change only by a failover or a return", () => {
   });
 });
 
-describe("a voter proposes only itself as the survivor", () => {
+describe("invariant: a voter proposes only itself as the survivor of a failover", () => {
   it.each([
     [["a", "w"], []],
     [["b", "a"], ["b proposed the failover of epoch 4, which keeps a"]],
-  ])("judges the first of the proposers %j", (proposers, problems) => {
+  ])("checks only the first proposer when the failover to a is proposed by %j", (proposers, problems) => {
     const bench = benchWithWitness(survivorProposesFailover());
     const value = encodeConfiguration(failover.configuration);
     const question = {
@@ -79,8 +79,8 @@ describe("a voter proposes only itself as the survivor", () => {
   });
 });
 
-describe("while a voter is suspended", () => {
-  it("no tombstone may be collected", () => {
+describe("invariants while a voter is suspended", () => {
+  it("report the garbage collection of a tombstone", () => {
     const bench = benchWithWitness(collectedEverywhere());
     bench.adopt("a", [failover]);
     bench.write("a", { k: recordOf(ballot(4, 1), ballot(4, 1), tombstone) });
@@ -88,7 +88,7 @@ describe("while a voter is suspended", () => {
     expect(bench.problems).toEqual(["a collects 4.1.p of k while a voter is suspended"]);
   });
 
-  it("a value that only the survivor accepted before the failover is chosen", () => {
+  it("treat a value that only the survivor accepted before the failover as chosen", () => {
     const bench = benchWithWitness(witnessStoresNoData());
     bench.write("a", { k: recordOf(ballot(3, 1), ballot(3, 1), live) });
     expect(bench.witness.chosen.get("k")).toBeUndefined();

@@ -18,8 +18,8 @@ const bulkKinds: ReadonlySet<QuestionBody["kind"]> = new Set<QuestionBody["kind"
 ]);
 
 /**
- * W1, R21, R22, R29: a witness or suspended voter is neither sent a request about user data nor answers one. A read that
- * began before a suspension may still be sent to the suspended voter, which refuses it.
+ * W1, R21, R22, R29: a witness or suspended voter is never sent a request about user data, and never responds to one. A
+ * read that began before a suspension may still be sent to the suspended voter, which rejects it.
  */
 export function onlyVotersHandleData(): Invariant {
   return {
@@ -143,7 +143,7 @@ function isMisdirected(body: QuestionBody, { role }: Member): boolean {
 }
 
 function isAboutData(body: QuestionBody): boolean {
-  // Autopilot relays its surveys, which start with this byte, to all members.
+  // Autopilot sends its surveys, which start with this byte, to all members.
   if (body.kind === "relay" && body.request[0] === 0x80) return false;
   return "key" in body ? body.key !== configurationKey : bulkKinds.has(body.kind);
 }

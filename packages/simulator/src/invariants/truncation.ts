@@ -18,7 +18,7 @@ export function lineageMatchesHistory(): Invariant {
           epochAfterLast(history, ({ kind }) => kind === "joint"),
         );
         if (configuration.since !== since) return `epoch ${epoch} has since ${configuration.since}, expected ${since}`;
-        // Members noted the level in the last epoch below it.
+        // Members recorded the new level in the last epoch below it.
         const noted = history.findLast((each) => !truncates(each))?.epoch ?? 1;
         for (const { node, store } of membersOf(configuration)) {
           const expected = Math.max(
@@ -61,7 +61,10 @@ export function retirementMatchesHistory(): Invariant {
   };
 }
 
-/** T4: after every batch, the stored links have no gap and end with the adopted one; few are retained. */
+/**
+ * T4: after every batch, the stored configuration entries are contiguous, end with the adopted one, and do not exceed
+ * the retention limit.
+ */
 export function chainsAreBounded(retainedLinks: number): Invariant {
   return {
     name: "the stored chain is contiguous and bounded",
@@ -80,7 +83,10 @@ export function chainsAreBounded(retainedLinks: number): Invariant {
   };
 }
 
-/** T5: below the level of truncation a store deletes no link, because a member of an older release may need it. */
+/**
+ * T5: below the format level that allows truncation, a store deletes no configuration entry, because a member of an
+ * older release may need it.
+ */
 export function linksAreKeptBelowLevel(): Invariant {
   return {
     name: "no link is deleted below the level of truncation",

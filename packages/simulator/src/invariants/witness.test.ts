@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Bench, ballot, chainTo, register } from "./observations.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 
-describe("a write that reaches a store around the adoption of a joint configuration", () => {
+describe("ClusterObserver: a write near the adoption of a joint configuration", () => {
   const chain = chainTo("a", "b", "c");
   const stable = chain[2].configuration;
   if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
@@ -20,22 +20,22 @@ describe("a write that reaches a store around the adoption of a joint configurat
     return bench;
   }
 
-  it("may complete a quorum if it shares a batch with the adoption", () => {
+  it("counts as possibly completing a quorum if it shares a batch with the adoption", () => {
     const bench = threeMembers();
     bench.write("a", write);
     bench.write("b", write, [joint]);
     expect(bench.witness.possiblyChosen("k")).toEqual(vote);
-    // It may also have been a copy, so the catch-up does not owe it to the new members.
+    // It may also have been a copy, so the catch-up is not required to transfer it to the new members.
     expect(bench.witness.chosen.get("k")).toBeUndefined();
   });
 
-  it("is no quorum by itself", () => {
+  it("is not possibly chosen if only one of three stores has it", () => {
     const bench = threeMembers();
     bench.write("b", write, [joint]);
     expect(bench.witness.possiblyChosen("k")).toBeUndefined();
   });
 
-  it("is a copy, and completes no quorum, if it follows the adoption", () => {
+  it("counts as a copy, not a vote, if it comes after the adoption", () => {
     const bench = threeMembers();
     bench.write("a", write);
     bench.write("b", {}, [joint]);

@@ -36,7 +36,7 @@ export interface StoreView {
 export interface DurableStep {
   readonly store: StoreView;
   readonly writes: readonly Write[];
-  /** Configurations that it adopted. */
+  /** The configuration entries that the batch adopted. */
   readonly links: readonly Link[];
   readonly before: { readonly floor: Ballot; readonly epoch: number };
 }
@@ -60,12 +60,12 @@ const floorName = "floor";
 const linkPrefix = "link/";
 
 /**
- * A global view of all disks and links: the durable state of each store, the chosen configurations and the chosen
- * ballots. The invariants are checked against it. It is unrelated to the member role `witness`.
+ * A global view of all disks and messages: the durable state of each store, the chosen configurations and the chosen
+ * ballots. The invariants are checked against it.
  */
 export class Witness {
   readonly stores: Map<StoreId, StoreView> = new Map();
-  /** The first configuration that any store adopted of each epoch. */
+  /** For each epoch, the first configuration entry that any store adopted. */
   readonly links: Map<number, Link> = new Map();
   /** The proposed configurations by id, whether or not they were chosen. */
   readonly proposals: Map<string, Proposal> = new Map();
@@ -88,7 +88,7 @@ export class Witness {
     return this.links.get(Math.max(0, ...this.links.keys()))?.configuration;
   }
 
-  /** The store on a disk. */
+  /** Returns the store on a disk. */
   storeOn(disk: Disk): StoreView | undefined {
     return this.#byDisk.get(disk);
   }
@@ -218,7 +218,7 @@ export class Witness {
     const least = configuration?.kind === "joint" ? configuration.epoch : since;
     if (key === configurationKey || ballot.epoch >= least) return this.accepted(key, ballot, store.id);
     if (ballot.epoch >= epochBefore) this.#storesThatAccepted(key, ballot);
-    // A newcomer was not a member before this batch, so it cannot have voted.
+    // A new member was not a member before this batch, so it cannot have voted.
     if (epochBefore === 0 || ballot.epoch < since) return;
     this.#ambiguous.set(key, [...(this.#ambiguous.get(key) ?? []), { ballot, store: store.id }]);
   }
@@ -294,7 +294,7 @@ export function promiseOf(register: Register | undefined, floor: Ballot): Ballot
   return compareBallots(register.promised, register.accepted) >= 0 ? register.promised : register.accepted;
 }
 
-/** Whether a configuration names a store. */
+/** Whether a store is a member of a configuration. */
 export function names(configuration: Configuration, store: StoreId): boolean {
   return memberWith(configuration, store) !== undefined;
 }

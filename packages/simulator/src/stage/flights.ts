@@ -58,7 +58,7 @@ export class Flights {
   #wallIds = 0;
   #arrivals = 0;
 
-  /** `step` returns the current step, which is recorded in each {@link FrameFate}. */
+  /** `step` returns the current step, which is recorded in each {@link FrameOutcome}. */
   constructor(time: VirtualTime, step: () => number) {
     this.#time = time;
     this.#step = step;
@@ -86,7 +86,7 @@ export class Flights {
     return Array.from(this.#entries.values(), ({ view }) => ({ ...view }));
   }
 
-  /** The outcomes of all frames since {@link forget}, in the order they were sent. */
+  /** The outcomes of all frames since {@link clearOutcomes}, in the order they were sent. */
   get fates(): readonly FrameFate[] {
     return this.#fates.map((fate) => ({ ...fate }));
   }

@@ -3,8 +3,8 @@ import { act, deliverAll, finish, held, opened, operate, put } from "./stage.tes
 
 const five = ["n1", "n2", "n3", "n4", "n5"];
 
-describe("a change of membership on a stage", () => {
-  it("grows three nodes to five, frame by frame: two sets decide in between, and the keys are copied", async () => {
+describe("membership changes on a Stage", () => {
+  it("grows from three to five nodes through a joint configuration and copies the keys, with frames delivered one at a time", async () => {
     const playback = await opened({ mode: "held" });
     await act(playback, put("n1", "colour", "blue"));
     await deliverAll(playback);
@@ -34,7 +34,7 @@ describe("a change of membership on a stage", () => {
     expect(view.violation).toBeUndefined();
   });
 
-  it("waits for no node that was paused before its store was open", async () => {
+  it("does not wait for a node that was paused before it opened its store", async () => {
     const playback = await opened();
     await act(playback, { kind: "kill", node: "n3" });
     await act(playback, { kind: "start", node: "n3", disk: "kept" });
@@ -44,7 +44,7 @@ describe("a change of membership on a stage", () => {
     expect(playback.view.changes).toMatchObject([{ state: "done" }]);
   });
 
-  it("removes a node, which retires, and takes it in again under a new store", async () => {
+  it("retires a removed node, and adds it again with a new store", async () => {
     const playback = await opened();
     const storeBefore = playback.view.nodes[2]?.store;
     await finish(playback, { kind: "change", node: "n1", target: ["n1", "n2"], replace: [] });
@@ -55,7 +55,7 @@ describe("a change of membership on a stage", () => {
     expect(playback.view.nodes[2]?.store).not.toBe(storeBefore);
   });
 
-  it("shows a node whose disk was wiped as a stranger until it is replaced", async () => {
+  it("shows a node with a wiped disk as having lost its store until it is replaced", async () => {
     const playback = await opened();
     await finish(playback, put("n1", "colour", "blue"));
     await act(playback, { kind: "kill", node: "n3" });
@@ -69,7 +69,7 @@ describe("a change of membership on a stage", () => {
     expect(playback.view.violation).toBeUndefined();
   });
 
-  it("is abandoned on request, and the old set stays in force", async () => {
+  it("keeps the old members if the change is aborted", async () => {
     const playback = await opened({ mode: "held" });
     await act(playback, { kind: "change", node: "n1", target: five, replace: [] });
     for (let turn = 0; turn < 500 && playback.view.chain.at(-1)?.kind !== "joint"; turn++) {
@@ -85,7 +85,7 @@ describe("a change of membership on a stage", () => {
     expect(playback.view.chain.at(-1)).toMatchObject({ kind: "stable", members: ["n1", "n2", "n3"] });
   });
 
-  it("says why it cannot be asked for", async () => {
+  it("returns the reason for an invalid command and does not record the command", async () => {
     const playback = await opened();
     const change = (target: readonly string[], replace: readonly string[] = []) =>
       playback.do({ kind: "change", node: "n1", target, replace });

@@ -3,7 +3,7 @@ import { type Run, readRun } from "./command.ts";
 import { Playback } from "./playback.ts";
 import { act, copied, finish, opened, operate, put } from "./stage.test-support.ts";
 
-/** A run with something of everything. */
+/** Plays a run with operations, a partition, a membership change and both network modes. */
 async function eventful(): Promise<Playback> {
   const playback = await opened();
   await finish(playback, put("n1", "colour", "blue"));
@@ -20,8 +20,8 @@ async function eventful(): Promise<Playback> {
   return playback;
 }
 
-describe("a playback", () => {
-  it("shows the same for the same run, also one that travelled as JSON", async () => {
+describe("Playback", () => {
+  it("reproduces the same view and history after the run is serialized to JSON", async () => {
     const first = await eventful();
     const second = await Playback.open(readRun(copied(first.run)), first.at);
     expect(second.view).toEqual(first.view);
@@ -29,7 +29,7 @@ describe("a playback", () => {
     expect(second.last).toBe(first.last);
   });
 
-  it("goes on the same where nobody has anything left to do, and somebody starts again later", async () => {
+  it("reproduces a run in which all events run out and a node is restarted later", async () => {
     const first = await Playback.open({ options: { seed: 609, nodes: 1, birth: "form", mode: "held" }, commands: [] });
     await act(first, { kind: "kill", node: "n1" });
     while (await first.advance({ kind: "event" }));
@@ -44,7 +44,7 @@ describe("a playback", () => {
     expect(second.chronicle).toEqual(first.chronicle);
   });
 
-  it("goes back to what was shown before, and forward again, with and without remembered views", async () => {
+  it("shows the same view at each step when seeking backward and forward, with and without cached views", async () => {
     const playback = await eventful();
     const { at } = playback;
     const end = playback.view;
@@ -59,7 +59,7 @@ describe("a playback", () => {
     expect(playback.view).toEqual(end);
   });
 
-  it("goes on from an earlier step as it did before, and keeps what is known of later ones", async () => {
+  it("replays identically from an earlier step, and keeps the history of later steps", async () => {
     const playback = await eventful();
     const { last, chronicle } = playback;
     await playback.goTo(last - 20);
@@ -73,7 +73,7 @@ describe("a playback", () => {
     }
   });
 
-  it("makes a branch where something else is done, and takes the old one up again", async () => {
+  it("saves a branch when a different command is issued at an earlier step, and can switch back to it", async () => {
     const playback = await eventful();
     const { run, last } = playback;
     const end = playback.view;
@@ -100,7 +100,7 @@ describe("a playback", () => {
     expect(playback.view).toEqual(end);
   });
 
-  it("makes no branch at the end of a run, nor after events alone", async () => {
+  it("saves no branch for a command that has no later commands after it", async () => {
     const playback = await opened();
     await finish(playback, put("n1", "colour", "blue"));
     await finish(playback, put("n1", "colour", "red"));
@@ -110,7 +110,7 @@ describe("a playback", () => {
     expect(playback.branches).toEqual([]);
   });
 
-  it("does one thing after the other, however it is called", async () => {
+  it("serializes concurrent calls", async () => {
     const playback = await opened();
     const all = [
       playback.do(put("n1", "colour", "blue")),
@@ -122,7 +122,7 @@ describe("a playback", () => {
     expect(playback.at).toBe(5);
   });
 
-  it("refuses a run whose command cannot be done where it stands", async () => {
+  it("rejects a run with a command that cannot be applied at its step", async () => {
     const run: Run = {
       options: (await opened()).run.options,
       commands: [{ at: 2, command: { kind: "lose", frame: 77 } }],
@@ -131,15 +131,15 @@ describe("a playback", () => {
   });
 });
 
-describe("a run from outside", () => {
+describe("readRun", () => {
   const options = { seed: 1, nodes: 3, birth: "form", mode: "flow" };
   const good = { options, commands: [{ at: 0, command: { kind: "kill", node: "n1" } }] };
 
-  it("is taken as it is", () => {
+  it("returns a valid run unchanged", () => {
     expect(readRun(good)).toEqual(good);
   });
 
-  it("is refused in words", () => {
+  it("throws an error that names the invalid field", () => {
     const command = (value: unknown) => ({ options, commands: [{ at: 0, command: value }] });
     const wrong: readonly (readonly [unknown, RegExp])[] = [
       [undefined, /run must be an object, got undefined/],

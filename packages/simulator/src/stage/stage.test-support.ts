@@ -2,41 +2,41 @@ import type { Command, Run, StageOptions } from "./command.ts";
 import { Playback } from "./playback.ts";
 import type { FrameView, StageView } from "./view.ts";
 
-/** The beginning of a run of three nodes; parts of it may differ. */
+/** Returns the options for a three-node run, with the given overrides. */
 function optionsWith(differing: Partial<StageOptions> = {}): StageOptions {
   return { seed: 5, nodes: 3, birth: "form", mode: "flow", ...differing };
 }
 
-/** A fresh run. */
+/** Opens a new run without commands. */
 export function opened(differing: Partial<StageOptions> = {}): Promise<Playback> {
   return Playback.open({ options: optionsWith(differing), commands: [] });
 }
 
-/** Does something that must not be refused, and waits until nobody waits for anything. */
+/** Applies a command, which must be valid, and advances until the cluster is idle. */
 export async function finish(playback: Playback, command: Command): Promise<void> {
   await act(playback, command);
   await playback.advance({ kind: "quiet" });
 }
 
-/** Does something that must not be refused. */
+/** Applies a command, and throws if it is rejected. */
 export async function act(playback: Playback, command: Command): Promise<void> {
   const refusal = await playback.do(command);
   if (refusal !== undefined) throw new Error(`${command.kind} was refused: ${refusal}`);
 }
 
-/** A put through a node. */
+/** Returns the command for a put through a node. */
 export function put(node: string, key: string, value: string): Command {
   return { kind: "operate", node, operation: "put", key, value };
 }
 
-/** Any other operation through a node. */
+/** Returns the command for a get, increment or delete through a node. */
 export function operate(node: string, operation: "get" | "increment" | "delete", key: string): Command {
   return { kind: "operate", node, operation, key, value: "" };
 }
 
 /**
- * Delivers the oldest frame that `isWanted` takes, and all that follows at once, until the operations and changes of
- * the run ended; where there is none, time goes on. Throws after `stepsMax` of these.
+ * Repeatedly delivers the oldest frame that `isWanted` selects, or runs the next event if there is none, until all
+ * operations and membership changes have ended. Throws after `stepsMax` iterations.
  */
 export async function deliverAll(
   playback: Playback,
@@ -57,13 +57,13 @@ function isOver({ operations, changes }: StageView): boolean {
   return [...operations, ...changes].every(({ state }) => state !== "waiting");
 }
 
-/** What one node holds of a key, as text; undefined for nothing. */
+/** Returns the value that a node stores for a key, or undefined if it stores none. */
 export function held(view: StageView, name: string, key: string): string | undefined {
   const node = view.nodes.find((each) => each.name === name);
   return node?.registers.find((register) => register.key === key)?.value;
 }
 
-/** A run as it comes out of a link. */
+/** Returns a copy of a run after a JSON round trip, as when it is shared in a URL. */
 export function copied(run: Run): Run {
   return JSON.parse(JSON.stringify(run)) as Run;
 }

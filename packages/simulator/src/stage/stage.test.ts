@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { act, deliverAll, finish, held, opened, operate, put } from "./stage.test-support.ts";
 
-describe("a stage", () => {
-  it("begins with every node a member of one stable configuration, and nothing under way", async () => {
+describe("Stage", () => {
+  it("starts idle, with every node a member of one stable configuration", async () => {
     for (const birth of ["form", "form-with"] as const) {
       const { view } = await opened({ nodes: 5, birth });
       expect(view.step).toBe(0);
@@ -16,7 +16,7 @@ describe("a stage", () => {
     }
   });
 
-  it("tells clients what the register holds, and shows it on a majority of the disks", async () => {
+  it("returns the results of client operations, and shows the values on a majority of the disks", async () => {
     const playback = await opened();
     await finish(playback, put("n1", "colour", "blue"));
     await finish(playback, operate("n2", "increment", "count"));
@@ -39,7 +39,7 @@ describe("a stage", () => {
     expect(view.violation).toBeUndefined();
   });
 
-  it("holds every frame until it is delivered, and shows what it carries", async () => {
+  it("in held mode, keeps each frame in flight until it is delivered, and shows its messages", async () => {
     const playback = await opened({ mode: "held" });
     await act(playback, put("n1", "colour", "blue"));
     await playback.advance({ kind: "consequences" });
@@ -62,10 +62,10 @@ describe("a stage", () => {
     expect(playback.view.operations[0]).toMatchObject({ state: "applied", answer: "blue" });
   });
 
-  it("reaches a quorum without the frames that are lost, and answers copies no differently", async () => {
+  it("completes a write although one node's frames are lost and the other frames are duplicated", async () => {
     const playback = await opened({ mode: "held" });
     await act(playback, put("n1", "colour", "blue"));
-    // Nothing ever reaches n3 or comes from it.
+    // Drop every frame to or from n3.
     for (let turn = 0; turn < 200 && playback.view.operations[0]?.state === "waiting"; turn++) {
       const frame = playback.view.frames.find(({ isArriving }) => !isArriving);
       if (frame === undefined) await playback.advance({ kind: "event" });
@@ -85,7 +85,7 @@ describe("a stage", () => {
     expect(view.violation).toBeUndefined();
   });
 
-  it("delivers frames in the order that is asked for", async () => {
+  it("delivers frames in the requested order", async () => {
     const playback = await opened({ mode: "held", nodes: 3 });
     await act(playback, put("n1", "colour", "blue"));
     await playback.advance({ kind: "consequences" });
@@ -98,7 +98,7 @@ describe("a stage", () => {
     expect(await playback.do({ kind: "deliver", frame: second.id })).toMatch(/not in flight/);
   });
 
-  it("serves while a minority is dead, and takes it back with its disk", async () => {
+  it("serves requests while a minority is down, and through a node that restarts with its disk", async () => {
     const playback = await opened({ nodes: 5 });
     await finish(playback, put("n1", "colour", "blue"));
     await act(playback, { kind: "kill", node: "n4" });
@@ -112,7 +112,7 @@ describe("a stage", () => {
     expect(playback.view.operations.at(-1)).toMatchObject({ node: "n5", state: "applied", answer: "red" });
   });
 
-  it("does not serve the smaller side of a wall, and both once it is gone", async () => {
+  it("fails requests on the minority side of a partition, and serves them after it heals", async () => {
     const playback = await opened();
     await act(playback, { kind: "wall", from: ["n1"], to: ["n2", "n3"], isOneWay: false });
     await act(playback, put("n2", "colour", "red"));
@@ -125,7 +125,7 @@ describe("a stage", () => {
     expect(playback.view.violation).toBeUndefined();
   });
 
-  it("lets frames through a one-way wall in one direction only", async () => {
+  it("blocks only one direction with a one-way partition", async () => {
     const playback = await opened();
     await act(playback, { kind: "wall", from: ["n2", "n3"], to: ["n1"], isOneWay: true });
     await finish(playback, put("n1", "colour", "blue"));
@@ -137,7 +137,7 @@ describe("a stage", () => {
     expect(ways("stopped by a wall")).toContain("n2n1");
   });
 
-  it("pauses a node: what reaches it waits, and is answered when it goes on", async () => {
+  it("queues frames for a paused node, which responds after it resumes", async () => {
     const playback = await opened();
     await act(playback, { kind: "pause", node: "n2" });
     await act(playback, { kind: "kill", node: "n3" });
@@ -149,7 +149,7 @@ describe("a stage", () => {
     expect(playback.view.operations[0]).toMatchObject({ state: "applied", answer: "blue" });
   });
 
-  it("lets held frames arrive once frames flow again, but not through a wall that was built meanwhile", async () => {
+  it("delivers held frames after switching to flow mode, except those that a new partition blocks", async () => {
     const playback = await opened({ mode: "held" });
     await act(playback, put("n1", "colour", "blue"));
     await playback.advance({ kind: "consequences" });
@@ -178,7 +178,7 @@ describe("a stage", () => {
     expect(playback.view.frames.some(({ from }) => from === "n2")).toBe(true);
   });
 
-  it("makes no step for a command that is refused, nor where nothing happens any more", async () => {
+  it("does not advance the step for a rejected command, or when no events remain", async () => {
     const playback = await opened({ nodes: 1 });
     expect(await playback.do({ kind: "resume", node: "n1" })).toBe("n1 is not paused");
     expect(playback.at).toBe(0);

@@ -71,10 +71,10 @@ export interface NodeView {
 export interface MessageView {
   readonly isAnswer: boolean;
   readonly what: string;
-  /** The key of the request. For a response, the key of the request it answers. */
+  /** The key of the request. For a response, the key of the corresponding request. */
   readonly key: string | undefined;
   readonly ballot: BallotView | undefined;
-  /** The reason, if the message is a refusal. */
+  /** The reason, if the message is a rejection. */
   readonly why: string | undefined;
 }
 
@@ -121,7 +121,7 @@ export interface StageView {
   readonly violation: Violation | undefined;
 }
 
-/** Global knowledge for building views: the state of all disks and links, and the node of each process. */
+/** Global knowledge for building views: the state of all disks and messages, and the node of each process. */
 export interface Onlooker {
   readonly witness: Witness;
   readonly nodeOf: (process: string) => string;

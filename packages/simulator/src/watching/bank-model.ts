@@ -2,20 +2,23 @@ import type { Model } from "@quorate/linearizability";
 
 /** A bank operation. Accounts are identified by index. */
 export type BankInput =
-  /** Takes an amount from one account and gives it to another, in one transaction. */
+  /** Moves an amount from one account to another, in one transaction. */
   | { readonly kind: "transfer"; readonly from: number; readonly to: number; readonly amount: number }
-  /** Gives all that an account has to another, and deletes it. */
+  /** Moves an account's entire balance to another account, and deletes the account. */
   | { readonly kind: "close"; readonly from: number; readonly to: number }
   /** Reads all accounts atomically. */
   | { readonly kind: "sum" }
-  /** An ordinary change, and an ordinary read, of one account. */
+  /** A non-transactional write (`deposit`) or read (`look`) of one account. */
   | { readonly kind: "deposit"; readonly to: number; readonly amount: number }
   | { readonly kind: "look"; readonly at: number };
 
 /** The previous balances of the accounts involved, in index order. */
 export type BankOutput = readonly number[];
 
-/** Several registers as one object: transactions over them are strictly serializable if it is linearizable (R23). */
+/**
+ * Models all accounts as one object. Transactions on them are strictly serializable if that object is linearizable
+ * (R23).
+ */
 export function bankModel(accounts: number): Model<readonly number[], BankInput, BankOutput> {
   return {
     name: "bank",
@@ -30,7 +33,7 @@ export function bankModel(accounts: number): Model<readonly number[], BankInput,
   };
 }
 
-/** The accounts that an operation names, in order. */
+/** Returns the indexes of the accounts that an operation accesses, in ascending order. */
 export function placesIn(input: BankInput, accounts: number): readonly number[] {
   switch (input.kind) {
     case "transfer":
@@ -45,7 +48,7 @@ export function placesIn(input: BankInput, accounts: number): readonly number[] 
   }
 }
 
-/** The amounts after an operation. */
+/** Returns the balances after an operation. */
 export function after(state: readonly number[], input: BankInput): readonly number[] {
   if (input.kind === "sum" || input.kind === "look") return state;
   const next = [...state];

@@ -15,7 +15,10 @@ const facts: readonly Fact[] = [
   { key: "effect", revision: "3.175.p.0", call: 3, return: 4, isNew: true },
 ];
 
-/** Judges a cut that contains the effect, and this register for the key of its cause. */
+/**
+ * Checks a snapshot that contains the later write (the effect), and the given register for the key of the earlier write
+ * (the cause).
+ */
 function problemWith(cause: Envelope, wasCollected = false): string | undefined {
   const registers = Object.entries({ cause, effect: envelope(ballot(3, 175), "y") });
   return causeMissing(
@@ -27,21 +30,21 @@ function problemWith(cause: Envelope, wasCollected = false): string | undefined 
   );
 }
 
-describe("a cut that contains an effect", () => {
-  it("may hold the empty register that a round wrote after the cause was deleted and collected", () => {
+describe("causality check of a backup snapshot that contains the later of two ordered writes", () => {
+  it("allows an empty register for the earlier write's key if that key was deleted and garbage-collected", () => {
     expect(problemWith(envelope(zeroBallot), true)).toBeUndefined();
   });
 
-  it("must not hold an empty register for a cause whose key was never collected", () => {
+  it("reports an empty register for the earlier write's key if that key was never garbage-collected", () => {
     expect(problemWith(envelope(zeroBallot))).toContain("3.39.p.0 of cause");
   });
 
-  it("may hold the cause, or a later tombstone", () => {
+  it("allows the earlier write itself, or a later tombstone of its key", () => {
     expect(problemWith(envelope(ballot(3, 39), "x"))).toBeUndefined();
     expect(problemWith(envelope(ballot(3, 119)))).toBeUndefined();
   });
 
-  it("must not hold a value or a tombstone older than the cause", () => {
+  it("reports a value or tombstone that is older than the earlier write", () => {
     expect(problemWith(envelope(ballot(3, 38), "w"))).toContain("3.39.p.0 of cause");
     expect(problemWith(envelope(ballot(3, 38)))).toContain("3.39.p.0 of cause");
   });

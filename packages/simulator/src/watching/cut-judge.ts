@@ -12,17 +12,22 @@ export interface Fact {
   readonly revision: string;
   readonly call: number;
   readonly return: number;
-  /** Whether the operation itself made this revision. */
+  /** Whether the operation itself wrote this revision. */
   readonly isNew: boolean;
 }
 
-/** The state of a key in a cut, after transactions are resolved as a restored cluster would resolve them. */
+/**
+ * The state of a key in a backup snapshot, after transactions are resolved as a restored cluster would resolve them.
+ */
 export interface Held {
   readonly revision: string;
   readonly content: Content;
 }
 
-/** Resolves the registers of a cut: writes of committed transactions are included, undecided ones are not (R23). */
+/**
+ * Resolves the registers of a backup snapshot: writes of committed transactions are included, and undecided ones are
+ * not (R23).
+ */
 export function settled(
   entries: readonly CutEntry[],
   wasCollected: (key: string) => boolean,
@@ -32,8 +37,9 @@ export function settled(
   for (const [key, envelope] of envelopes) {
     const finish = finishOf(key, envelope, envelopes);
     const payload = finish?.write === undefined ? envelope.payload : finish.write.payload;
-    // A round that finds no register may write an empty one, without a revision. After a collection that stands for
-    // the collected tombstone, exactly as a missing register does; it is not a state older than the key's writes.
+    // A round that finds no register may write an empty one, without a revision. After garbage collection, such a
+    // register represents the collected tombstone, just as a missing one does. It is not a state older than the key's
+    // writes.
     if (payload === undefined && isZeroBallot(envelope.ballot) && wasCollected(key)) continue;
     const { epoch, counter, proposer } = envelope.ballot;
     const revision = `${epoch}.${counter}.${proposer}.${envelope.index}`;
@@ -48,8 +54,8 @@ function finishOf(key: string, { marks }: Envelope, all: ReadonlyMap<string, Env
 }
 
 /**
- * Returns the history that a cut taken between two timestamps must be consistent with. Operations that returned before
- * it began are included, those called after it ended are not, and those in between may be.
+ * Returns the history that a snapshot taken between two timestamps must be consistent with. Operations that returned
+ * before it began are included, those called after it ended are not, and those in between may be.
  */
 export function historyBefore<Input, Output>(
   history: readonly Operation<Input, Output>[],
@@ -64,7 +70,7 @@ export function historyBefore<Input, Output>(
 }
 
 /**
- * Finds a causality violation (R25): the cut includes a write, but not one that was acknowledged before that write
+ * Finds a causality violation (R25): the snapshot includes a write, but not one that was acknowledged before that write
  * began.
  */
 export function causeMissing(held: ReadonlyMap<string, Held>, facts: readonly Fact[]): string | undefined {

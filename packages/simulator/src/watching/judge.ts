@@ -17,8 +17,8 @@ export function judge(history: readonly Operation<Input, Output>[]): Judgement |
 }
 
 /**
- * Checks a cut against a history prefix with many unknown outcomes (R25). Also returns undefined if the check reaches
- * its step limit.
+ * Checks a backup snapshot against a history prefix with many unknown outcomes (R25). Also returns undefined if the
+ * check reaches its step limit.
  */
 export function judgeCut<State, In, Out>(
   model: Model<State, In, Out>,

@@ -25,8 +25,8 @@ const read: Input = { kind: "read" };
 const append = (tag: string): Input => ({ kind: "append", tag });
 const swap = (expected: string | undefined, tag: string): Input => ({ kind: "compare-and-set", expected, tag });
 
-describe("the model of a key", () => {
-  it("explains what each operation answers", () => {
+describe("keyModel", () => {
+  it("accepts a sequential history of reads, creates, appends, compare-and-sets, writes and deletes", () => {
     const history = [
       done(read, undefined),
       done({ kind: "create", tag: "a" }, "a;"),
@@ -45,18 +45,18 @@ describe("the model of a key", () => {
   it.each([
     ["a lost write", [done({ kind: "write", tag: "a" }, "a;"), done(read, undefined)]],
     ["a lost append", [done(append("a"), "a;"), done(append("b"), "b;")]],
-    ["an append that happened twice", [done(append("a"), "a;"), done(read, "a;a;")]],
+    ["an append that was applied twice", [done(append("a"), "a;"), done(read, "a;a;")]],
     [
-      "two compare-and-sets on one content",
+      "two successful compare-and-sets of the same value",
       [done(append("a"), "a;"), done(swap("a;", "b"), "b;"), done(swap("a;", "c"), "c;")],
     ],
-    ["a deleted content that comes back", [done(append("a"), "a;"), done({ kind: "delete" }, "a;"), done(read, "a;")]],
-    ["a count twice", [done({ kind: "increment" }, "1"), done({ kind: "increment" }, "1")]],
-  ])("refuses %s", (_, history) => {
+    ["a deleted value that reappears", [done(append("a"), "a;"), done({ kind: "delete" }, "a;"), done(read, "a;")]],
+    ["two increments that return the same count", [done({ kind: "increment" }, "1"), done({ kind: "increment" }, "1")]],
+  ])("reports a violation for %s", (_, history) => {
     expect(verdict(...history)).toBe("violation");
   });
 
-  it("lets an unknown operation take effect, late or never", () => {
+  it("lets an operation with an unknown outcome take effect late or never", () => {
     expect(verdict(done(append("a"), "a;"), lost(append("b")), done(read, "a;"), done(read, "a;b;"))).toBe(
       "linearizable",
     );
@@ -64,7 +64,7 @@ describe("the model of a key", () => {
     expect(verdict(lost(append("b")), done(read, "b;"), done(read, undefined))).toBe("violation");
   });
 
-  it("decides histories in which very many outcomes are unknown", () => {
+  it("decides a history with 30 unknown appends", () => {
     const tags = Array.from({ length: 30 }, (_, index) => `t${index}`);
     const unknown = tags.map((tag) => lost(append(tag)));
     const content = tags
@@ -75,7 +75,7 @@ describe("the model of a key", () => {
     expect(verdict(...unknown, done(read, content), done(read, "t3;"))).toBe("violation");
   });
 
-  it("counts up what is a number, and refuses anything else", () => {
+  it("increments only an absent key or an integer in canonical form", () => {
     const put = (value: string): Input => ({ kind: "put", value });
     const increment: Input = { kind: "increment" };
     expect(verdict(done(increment, "1"), done(put("-1"), "-1"), done(increment, "0"))).toBe("linearizable");
@@ -84,7 +84,7 @@ describe("the model of a key", () => {
     expect(verdict(done(put("blue"), "blue"), done(read, "red"))).toBe("violation");
   });
 
-  it("takes the same value put twice for two operations", () => {
+  it("treats two puts of the same value as separate operations", () => {
     const put: Input = { kind: "put", value: "blue" };
     const deleted: Input = { kind: "delete" };
     expect(verdict(done(put, "blue"), done(deleted, "blue"), lost(put), done(read, "blue"))).toBe("linearizable");

@@ -5,7 +5,7 @@ export type Input =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly tag: string }
   | { readonly kind: "append"; readonly tag: string }
-  /** Writes exactly this; unlike a tag it may be written again. */
+  /** Writes exactly this value. Unlike a tag, a value may be written more than once. */
   | { readonly kind: "put"; readonly value: string }
   | { readonly kind: "compare-and-set"; readonly expected: string | undefined; readonly tag: string }
   | { readonly kind: "create"; readonly tag: string }
@@ -44,7 +44,7 @@ export function applied(content: Content, input: Input): { readonly content: Con
   }
 }
 
-/** Whether a content can be counted up: nothing, or a whole number in its one spelling. */
+/** Whether a content can be incremented: it is absent, or an integer in canonical form. */
 export function isCount(content: Content): boolean {
   return content === undefined || /^(0|-?[1-9]\d{0,14})$/.test(content);
 }
@@ -79,7 +79,7 @@ export function keyModel(history: readonly Operation<Input, Output>[]): Model<Co
   };
 }
 
-/** An operation in words. */
+/** Formats an operation's input. */
 export function describe(input: Input): string {
   switch (input.kind) {
     case "read":

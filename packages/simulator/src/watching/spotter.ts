@@ -13,19 +13,19 @@ import { type Ballot, type Register, type StoreId, compareBallots, formatBallot,
 import type { Situation } from "./sometimes.ts";
 import { type DurableStep, type Witness, configurationKey, names } from "../invariants/witness.ts";
 
-/** Recognizes situations in frames and batches. */
+/** Detects coverage points (situations) in frames and durable batches. */
 export class Spotter {
   readonly reached: Set<Situation> = new Set();
   readonly #witness: Witness;
-  /** The stores that answered an accept, by asker and attempt. */
+  /** The stores that acknowledged an accept, by requesting process and attempt. */
   readonly #accepts = new Map<string, Map<number, StoreId[]>>();
-  /** Ballots that quorum reads of an attempt observed. */
+  /** The ballot that each quorum read last observed. */
   readonly #observed = new Map<string, string>();
   readonly #addressed = new WeakMap<Frame, string>();
-  /** Ballots that a prepare named. */
+  /** The ballots for which a prepare was sent. */
   readonly #prepared = new Set<string>();
   #lastAsked: QuestionBody | undefined;
-  /** Keys whose register was removed by collection. */
+  /** The keys whose register was garbage-collected. */
   readonly #collected = new Set<string>();
 
   constructor(witness: Witness) {
@@ -85,7 +85,7 @@ export class Spotter {
     }
   }
 
-  /** A store took over what others had accepted in an older epoch. */
+  /** Records the coverage points of a value that was copied from an older epoch. */
   #copied({ id, configuration }: DurableStep["store"], was: Register | undefined, { accepted, value }: Register): void {
     if (value !== undefined && isTombstone(value)) this.reach("a tombstone was taken over as it was");
     if (was !== undefined && compareBallots(was.promised, accepted) > 0) {
@@ -149,7 +149,7 @@ export class Spotter {
     }
     if (body.kind === "collect") this.reach("a collection was asked for");
     if (body.kind !== "prepare" && body.kind !== "accept") return;
-    // One question goes to all members.
+    // The same request object is sent to all members.
     if (body === this.#lastAsked) return;
     this.#lastAsked = body;
     const { counter, proposer } = body.ballot;

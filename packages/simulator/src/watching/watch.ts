@@ -144,7 +144,7 @@ function describeFrame({ epoch, messages }: Frame): string {
   return `@${epoch} ${texts.join(", ")}`;
 }
 
-/** A frame without the bytes of its values. */
+/** Returns a frame's data for the trace, with each value replaced by its length. */
 function dataOf({ messages, ...header }: Frame, to: string): unknown {
   const bodies = messages.map((message) => {
     const { value, ...body } = { value: undefined, ...message.body } as { readonly value?: Uint8Array };

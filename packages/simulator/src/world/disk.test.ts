@@ -11,7 +11,7 @@ function batchOf(...keys: readonly string[]): StoreBatch {
   return { registers: keys.map((key) => [key, register]), meta: [], counter: 1, registersTotal: keys.length };
 }
 
-/** A stream of which every chance falls out the same way. */
+/** Returns a stream whose `below` always returns its maximum if `hit` is true, and 0 otherwise. */
 function always(hit: boolean): Stream {
   return { ...streamOf(1), below: (sides) => (hit ? sides - 1 : 0) };
 }
@@ -38,8 +38,8 @@ function open(faults: Partial<Faults> = {}) {
   return { disk, owner, store: new DiskStore(options), again: () => new DiskStore(options), written, seen, pass };
 }
 
-describe("a simulated disk", () => {
-  it("holds a batch only once the write has resolved", async () => {
+describe("simulated disk", () => {
+  it("stores a batch only when its write resolves", async () => {
     const { disk, store, pass } = open();
     let sequence = 0;
     store.write(batchOf("k")).then(
@@ -54,7 +54,7 @@ describe("a simulated disk", () => {
   it.each([
     [false, 0],
     [true, 2],
-  ])("loses a batch under way in a crash, or keeps it whole: kept %s", (isKept, size) => {
+  ])("loses or keeps an unsynced batch atomically in a crash (kept: %s)", (isKept, size) => {
     const { disk, store, written } = open();
     void store.write(batchOf("k", "l"));
     expect(disk.crash(always(isKept))).toBe(isKept);
@@ -62,7 +62,7 @@ describe("a simulated disk", () => {
     expect(written).toHaveLength(isKept ? 1 : 0);
   });
 
-  it("never lets a batch or an erasure overtake what was asked for before it", async () => {
+  it("completes writes and erasures in the order they were issued", async () => {
     const { disk, store, pass } = open({ slowSync: 1 });
     void store.write(batchOf("k"));
     void store.erase();
@@ -71,7 +71,7 @@ describe("a simulated disk", () => {
     expect([disk.pending.length, disk.image.registers.size]).toEqual([0, 0]);
   });
 
-  it("takes nothing from a process that died", async () => {
+  it("ignores writes and erasures from a crashed process", async () => {
     const { disk, store, owner, pass } = open();
     owner.alive = false;
     void store.write(batchOf("k"));
@@ -80,7 +80,7 @@ describe("a simulated disk", () => {
     expect([disk.pending.length, disk.image.registers.size]).toEqual([0, 0]);
   });
 
-  it("shows each write with what was there before", async () => {
+  it("reports each written register with its previous and new state", async () => {
     const { store, written, pass } = open();
     void store.write(batchOf("k"));
     await pass(100);
@@ -94,7 +94,7 @@ describe("a simulated disk", () => {
   it.each([
     ["eio", "input/output error"],
     ["fullDisk", "no space left"],
-  ] as const)("rejects everything after %s", async (kind, message) => {
+  ] as const)("rejects all later calls after the write fault %s", async (kind, message) => {
     const { store, pass } = open({ [kind]: 1 });
     const errors: unknown[] = [];
     store.write(batchOf("k")).catch((error: unknown) => errors.push(error));
@@ -104,17 +104,14 @@ describe("a simulated disk", () => {
     await expect(store.write(batchOf("k"))).rejects.toThrow(message);
   });
 
-  it.each(["get", "list"] as const)(
-    "fails to read (%s) as it fails to write, and takes nothing after that",
-    async (how) => {
-      const { store } = open({ eio: 1 });
-      const read = how === "get" ? store.get(["k"]) : store.list(undefined, 10);
-      await expect(read).rejects.toThrow("input/output error");
-      await expect(store.write(batchOf("k"))).rejects.toThrow("input/output error");
-    },
-  );
+  it.each(["get", "list"] as const)("injects an I/O error into %s, and rejects later writes", async (how) => {
+    const { store } = open({ eio: 1 });
+    const read = how === "get" ? store.get(["k"]) : store.list(undefined, 10);
+    await expect(read).rejects.toThrow("input/output error");
+    await expect(store.write(batchOf("k"))).rejects.toThrow("input/output error");
+  });
 
-  it("kills its process before a batch is durable, or after it and before anything is answered", async () => {
+  it("with writeDeath, kills the process before the write resolves", async () => {
     const { store, seen, pass } = open({ writeDeath: 1 });
     let isAnswered = false;
     store.write(batchOf("k")).then(
@@ -126,7 +123,7 @@ describe("a simulated disk", () => {
     expect(seen.some((each) => each.startsWith("death-"))).toBe(true);
   });
 
-  it("refuses to open when torn, and to read a record that is damaged", async () => {
+  it("fails to open after a torn batch, and fails to read a damaged record", async () => {
     const { disk, store, again } = open();
     disk.loss = "torn";
     await expect(store.open()).rejects.toThrow("gap");
@@ -139,7 +136,7 @@ describe("a simulated disk", () => {
     await expect(again().list(undefined, 10)).rejects.toThrow("damaged");
   });
 
-  it("lists in pages, in the order of keys", async () => {
+  it("lists registers in pages, in key order", async () => {
     const { disk, store } = open();
     disk.apply(batchOf("b", "a", "c"));
     const first = await store.list(undefined, 2);
@@ -148,7 +145,7 @@ describe("a simulated disk", () => {
     expect([second.entries.map(([key]) => key), second.last]).toEqual([["c"], true]);
   });
 
-  it("goes back to a copy of an earlier state, and forgets everything when wiped", () => {
+  it("leaves a copied image unaffected by later writes, and is empty after a wipe", () => {
     const { disk } = open();
     disk.apply(batchOf("a"));
     const before = copyOf(disk.image);

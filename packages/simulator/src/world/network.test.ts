@@ -50,8 +50,8 @@ function open(faults: Partial<Faults> = {}, delayMs: number = 1) {
 
 const many = Array.from({ length: 40 }, (_, index) => index);
 
-describe("a simulated network", () => {
-  it("delivers in order, and answers to the process that sent", async () => {
+describe("simulated network", () => {
+  it("delivers frames in order, and sends a reply to the sending process instead of its successor", async () => {
     const { join, pass } = open({}, 20);
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
@@ -64,7 +64,7 @@ describe("a simulated network", () => {
     expect([a.received, successor.received]).toEqual([[7], []]);
   });
 
-  it("loses, repeats and reorders as much as it is told to", async () => {
+  it("drops, duplicates and reorders frames according to the fault probabilities", async () => {
     const results: number[][] = [];
     for (const faults of [{ loss: 1 }, { duplicate: 1 }, { reorder: 0.5 }]) {
       const { join, pass } = open(faults);
@@ -80,7 +80,7 @@ describe("a simulated network", () => {
     expect(reordered?.toSorted((x, y) => x - y)).toEqual(many);
   });
 
-  it("brings late copies to whichever process is there by then, some of them not before it is told to", async () => {
+  it("delivers late duplicates to the process that then has the address, and holds some until deliverKept", async () => {
     const { join, pass, network } = open({ late: 1, loss: 1 });
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
@@ -97,7 +97,7 @@ describe("a simulated network", () => {
     expect(successor.received.toSorted((x, y) => x - y)).toEqual(many);
   });
 
-  it("cuts one way, until it heals", async () => {
+  it("blocks one direction of a link until the network heals", async () => {
     const { network, join, pass } = open();
     const [a, b] = [join("a"), join("b")];
     network.cut("a", "b");
@@ -111,7 +111,7 @@ describe("a simulated network", () => {
     expect(b.received).toEqual([3]);
   });
 
-  it("has processes of an earlier release, who drop frames with messages that are younger", async () => {
+  it("drops frames that the receiver's older protocol version cannot read", async () => {
     const { network, join, pass } = open();
     const a = join("a");
     const received: number[] = [];
@@ -125,7 +125,7 @@ describe("a simulated network", () => {
     expect([a.transport.connect("old").protocol, ...received]).toEqual([3, 2, 3]);
   });
 
-  it("slows a link", async () => {
+  it("adds the configured delay to a slow link", async () => {
     const { network, join, pass } = open();
     const [a, b] = [join("a"), join("b")];
     network.slow("a", "b", 300);
@@ -136,7 +136,7 @@ describe("a simulated network", () => {
     expect(b.received).toEqual([1]);
   });
 
-  it("reaches no more than a quorum with a thrifty broadcast", async () => {
+  it("delivers a thrifty broadcast to only half of the peers", async () => {
     const { join, pass } = open({ thrifty: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name);
@@ -145,7 +145,7 @@ describe("a simulated network", () => {
     expect(peers.map(({ received }) => received.length).reduce((sum, count) => sum + count)).toBe(2);
   });
 
-  it("sends only the first frames of a broadcast in which its sender dies", async () => {
+  it("sends only the first frames of a broadcast during which the sender crashes", async () => {
     const { join, pass, deaths } = open({ broadcastDeath: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name).send(frameOf(1));

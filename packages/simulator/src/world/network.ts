@@ -148,7 +148,7 @@ export class Network {
     this.#slow.clear();
   }
 
-  /** Delivers the held duplicates within {@link keptMsMax}. Returns false if there are none. */
+  /** Delivers the held duplicates within {@link heldDeliveryMsMax}. Returns false if there are none. */
   deliverKept(): boolean {
     const kept = this.#kept;
     this.#kept = [];

@@ -5,8 +5,8 @@ async function runOf(time: VirtualTime, untilMs: number = 1_000): Promise<void> 
   await time.run(() => false, untilMs);
 }
 
-describe("virtual time", () => {
-  it("runs timers in the order they fall due, those of one moment in the order they were set", async () => {
+describe("VirtualTime", () => {
+  it("runs timers by due time, and timers with equal due times in the order they were set", async () => {
     const time = new VirtualTime();
     const seen: string[] = [];
     const at = (delayMs: number, name: string) => time.after(delayMs, () => seen.push(`${name}@${time.nowMs}`));
@@ -18,7 +18,7 @@ describe("virtual time", () => {
     expect(seen).toEqual(["b@2", "a@5", "c@5", "d@6", "d@7", "d@8", "d@9"]);
   });
 
-  it("runs no cancelled timer, also when it is cancelled at the moment it falls due", async () => {
+  it("does not run a cancelled timer, even if it is cancelled at its due time", async () => {
     const time = new VirtualTime();
     const seen: string[] = [];
     time.after(1, () => cancel());
@@ -28,7 +28,7 @@ describe("virtual time", () => {
     expect(seen).toEqual(["other"]);
   });
 
-  it("lets promise reactions run before the next event of the same process, and deferred tasks after the events", async () => {
+  it("runs promise reactions before a process's next event, and deferred tasks after all due events", async () => {
     const time = new VirtualTime();
     const owner = new Owner("n1");
     const seen: string[] = [];
@@ -43,7 +43,7 @@ describe("virtual time", () => {
     expect(seen).toEqual(["reaction of the first", "second", "deferred"]);
   });
 
-  it("runs nothing of a dead process", async () => {
+  it("does not run timers or deferred tasks of a dead process", async () => {
     const time = new VirtualTime();
     const owner = new Owner("n1");
     const seen: string[] = [];
@@ -56,7 +56,7 @@ describe("virtual time", () => {
     expect(seen).toEqual([]);
   });
 
-  it("keeps the events of a paused process until it goes on", async () => {
+  it("queues the events of a paused process until it resumes", async () => {
     const time = new VirtualTime();
     const owner = new Owner("n1");
     const seen: string[] = [];
@@ -67,12 +67,12 @@ describe("virtual time", () => {
     expect(seen).toEqual(["a@50", "b@50"]);
   });
 
-  it("gives processes clocks that differ", () => {
+  it("gives each process a clock with its own offset", () => {
     const time = new VirtualTime();
     expect(time.clockFor(new Owner("n1"), 700).now() - time.clockFor(new Owner("n2"), 300).now()).toBe(400);
   });
 
-  it("goes on in a later run with what an earlier one left of its last moment", async () => {
+  it("runs the remaining due events when run is called again after stopping early", async () => {
     const time = new VirtualTime();
     const owner = new Owner("n1");
     const seen: string[] = [];
@@ -82,7 +82,7 @@ describe("virtual time", () => {
     expect(seen).toEqual(["a", "b", "c"]);
   });
 
-  it("ends when there is nothing left, or nothing before the limit", async () => {
+  it("run resolves with false if no event remains, or none is due before the limit", async () => {
     const time = new VirtualTime();
     time.after(10, () => {});
     expect(await time.run(() => false, 5)).toBe(false);
@@ -91,7 +91,7 @@ describe("virtual time", () => {
     expect(await time.run(() => false, 50)).toBe(false);
   });
 
-  it("makes one step at a time in the order of a run, and says when the next is due", async () => {
+  it("next runs one event at a time in the same order as run, and nextAtMs reports the next due time", async () => {
     const script = (time: VirtualTime, seen: string[]) => {
       const [one, other] = [new Owner("n1"), new Owner("n2")];
       const note = (name: string) => () => void seen.push(`${name}@${time.nowMs}`);
@@ -129,7 +129,7 @@ describe("virtual time", () => {
     expect(due).toEqual([3, 3, 3, 3, 3, 20, undefined]);
   });
 
-  it("makes no step that is due later than asked for, and none of a dead or paused process", async () => {
+  it("next skips events of dead and paused processes, and does not run events due after the limit", async () => {
     const time = new VirtualTime();
     const [dead, paused] = [new Owner("n1"), new Owner("n2")];
     const seen: string[] = [];
@@ -148,7 +148,7 @@ describe("virtual time", () => {
     expect(time.nowMs).toBe(3);
   });
 
-  it("says so where it only passed over what the dead had left, and where nothing changed at all", async () => {
+  it("next resolves with true after skipping only a dead process's events, and with false if nothing was due", async () => {
     const time = new VirtualTime();
     const dead = new Owner("n1");
     time.after(5, () => undefined, dead);
@@ -160,7 +160,7 @@ describe("virtual time", () => {
     expect(time.nowMs).toBe(5);
   });
 
-  it("sleeps", async () => {
+  it("sleep resolves after the given delay", async () => {
     const time = new VirtualTime();
     let wokeAtMs: number | undefined;
     void time.sleep(7).then(() => (wokeAtMs = time.nowMs));

@@ -30,8 +30,8 @@ interface Timer extends Task {
 }
 
 /**
- * Waits until all pending promise reactions have run. `stirs` returns a counter of simulated I/O and timer calls. Tests
- * pass an implementation based on the event loop to verify the default one.
+ * Waits until all pending promise reactions have run. `activityCount` returns a counter of simulated I/O and timer
+ * calls. Tests pass an implementation based on the event loop to verify the default one.
  */
 export type Settle = (stirs: () => number) => Promise<void>;
 
@@ -93,7 +93,7 @@ export class VirtualTime {
     return this.#events;
   }
 
-  /** Records the use of a port, which means that more promise reactions may follow. */
+  /** Records simulated I/O or a timer call, which means that more promise reactions may follow. */
   stir(): void {
     this.#stirs++;
   }

@@ -16,14 +16,14 @@ export interface AgentMove {
   readonly taken: AgentStep<Agent>["taken"];
 }
 
-/** A question that some agent sent, and whether the agent still listens for answers. */
+/** A request that an agent sent, and whether the agent still waits for responses. */
 export interface OnTheWay {
   readonly question: number;
   readonly isOpen: boolean;
   readonly places: readonly number[];
 }
 
-/** The askers' side of a model: agents and questions as numbers, and each step taken once and remembered. */
+/** The requesting side of a model. Interns agents and requests, and memoizes each agent's steps. */
 export class AgentMoves {
   readonly #core: Core;
   readonly #stores: readonly StoreId[];
@@ -54,7 +54,7 @@ export class AgentMoves {
     return this.#questions.thing(number);
   }
 
-  /** Gives a question its number; it belongs to the agent at `owner`, -1 for none. */
+  /** Interns a request. `owner` is the index of the agent that sent it, or -1 for none. */
   ask(owner: number, question: Question): number {
     const number = this.#questions.number(question);
     this.#owners[number] ??= owner;
@@ -65,13 +65,13 @@ export class AgentMoves {
     return this.#owners[question] ?? -1;
   }
 
-  /** Everything the agent ever sent. */
+  /** Returns every request that the agent has sent. */
   onTheWay(index: number, number: number): readonly OnTheWay[] {
     const known = this.#onTheWay[index];
     return ((known ?? [])[number] ??= this.#sentBy(this.agent(index, number)));
   }
 
-  /** The accepts of the data register among what the agent ever sent. */
+  /** Returns the accept requests for the data register that the agent has sent. */
   proposals(index: number, number: number): readonly Proposal[] {
     const known = this.#proposals[index];
     return ((known ?? [])[number] ??= this.agent(index, number).sent.flatMap(
@@ -79,7 +79,7 @@ export class AgentMoves {
     ));
   }
 
-  /** Returns an agent's steps. `seen` is the cache key for the view that `look` builds. */
+  /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
   moves(
     index: number,
     number: number,
@@ -119,7 +119,7 @@ export class AgentMoves {
     const moves = new Map<string, AgentMove>();
     for (const { agent, label, read, broken, taken } of stepsOfAgent(before, view)) {
       const next = this.number(index, agent);
-      // Different sets of answers may come to the same.
+      // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
       if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
       moves.set(name, { next, label, read, broken: broken ?? this.#reuseIn(agent), taken });

@@ -6,34 +6,39 @@ import type { Answer, Question } from "./question.ts";
 /** The state that an agent can observe when it takes a step. */
 export interface View {
   readonly core: Core;
-  /** The stores by place. */
+  /** The stores, by index. */
   readonly stores: readonly StoreId[];
-  /** The answers given to a question, with the place of each store that gave it. */
+  /** Returns the responses to a request, each with the index of the store that sent it. */
   readonly answersTo: (question: number) => readonly { readonly place: number; readonly answer: Answer }[];
-  /** Every chain of configurations that some store has adopted. */
+  /** Every configuration history that some store has adopted. */
   readonly chains: readonly Chain[];
-  /** The highest ballot chosen in the data register so far; what begins now comes after it. */
+  /** The highest ballot chosen in the data register so far. An operation that starts now must be ordered after it. */
   readonly highest: Ballot | undefined;
-  /** Gives a question its number. */
+  /** Interns a request and returns its number. */
   readonly ask: (question: Question) => number;
   readonly question: (number: number) => Question;
 }
 
-/** The counters that an agent may draw in each epoch, rising; in an epoch without any it starts nothing. */
+/**
+ * The ballot counters that an agent may use in each epoch, in increasing order. It starts nothing in an epoch without
+ * counters.
+ */
 export type Counters = Readonly<Record<number, readonly number[]>>;
 
-/** The last counter drawn, and the epoch it was drawn in. */
+/** The last ballot counter that an agent used, and its epoch. */
 export interface Drawn {
   readonly epoch: number;
   readonly counter: number;
 }
 
-/** Each counter that may still be drawn in an epoch. A process leaves some out when it meets higher ones. */
+/** Returns the counters that are still available in an epoch. A process skips some when it sees a higher ballot. */
 export function countersLeft(counters: Counters, last: Drawn, epoch: number): readonly number[] {
   return (counters[epoch] ?? []).filter((counter) => last.epoch !== epoch || counter > last.counter);
 }
 
-/** Whether an agent has anything to draw in an epoch or a later one, so that it matters whether it gets there. */
+/**
+ * Whether an agent has counters in this epoch or a later one. If not, it does not matter whether it reaches the epoch.
+ */
 export function hasUseFor(counters: Counters, epoch: number): boolean {
   return Object.keys(counters).some((each) => Number(each) >= epoch);
 }
@@ -58,17 +63,17 @@ export interface AgentStep<Agent> {
   readonly label: string;
   readonly read?: ReadResult;
   readonly broken?: string;
-  /** A question that these stores take in the very step that sends it, and no store ever else. */
+  /** A request that these stores process in the step that sends it, and that no other store ever receives. */
   readonly taken?: { readonly question: number; readonly places: readonly number[] };
 }
 
-/** The agent with one more question sent, which alone, or beside those open, is answered from now on. */
+/** Returns the agent after it sends a request. From then on it waits only for that request and those in `beside`. */
 export function asking<Agent extends Asking>(agent: Agent, question: number, beside: readonly number[] = []): Agent {
   const sent = agent.sent.includes(question) ? agent.sent : [...agent.sent, question].toSorted((a, b) => a - b);
   return { ...agent, sent, open: [...beside, question] };
 }
 
-/** Every smallest set of places whose stores are a quorum. */
+/** Returns every minimal quorum, as store indexes. */
 function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[])[] {
   let sets: (readonly number[])[] = [[]];
   for (const place of placesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, place])];
@@ -116,12 +121,12 @@ export function heard<Kind extends Answer["kind"]>(
   return sets.filter((set) => set.length > 0);
 }
 
-/** The places of the stores of a quorum's groups. */
+/** Returns the indexes of the stores that can be part of a quorum. */
 export function placesOf(view: View, { groups }: Quorum): readonly number[] {
   return view.stores.flatMap((store, place) => (groups.some((group) => group.includes(store)) ? [place] : []));
 }
 
-/** The configuration a chain ends with. */
+/** Returns the last configuration of a history. */
 export function inForce(chain: Chain): Configuration {
   const last = chain.at(-1);
   if (last === undefined) throw new Error("an agent of a model starts in a cluster");

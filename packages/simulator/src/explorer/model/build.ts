@@ -25,7 +25,7 @@ export function founded(names: string, allowsRoles: boolean = false): Chain {
   return [{ configuration, ballot: ballotOf("0", 1) }];
 }
 
-/** Ballots of the founding, below those that agents draw. */
+/** Returns a ballot for the initial state, which is lower than any ballot that an agent uses. */
 function ballotOf(proposer: string, counter: number): Ballot {
   return { epoch: firstEpoch, counter, proposer: proposer as ProposerId };
 }
@@ -39,8 +39,8 @@ export interface Founding {
 }
 
 /**
- * Stores in runs of interchangeable ones: `kinds` has a word for each run. The voters of the chain hold the result of
- * `operation`, if one is given, as a quorum of all has accepted it.
+ * Builds the initial stores. Each string in `kinds` names a set of interchangeable stores. If `operation` is given,
+ * every voter has accepted its result.
  */
 export function foundation(chain: Chain, kinds: readonly string[], operation: OperationPlan | undefined): Founding {
   const configuration = chain.at(-1)?.configuration;
@@ -68,7 +68,7 @@ export function foundation(chain: Chain, kinds: readonly string[], operation: Op
   return { columns, stores, founding, chosen: nothingChosen };
 }
 
-/** Adds its name to what is there. */
+/** Returns an operation that appends its name to the value. */
 export function appending(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> => {
     const before = current === undefined ? [] : [...current.payload];
@@ -77,7 +77,7 @@ export function appending(name: string): OperationPlan {
   return { name, change };
 }
 
-/** Writes its name if nothing is there. */
+/** Returns an operation that writes its name if the key does not exist. */
 export function creating(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
     current === undefined
@@ -86,7 +86,7 @@ export function creating(name: string): OperationPlan {
   return { name, change };
 }
 
-/** Deletes what is there. */
+/** Returns an operation that deletes the key. */
 export function deleting(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
     current === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };

@@ -6,7 +6,7 @@ import type { Core } from "./core.ts";
 import { type Question, type Round, dataKey } from "./question.ts";
 import { describeConfiguration, nameOfBallot } from "./text.ts";
 
-/** An accept of the data register that was sent, with its number. */
+/** An accept request for the data register, with its request number. */
 export interface Proposal {
   readonly number: number;
   readonly ballot: Ballot;
@@ -21,7 +21,6 @@ export interface Chosen {
   readonly configurations: readonly Configuration[];
 }
 
-/** Nothing was chosen yet. */
 export const nothingChosen: Chosen = { proposals: [], configurations: [] };
 
 /** Returns a key that identifies a history of chosen values. */
@@ -41,7 +40,7 @@ export function highestOf({ proposals }: Chosen): Ballot | undefined {
   return proposals.at(-1)?.ballot;
 }
 
-/** The accept as a proposal of the data register, if it is one. */
+/** Converts a request to a proposal if it is an accept for the data register. */
 export function proposalOf(number: number, { body, round }: Question): Proposal | undefined {
   return body.kind === "accept" && body.key === dataKey && round !== undefined
     ? { number, ballot: body.ballot, round }
@@ -65,7 +64,7 @@ export function choose(chosen: Chosen, proposal: Proposal, sent: readonly Propos
   return { chosen: { ...chosen, proposals }, broken: brokenIn(proposals, sent) };
 }
 
-/** A configuration is chosen: one for each epoch (R3). */
+/** Records a newly chosen configuration, and checks that each epoch has only one (R3). */
 export function chooseConfiguration(chosen: Chosen, { body }: Question): Judgement {
   if (body.kind !== "accept" || body.key !== configurationKey) return { chosen, broken: undefined };
   const configuration = decodeConfiguration(body.value);
@@ -76,7 +75,7 @@ export function chooseConfiguration(chosen: Chosen, { body }: Question): Judgeme
   return { chosen: { ...chosen, configurations: [...chosen.configurations, configuration] }, broken };
 }
 
-/** A read returned: what it returned is chosen, and nothing chosen before it began is missing from it. */
+/** Checks a completed read: its value must be chosen, and not older than any value chosen before the read began. */
 export function judgeRead(chosen: Chosen, { since, accepted }: ReadResult, sent: readonly Proposal[]): Judgement {
   if (accepted === undefined) {
     const isGone =
@@ -96,7 +95,7 @@ export function judgeRead(chosen: Chosen, { since, accepted }: ReadResult, sent:
     : choose(chosen, proposal, sent);
 }
 
-/** Proposals that need no more votes: chosen, or on the way to a chosen one. */
+/** Returns the proposals that need no more votes: the chosen ones and their ancestors. */
 export function settledBy({ proposals }: Chosen, sent: readonly Proposal[]): readonly number[] {
   return [...new Set(proposals.flatMap((proposal) => descentOf(proposal, sent).map(({ number }) => number)))];
 }

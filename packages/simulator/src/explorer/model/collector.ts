@@ -18,7 +18,10 @@ import {
 import { dataKey } from "./question.ts";
 import { describeConfiguration, nameOfBallot, nameOfChain } from "./text.ts";
 
-/** A member that collects a deleted key (R14): prepare and accept at all members, then removal at each. */
+/**
+ * The parameters of a member that garbage-collects a deleted key (R14). It prepares and accepts on all members, and
+ * then asks each to remove the key.
+ */
 export interface CollectorPlan {
   readonly kind: "collector";
   readonly name: string;
@@ -31,7 +34,7 @@ type Phase =
   | { readonly kind: "idle" }
   | { readonly kind: "preparing" | "accepting"; readonly ballot: Ballot; readonly question: number };
 
-/** A collector: the rounds of one member's collection of the data key. */
+/** The state of one member's garbage collection of the data key. */
 export interface Collector extends Asking {
   readonly kind: "collector";
   readonly plan: CollectorPlan;
@@ -40,7 +43,7 @@ export interface Collector extends Asking {
   readonly drawn: Drawn;
 }
 
-/** A collector before its first round. */
+/** Creates a collector that has not started a round. */
 export function collector(plan: CollectorPlan, chain: Chain): Collector {
   return {
     kind: "collector",
@@ -98,7 +101,7 @@ function conclude(agent: Collector, view: View): readonly AgentStep<Collector>[]
     if (found === undefined || !isTombstone(found)) return [];
     const value = encodeEnvelope(decodeEnvelope(found));
     const body = { kind: "accept", key: dataKey, ballot, value, next: undefined } as const;
-    // The tombstone again: nothing is applied, and nothing begins.
+    // This is an identity round on the tombstone, so it applies no operation.
     const accept = ask(agent, view, body, { ground, stale: false, applied: [], deletes: true });
     const label = `${plan.name} finds the tombstone of ${nameOfBallot(ground)} and sends accept ${nameOfBallot(ballot)} of it`;
     return [{ agent: asking({ ...agent, phase: { kind: "accepting", ballot, question: accept } }, accept), label }];

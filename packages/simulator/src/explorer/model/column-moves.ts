@@ -15,8 +15,7 @@ export interface ColumnMove {
 type Idle = undefined;
 
 /**
- * The stores' side of a model: columns as numbers, and each step of one taken once and remembered. Every step is pure,
- * so what it led to the first time is what it always leads to.
+ * The store side of a model. Interns store states and memoizes their steps, which is valid because every step is pure.
  */
 export class ColumnMoves {
   readonly #core: Core;
@@ -41,7 +40,7 @@ export class ColumnMoves {
     return this.#columns.thing(number);
   }
 
-  /** A question arrives at a store. */
+  /** Returns the transition caused by delivering a request to a store. */
   delivered(number: number, question: number, isOpen: boolean, asked: Question): ColumnMove | Idle {
     const index = question * 2 + (isOpen ? 1 : 0);
     const moves = (this.#delivered[index] ??= new Map<number, ColumnMove | Idle>());
@@ -54,7 +53,7 @@ export class ColumnMoves {
     return move;
   }
 
-  /** A step a store takes by itself. */
+  /** Returns the transition caused by a local step: sync, crash or sweep. */
   own(number: number, kind: keyof typeof ownSteps): ColumnMove | Idle {
     let moves = this.#other.get(kind);
     if (moves === undefined) this.#other.set(kind, (moves = new Map<number, ColumnMove | Idle>()));
@@ -77,7 +76,7 @@ export class ColumnMoves {
     return after;
   }
 
-  /** The store without votes that are settled. */
+  /** Returns the store without its votes for decided proposals. */
   withoutVotes(number: number, settled: readonly number[]): number {
     const before = this.column(number);
     if (before.votes.length === 0) return number;
@@ -104,7 +103,7 @@ export class ColumnMoves {
     try {
       after = step();
     } catch (error) {
-      // The store stops: the alarm is what the exploration looks for.
+      // The store stopped with an error, which is a violation.
       return { next: number, votes: [], broken: error instanceof Error ? error.message : String(error) };
     }
     if (after === before) return undefined;
@@ -115,10 +114,10 @@ export class ColumnMoves {
 }
 
 const ownSteps = {
-  /** Its batch is durable. */
+  /** The pending batch becomes durable. */
   sync: (column: Column): Column => (column.memory === column.durable ? column : sync(column)),
   /** The process crashes before the batch is durable. */
   crash: (column: Column): Column => (column.memory === column.durable ? column : crash(column)),
-  /** Its host drops a promise-only record. */
+  /** Garbage collection drops a promise-only record. */
   sweep: (column: Column): Column => sweep(column),
 } as const;

@@ -7,7 +7,7 @@ import { nameOfBallot, nameOfBytes, nameOfRegister } from "./text.ts";
 export interface Given {
   readonly question: number;
   readonly answer: Answer | undefined;
-  /** The question is an accept, and this is its acceptance. */
+  /** Whether this response acknowledges an accept. */
   readonly isVote: boolean;
 }
 
@@ -21,14 +21,14 @@ export interface Column {
   readonly durable: Store;
   /** The in-memory state, which equals `durable` after a sync. */
   readonly memory: Store;
-  /** Answers that may not leave before the next sync (R18), oldest first. */
+  /** Responses that must wait for the next sync (R18), oldest first. */
   readonly held: readonly Given[];
   readonly answers: readonly Given[];
-  /** Accepts acknowledged of which it is not known yet whether a quorum acknowledged them. */
+  /** Acknowledged accepts that are not yet known to have reached a quorum. */
   readonly votes: readonly number[];
 }
 
-/** Returns a key that identifies a column. */
+/** Returns a key that identifies a store state. */
 export function nameOfColumn({ kind, durable, memory, held, answers, votes }: Column): string {
   const stepped = memory === durable ? "" : `~${nameOfStore(memory)}~${held.map(nameOfGiven).join(";")}`;
   const given = answers.map(nameOfGiven).toSorted().join(";");
@@ -60,7 +60,7 @@ export function deliver(
   return { ...column, memory: isChanged ? store : column.memory, held: isSaid ? [...column.held, given] : column.held };
 }
 
-/** The batch is durable: what was held leaves. */
+/** Makes the pending batch durable and sends the responses that waited for it. */
 export function sync(column: Column): Column {
   return told({ ...column, durable: column.memory, held: [] }, column.held);
 }
@@ -70,13 +70,13 @@ export function crash(column: Column): Column {
   return { ...column, memory: column.durable, held: [] };
 }
 
-/** The host sweeps a promise into the floor. */
+/** Folds a promise-only record into the floor. */
 export function sweep(column: Column): Column {
   const memory = dropPromiseOf(column.memory);
   return memory === column.memory ? column : { ...column, memory, durable: memory };
 }
 
-/** Answers to questions that are no longer open are dropped. */
+/** Drops the responses to requests that are no longer open. */
 export function prune(column: Column, isOpen: (question: number) => boolean): Column {
   const answers = column.answers.filter(({ question }) => isOpen(question));
   const held = column.held.flatMap((given) => {
@@ -89,7 +89,7 @@ export function prune(column: Column, isOpen: (question: number) => boolean): Co
   return { ...column, answers, held };
 }
 
-/** Votes that no longer matter are dropped. */
+/** Drops the votes for decided proposals. */
 export function withoutVotes(column: Column, settled: readonly number[]): Column {
   const votes = column.votes.filter((question) => !settled.includes(question));
   return votes.length === column.votes.length ? column : { ...column, votes };

@@ -6,13 +6,18 @@ import { type Coordinator, askingToo, told } from "./coordinator-state.ts";
 import { type Question, dataKey } from "./question.ts";
 import { nameOfBallot } from "./text.ts";
 
-/** The catch-up of the one key: an identity round under the joint quorum, or a copy to a majority of the new set. */
+/**
+ * Returns the steps of the catch-up of the data key: an identity round under the joint quorum, or a copy to a majority
+ * of the new members.
+ */
 export function copySteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   if (agent.copy.kind === "none") return [];
   return [...copy(agent, view), ...begin(agent, view), ...conclude(agent, view)];
 }
 
-/** The fast path: what the pages showed goes to the new set, and a majority of it acknowledges (R6). */
+/**
+ * The fast path: sends the listed record to the new members, and waits for a majority of them to acknowledge it (R6).
+ */
 function copy(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { copy: round, record, plan } = agent;
   const joint = inForce(agent.chain);
@@ -35,7 +40,7 @@ function copy(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[]
   });
 }
 
-/** The reference path, and what becomes of a copy that was refused. */
+/** Starts an identity round, which is the reference path and the fallback for a rejected copy. */
 function begin(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { plan, copy: round } = agent;
   const configuration = inForce(agent.chain);
@@ -64,7 +69,7 @@ function conclude(agent: Coordinator, view: View): readonly AgentStep<Coordinato
       const verdict = view.core.prepareVerdict(quorum, answers);
       if (verdict.kind !== "won") return [];
       const { value: found, accepted: ground } = verdict.found;
-      // Only if every answer is absent is there nothing to write.
+      // There is nothing to write only if every response reports the key as absent.
       if (found === undefined)
         return [{ agent: copied(agent, view), label: `${plan.name} finds nothing to catch up with` }];
       const envelope = decodeEnvelope(found);

@@ -4,7 +4,9 @@ import { type AgentStep, type View, countersLeft, heard, inForce, placesOf, send
 import { type Coordinator, amongDeciders, told } from "./coordinator-state.ts";
 import { describeConfiguration, nameOfBallot } from "./text.ts";
 
-/** Rounds of the configuration register, as the stepper wants them (R9, R10). */
+/**
+ * Returns the steps of the rounds on the configuration register that the membership state machine requests (R9, R10).
+ */
 export function registerSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   return [...begin(agent, view), ...conclude(agent, view)];
 }

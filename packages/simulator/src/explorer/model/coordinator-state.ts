@@ -36,11 +36,14 @@ export interface CoordinatorPlan {
   readonly startEpoch?: number;
   /** The quorum that chooses, installs and first adopts its stable configurations, one letter each. Default: any. */
   readonly deciders?: string;
-  /** For rounds of the configuration register. */
+  /** The ballot counters for rounds on the configuration register. */
   readonly registerCounters: Counters;
-  /** For identity rounds of the catch-up. */
+  /** The ballot counters for the identity rounds of the catch-up. */
   readonly dataCounters: Counters;
-  /** Catch up by identity rounds (the reference path), or by copying with rounds for what is refused (R6, R7). */
+  /**
+   * Whether to catch up by identity rounds (the reference path), or by copying, with rounds only for rejected copies
+   * (R6, R7).
+   */
   readonly catchUp: "rounds" | "copies";
   /**
    * Which requests a minimal quorum processes in the step that sends them: none, all except adoption, or all. The other
@@ -53,27 +56,27 @@ export interface CoordinatorPlan {
   readonly aborts: boolean;
 }
 
-/** A round under way, of the configuration register or of the catch-up. */
+/** The state of a round on the configuration register or of the catch-up. */
 export type CoordinatorRound =
   | { readonly kind: "none" }
   | { readonly kind: "due" }
   | { readonly kind: "preparing" | "accepting"; readonly ballot: Ballot; readonly question: number }
   | { readonly kind: "copying"; readonly question: number };
 
-/** The coordinator of a change, around the stepper that ships. */
+/** The coordinator of a membership change, which wraps the production state machine. */
 export interface Coordinator extends Asking {
   readonly kind: "coordinator";
   readonly plan: CoordinatorPlan;
   readonly incarnation: number;
   readonly chain: Chain;
-  /** Undefined when it has no change to see to. */
+  /** Undefined if it is not running a change. */
   readonly change: ChangeState | undefined;
   readonly isDone: boolean;
   /** The coordinator's pending effect on the configuration register. */
   readonly wanted: Extract<Effect, { readonly kind: "consult" | "decide" }> | undefined;
   readonly register: CoordinatorRound;
   readonly copy: CoordinatorRound;
-  /** The highest record of the pages it counted. */
+  /** The record with the highest ballot in the pages that it has received. */
   readonly record: Register | undefined;
   /** The broadcast requests whose responses are still awaited. */
   readonly asked: { readonly adopt?: number; readonly list?: number; readonly install?: number };
@@ -96,12 +99,12 @@ export const limits = {
 } as const;
 
 /**
- * Majorities are enough: what a change waits for beyond them (R31) only leaves out some of the runs that are visited, for
- * its safety must not rest on it.
+ * The model waits only for majorities. Waiting for more members (R31) would only remove executions, and safety must not
+ * depend on it.
  */
 export const allowDegraded = true;
 
-/** The volatile state of a coordinator after a crash. */
+/** The volatile state of a coordinator that is not running a change, as after a crash. */
 export const nothing = {
   change: undefined,
   isDone: false,
@@ -130,12 +133,12 @@ export function nameOfCoordinator(agent: Coordinator): string {
   return `${numbers.join()}|${nameOfChain(chain)}|${nameOfChange(agent.change)}|${decision}|${rounds.join()}|${held}|${questions}`;
 }
 
-/** The coordinator with one more question that is answered beside those already open. */
+/** Returns the coordinator after it sends a request, keeping its other requests open. */
 export function askingToo(agent: Coordinator, question: number): Coordinator {
   return asking(agent, question, agent.open);
 }
 
-/** The coordinator after its stepper took these events, with the effects carried out as far as they are sending. */
+/** Feeds events to the membership state machine, and sends the requests that its effects call for. */
 export function told(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
   if (agent.plan.survivor !== undefined) return failoverDecided(agent, events, view);
   let after = agent;
@@ -169,16 +172,16 @@ function failoverDecided(agent: Coordinator, events: readonly ChangeEvent[], vie
   return { ...asking({ ...agent, chain }, question), ...nothing, isDone: true };
 }
 
-/** The coordinator with these effects carried out, as far as they are sending. */
+/** Returns the coordinator after it sends the requests that these effects call for. */
 export function carriedOutAll(agent: Coordinator, effects: readonly Effect[], view: View): Coordinator {
   return settled(effects.reduce<Coordinator>((each, effect) => carriedOut(each, effect, view), agent));
 }
 
-/** The coordinator's chain with a link that follows it; adopted once the stepper counts on it. */
+/** Appends a configuration entry to the coordinator's history. It is adopted once the state machine depends on it. */
 function extended(agent: Coordinator, link: Link): Coordinator {
   const step = extendChain(agent.chain, [link]);
   if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations`);
-  // The model has no forged links.
+  // The model has no forged entries.
   if (step.kind === "unfit") throw new Error(`what was chosen at epoch ${step.epoch} does not follow`);
   return step.kind === "extended" ? { ...agent, chain: step.chain } : agent;
 }
@@ -196,7 +199,7 @@ function withoutQuestions(agent: Coordinator, next: ChangeState): Coordinator {
   return { ...agent, open, asked: kept, wanted: undefined, copy: { kind: "none" } };
 }
 
-/** Nothing is wanted of the register any more. */
+/** Cancels the round on the configuration register. */
 function withoutRegister(agent: Coordinator): Coordinator {
   const { register } = agent;
   const open = "question" in register ? agent.open.filter((question) => question !== register.question) : agent.open;
@@ -236,7 +239,7 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
     case "adopt":
       return ask("adopt", { kind: "adopt", links: extended(agent, effect.link).chain }, places.all);
     case "list": {
-      // The stepper lists once the joint configuration is adopted, by this node too.
+      // The state machine lists keys only after the joint configuration is adopted, including by this node.
       const joined = agent.change?.stage.kind === "joint" ? extended(agent, agent.change.stage.link) : agent;
       return joined.chain === agent.chain
         ? ask("list", { kind: "list", after: effect.after }, places.old)
@@ -248,7 +251,7 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
       return { ...agent, copy: { kind: "due" } };
     case "finish":
       return { ...agent, ...nothing, isDone: true };
-    // A model has one key, which is copied in the place of its round: coordinator-copy.ts.
+    // A model has only one key, whose copy is handled in coordinator-copy.ts.
     case "scan":
     case "fill":
     case "wake":
@@ -260,7 +263,7 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
   }
 }
 
-/** All members of the change, the old and the new ones. */
+/** Returns the store indexes of the old members, the new members and all members of the change. */
 function whom(
   { change }: Coordinator,
   view: View,
@@ -301,7 +304,7 @@ function nameOfChange(change: ChangeState | undefined): string {
   }
 }
 
-/** The higher of two records. */
+/** Returns the record with the higher accepted ballot. */
 export function higherRecord(a: Register | undefined, b: Register | undefined): Register | undefined {
   return compareBallots(a?.accepted ?? zeroBallot, b?.accepted ?? zeroBallot) >= 0 ? a : b;
 }

@@ -169,12 +169,12 @@ function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] 
     const waiting = { ...agent, open: agent.open.filter((each) => each !== question) };
     const all = sending(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
     const steps = stage.kind === "leaving" ? amongDeciders(all, view) : all;
-    // The others may come after them at any time.
+    // The other stores may adopt the configuration at any later time.
     return part === "adopt" ? steps.map((step) => ({ ...step, agent: askingToo(waiting, question) })) : steps;
   });
 }
 
-/** The coordinator's node adopts a longer chain and notifies the change. */
+/** The coordinator's node adopts a longer configuration history and notifies the state machine. */
 function learn(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   return view.chains
     .filter((chain) => chain.length > agent.chain.length)

@@ -8,7 +8,7 @@ import { stepStore } from "./store.ts";
  * them. Production code has no such injection point.
  */
 export interface Core {
-  /** The epoch that a ballot drawn in `epoch` carries (R1). */
+  /** Returns the epoch to put in a ballot that is created in `epoch` (R1). */
   readonly ballotEpoch: (epoch: number) => number;
   readonly stepStore: typeof stepStore;
   readonly prepareVerdict: typeof prepareVerdict;
@@ -18,7 +18,7 @@ export interface Core {
   readonly registerQuorum: typeof registerQuorum;
   /** The quorum that garbage collection requires (R14). */
   readonly collectQuorum: typeof unanimityOf;
-  /** Applies plain changes. The steps of transactions have scopes of their own. */
+  /** Applies non-transactional changes. Transaction steps are checked in separate scopes. */
   readonly applyChain: (
     operations: readonly Omit<Pending, "intervention">[],
     input: ChainInput,

@@ -19,7 +19,7 @@ import {
 import { dataKey } from "./question.ts";
 import { nameOfBallot, nameOfChain, describeConfiguration } from "./text.ts";
 
-/** An operation of a client; its name is unique in a model. */
+/** A client operation. Its name is unique within a model. */
 export interface OperationPlan {
   readonly name: string;
   readonly change: Change<unknown>;
@@ -58,7 +58,7 @@ interface Cached {
   readonly ground: Ballot;
 }
 
-/** A proposer: the rounds of one node on the data register. */
+/** The state of one node's proposer for the data register. */
 export interface Proposer extends Asking {
   readonly kind: "proposer";
   readonly plan: ProposerPlan;
@@ -68,13 +68,13 @@ export interface Proposer extends Asking {
   readonly cached: Cached | undefined;
   /** The current operation's attempts whose outcome is unknown (R17). */
   readonly doubt: Doubt;
-  /** The operation under way, or the one to begin next. */
+  /** The index of the current operation, or of the next one if the proposer is idle. */
   readonly operation: number;
   readonly lastNumber: number;
   readonly drawn: Drawn;
 }
 
-/** A proposer before its first round. */
+/** Creates a proposer that has not started a round. */
 export function proposer(plan: ProposerPlan, chain: Chain): Proposer {
   return { kind: "proposer", plan, incarnation: 0, chain, ...fresh, operation: 0, sent: [] };
 }
@@ -170,7 +170,7 @@ interface Ground {
   readonly ground: Ballot;
 }
 
-/** Applies the operation to what was found, and sends the result. */
+/** Applies the operation to the value found by the prepare, and sends the accept. */
 function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep<Proposer>[] {
   const { plan, doubt, lastNumber } = agent;
   const operation = plan.operations[agent.operation];
@@ -180,7 +180,7 @@ function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep
   const result = view.core.applyChain([{ change: operation.change, doubt }], input);
   const [step] = result.steps;
   const at = `${plan.name} finds ${nameOfBallot(ground)}`;
-  // The promises alone settle it.
+  // The key is absent and the operation writes nothing, so no accept is needed.
   if (envelope === undefined && !result.changed && doubt === undefined) {
     return [{ agent: ended(agent), label: `${at} and has nothing to write` }];
   }
@@ -211,7 +211,7 @@ function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep
   });
 }
 
-/** Each ballot it may draw, above `above` if given. */
+/** Returns each ballot that the proposer may use next, higher than `above` if given. */
 function draws(
   agent: Proposer,
   { core }: View,
@@ -228,12 +228,12 @@ function draws(
     });
 }
 
-/** The operation is answered; the next may begin. */
+/** Ends the current operation, so that the next can begin. */
 function ended(agent: Proposer): Proposer {
   return { ...agent, phase: fresh.phase, doubt: undefined, operation: agent.operation + 1, open: [] };
 }
 
-/** Adopts a longer chain. The current round ends with an unknown outcome. */
+/** Adopts a longer configuration history. The current round ends with an unknown outcome. */
 function learn(agent: Proposer, { chains }: View): readonly AgentStep<Proposer>[] {
   return chains
     .filter((chain) => chain.length > agent.chain.length && hasUseFor(agent.plan.counters, inForce(chain).epoch))

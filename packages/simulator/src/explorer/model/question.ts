@@ -15,11 +15,11 @@ export type Answer =
 
 /** Metadata about the round behind an accept on the data register, kept only to check invariants. */
 export interface Round {
-  /** The ballot of the value it continues from; zero if it found none. */
+  /** The ballot of the value that the round builds on, or zero if it found none. */
   readonly ground: Ballot;
-  /** Its operations began after a higher ballot was chosen already. */
+  /** Whether its operations began after a higher ballot was already chosen. */
   readonly stale: boolean;
-  /** The operations it applies that the value before it did not hold. */
+  /** The operations that it applies and that the previous value did not include. */
   readonly applied: readonly string[];
   readonly deletes: boolean;
 }
@@ -30,10 +30,10 @@ export interface Question {
   readonly attempt: string;
   /** The sender's active configuration. */
   readonly configuration: Configuration;
-  /** The places of the stores it was sent to. */
+  /** The indexes of the stores that it was sent to. */
   readonly places: readonly number[];
   readonly body: QuestionBody;
-  /** For accepts of the data register. */
+  /** Set only for an accept on the data register. */
   readonly round: Round | undefined;
 }
 
@@ -43,7 +43,7 @@ export function nameOfQuestion({ attempt, configuration, places, body, round }: 
   return `${attempt}/${configuration.id}/${places.join("")}/${describe(body, nameOfBytes)}/${facts}`;
 }
 
-/** A question for people. */
+/** Describes a request for a counterexample trace. */
 export function describeQuestion(question: Question): string {
   const { round } = question;
   const applied = round === undefined || round.applied.length === 0 ? "" : ` with ${round.applied.join(", ")}`;
@@ -71,7 +71,7 @@ function describe(body: QuestionBody, value: (bytes: Uint8Array) => string): str
       return `adopt ${body.links.map(describeLink).join(" ")}`;
     case "install":
       return `install ${describeLink(body.link)}`;
-    // One read is like another. Of what else there is the stores of a model know only to list.
+    // The only other requests that a model sends are read and list, which have no distinguishing fields.
     default:
       return body.kind;
   }

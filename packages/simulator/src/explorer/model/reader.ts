@@ -4,7 +4,10 @@ import { type AgentStep, type Asking, type View, heard, inForce, placesOf, sendi
 import { dataKey } from "./question.ts";
 import { describeConfiguration, nameOfBallot, nameOfChain } from "./text.ts";
 
-/** A node that reads without writing (R8); what a quorum's answers do not settle it leaves at that. */
+/**
+ * The parameters of a node that performs quorum reads (R8). It does not fall back to a round if the responses are
+ * inconclusive.
+ */
 export interface ReaderPlan {
   readonly kind: "reader";
   readonly name: string;
@@ -13,7 +16,7 @@ export interface ReaderPlan {
   readonly readsAtOnce: boolean;
 }
 
-/** A reader: how many reads it has begun, and the one under way. */
+/** The state of a reader: how many reads it has begun, and the read in flight. */
 export interface Reader extends Asking {
   readonly kind: "reader";
   readonly plan: ReaderPlan;
@@ -22,7 +25,7 @@ export interface Reader extends Asking {
   readonly reading: { readonly question: number; readonly since: Ballot | undefined } | undefined;
 }
 
-/** A reader before its first read. */
+/** Creates a reader that has not started a read. */
 export function reader(plan: ReaderPlan, chain: Chain): Reader {
   return { kind: "reader", plan, chain, begun: 0, reading: undefined, sent: [], open: [] };
 }

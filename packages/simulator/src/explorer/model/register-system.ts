@@ -29,16 +29,16 @@ export interface RegisterModel {
   /** The initial state of each store. Stores of the same kind are interchangeable and adjacent. */
   readonly columns: readonly Column[];
   readonly agents: readonly Agent[];
-  /** The accept behind the value that the stores hold at first, if they hold one. */
+  /** The accept that wrote the stores' initial value, if they have one. */
   readonly founding: Question | undefined;
   readonly chosen: Chosen;
-  /** Stores that never answer. */
+  /** Stores that never respond. */
   readonly dead: readonly StoreId[];
-  /** Whether stores sync in steps of their own, and may die before it. */
+  /** Whether a sync is a separate step, before which a store may crash. */
   readonly crashes: boolean;
-  /** Whether hosts sweep promise-only records into the floor. */
+  /** Whether stores garbage-collect promise-only records into the floor. */
   readonly sweeps: boolean;
-  /** A kind of state that has to stay reachable. */
+  /** Identifies goal states. One must be reachable from every state. */
   readonly isGoal?: (agents: readonly Agent[], chosen: Chosen) => boolean;
 }
 
@@ -68,7 +68,7 @@ class World {
   readonly #agents: AgentMoves;
   readonly #chosen = new Interner<Chosen>(nameOfChosen);
   readonly #founding: readonly Proposal[];
-  /** Where the runs of interchangeable stores end. */
+  /** The end index of each range of interchangeable stores. */
   readonly #ends: readonly number[];
   readonly #key: number[] = [];
 

@@ -15,7 +15,7 @@ import { type ProposerId, type Register, dropPromise, zeroBallot } from "@quorat
 import { type Answer, type Question, dataKey } from "./question.ts";
 import { nameOfBallot, nameOfChain, nameOfRegister } from "./text.ts";
 
-/** The cluster of every model. */
+/** The cluster id that all models use. */
 export const cluster = "cluster";
 
 /** A store's memory or disk: its durable state, the one data register and the configuration register. */
@@ -25,13 +25,13 @@ export interface Store {
   readonly configuration: Register | undefined;
 }
 
-/** A store's new state and response after a request. A refusal is equivalent to no response. */
+/** A store's new state and response after a request. A rejection is equivalent to no response. */
 export interface StoreStep {
   readonly store: Store;
   readonly answer: Answer | undefined;
 }
 
-/** A store that belongs to the cluster of `chain` if that names it, and else is blank. */
+/** Creates a store that is a member if the last configuration of `chain` includes it, and blank otherwise. */
 export function storeOf({ store }: Member, chain: Chain, data: Register | undefined): Store {
   const last = chain.at(-1);
   const isMember = last !== undefined && memberWith(last.configuration, store) !== undefined;
@@ -47,12 +47,12 @@ export function storeOf({ store }: Member, chain: Chain, data: Register | undefi
   return { ...written(transaction, { ...blank, state }), data };
 }
 
-/** Steps a question through the fence, the acceptor and the adoption of the replica that ships. */
+/** Runs a request through the production epoch fence, acceptor and configuration adoption. */
 export function stepStore(store: Store, question: Question): StoreStep {
   return passesFence(store, question) ? stepFenced(store, question) : { store, answer: undefined };
 }
 
-/** Whether the store may step the question at all (R2, R12). Throws on two configurations of one epoch (R3). */
+/** Whether the store may process the request (R2, R12). Throws if one epoch has two configurations (R3). */
 export function passesFence({ state }: Store, { configuration, body }: Question): boolean {
   const header = { cluster, to: state.identity.store, epoch: configuration.epoch, configuration: configuration.id };
   const refusal = new Fence(
@@ -63,7 +63,7 @@ export function passesFence({ state }: Store, { configuration, body }: Question)
   return refusal === undefined;
 }
 
-/** Steps a question that the fence has let pass. */
+/** Processes a request that has passed the epoch fence. */
 export function stepFenced(store: Store, { configuration, body }: Pick<Question, "configuration" | "body">): StoreStep {
   const transaction = transactionOn(store);
   switch (body.kind) {
@@ -95,7 +95,7 @@ export function pageOf({ data }: Store): Answer {
   return { kind: "page", page: { keys, last: true, total: keys.length }, record: data };
 }
 
-/** Sweeps a promise-only record into the floor (R14); the store itself if there is none. */
+/** Folds a promise-only record into the floor (R14). Returns the same store if there is none. */
 export function dropPromiseOf(store: Store): Store {
   const step = dropPromise({ register: store.data, floor: store.state.floor });
   return step.removed ? { ...store, data: step.register, state: { ...store.state, floor: step.floor } } : store;
@@ -107,7 +107,7 @@ export function nameOfStore({ state, data, configuration }: Store): string {
   return `${nameOfChain(state.chain)}|${registers}|${nameOfBallot(state.floor)}`;
 }
 
-/** Refusals are as good as no answer; pages are made by the host. */
+/** Drops rejections, which are equivalent to no response, and pages, which `pageOf` builds instead. */
 function granted(answer: AnswerBody): Answer | undefined {
   if (answer.kind === "filled" && answer.refused.length > 0) return undefined;
   return answer.kind === "refused" || answer.kind === "page" ? undefined : answer;

@@ -5,7 +5,7 @@ import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate
 
 const names = new WeakMap<Uint8Array, string>();
 
-/** Bytes as text, one character each. */
+/** Converts bytes to a string with one character per byte. */
 export function nameOfBytes(bytes: Uint8Array | undefined): string {
   if (bytes === undefined) return "-";
   const known = names.get(bytes);
@@ -15,12 +15,12 @@ export function nameOfBytes(bytes: Uint8Array | undefined): string {
   return name;
 }
 
-/** A ballot, `-` for the zero ballot and for none. */
+/** Formats a ballot, using `-` for undefined and for the zero ballot. */
 export function nameOfBallot(ballot: Ballot | undefined): string {
   return ballot === undefined || isZeroBallot(ballot) ? "-" : formatBallot(ballot);
 }
 
-/** All there is to a register. */
+/** Returns a key that identifies a register's state. */
 export function nameOfRegister(register: Register | undefined): string {
   if (register === undefined) return "none";
   return `${nameOfBallot(register.promised)},${nameOfBallot(register.accepted)},${nameOfBytes(register.value)}`;
@@ -28,7 +28,7 @@ export function nameOfRegister(register: Register | undefined): string {
 
 const chains = new WeakMap<Chain, string>();
 
-/** All there is to a chain. */
+/** Returns a key that identifies a configuration history. */
 export function nameOfChain(chain: Chain): string {
   const known = chains.get(chain);
   if (known !== undefined) return known;

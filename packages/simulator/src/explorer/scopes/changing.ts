@@ -131,7 +131,7 @@ export const changing: readonly Scope[] = [
   },
 ];
 
-/** S5: the other shapes of a change. */
+/** S5: membership changes that grow, shrink or completely replace the member set. */
 export const shapes: readonly Scope[] = (
   [
     { target: "abcd", kinds: ["abc", "d"], chain: three, name: "S5 three to four", ends: "fixpoint" },

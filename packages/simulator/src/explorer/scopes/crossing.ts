@@ -16,7 +16,7 @@ import {
   y,
 } from "./scope.ts";
 
-/** S7 and S8: a change of the set together with a collection, and with quorum reads. */
+/** S7 and S8: a membership change concurrent with garbage collection, and with quorum reads. */
 export const crossing: readonly Scope[] = [
   {
     name: "S7",

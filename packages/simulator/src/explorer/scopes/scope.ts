@@ -30,7 +30,7 @@ export const four: Chain = founded("abcd");
 /** The operation that writes the initial value. */
 export const o: OperationPlan = appending("o");
 
-/** Builds a scope's model from the defaults and the overrides in `more`. */
+/** Builds a scope's model from the defaults and the given overrides. */
 export function model(
   core: Core,
   { chain, kinds, first }: { readonly chain: Chain; readonly kinds: readonly string[]; readonly first?: OperationPlan },
@@ -70,17 +70,17 @@ export function administrator(more: Partial<CoordinatorPlan> = {}, chain: Chain 
   return coordinator(plan, chain);
 }
 
-/** A member that collects the key. */
+/** Returns a member that garbage-collects the key. */
 export function collecting(counters: Counters, preparesAtOnce: boolean): Agent {
   return collector({ kind: "collector", name: "G", counters, preparesAtOnce }, three);
 }
 
-/** A node that reads. */
+/** Returns a node that performs quorum reads. */
 export function reading(reads: number, readsAtOnce: boolean): Agent {
   return reader({ kind: "reader", name: "R", reads, readsAtOnce }, three);
 }
 
-/** One of three members is replaced. */
+/** The initial cluster for a change that replaces one of three members. */
 export const replaceOne: Parameters<typeof model>[1] = { chain: three, kinds: ["a", "bc", "d"], first: o };
 /** Delivers each message to each store as a separate step. */
 export const oneByOne: Partial<ProposerPlan> = { preparesAtOnce: false };
@@ -89,7 +89,10 @@ export const x: readonly OperationPlan[] = [appending("x")];
 /** Another writer's only operation. */
 export const y: readonly OperationPlan[] = [appending("y")];
 
-/** The change of `administrator` up to the adoption of the joint configuration by a quorum. */
+/**
+ * Returns the step labels of the default coordinator's change, up to the adoption of the joint configuration by a
+ * quorum.
+ */
 export function entered(joint: string, adopters: string): readonly string[] {
   return [
     "C sends prepare configuration 1.2.C0, and a, b take it",
