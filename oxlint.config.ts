@@ -23,10 +23,10 @@ function above(
   };
 }
 
-/** The modules of the services resolve only under the export condition for sources, as tests use it. */
+/** Internal modules of the services resolve only under the source export condition, which only tests use. */
 const unpublished = { regex: "^@quorate/services/.*/", message: "Import an entry point of @quorate/services." };
 
-/** Inside a package only relative imports lead to its own files, and none leads into another package. */
+/** A package imports its own files by relative path, and other packages only by name. */
 function importRule(
   folder: Folder,
   more: readonly string[],
@@ -41,7 +41,7 @@ function importRule(
       "error",
       {
         patterns: [
-          // First: a pattern whose negation lets an import pass hides the patterns after it.
+          // This pattern must come first, because a negated pattern that allows an import hides the patterns after it.
           { regex: "^\\.\\.?/(.*/)?(src|dist)/", message: "Import another package by its name." },
           ...(more.length === 0 ? [unpublished] : []),
           ...(layering === undefined ? [] : [layering]),
@@ -103,7 +103,7 @@ const config: OxlintConfig = {
   categories: { correctness: "error", suspicious: "error" },
   env: { node: true, es2024: true },
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },
-  // The texts of the page are programs of their own, with names that its runtime gives them; a test compiles them.
+  // The code samples shown on the page are separate programs that use globals from its runtime. A test compiles them.
   ignorePatterns: ["**/node_modules/**", "**/dist/**", "**/src/gen/**", "apps/visualizer/src/texts/shown/**"],
   rules: {
     "eslint/eqeqeq": "error",
@@ -112,7 +112,7 @@ const config: OxlintConfig = {
     "eslint/no-var": "error",
     "eslint/prefer-const": "error",
     "import/no-cycle": ["error", { ignoreTypes: false }],
-    // A component's style sheet.
+    // Components import their style sheets.
     "import/no-unassigned-import": ["error", { allow: ["**/*.css"] }],
     "typescript/consistent-type-imports": "error",
     "typescript/no-explicit-any": "error",
@@ -145,7 +145,7 @@ const config: OxlintConfig = {
       rules: {
         // Random tests print their seed.
         "eslint/no-console": "off",
-        // Hooks and shared functions assert too.
+        // Hooks and helper functions also contain assertions.
         "vitest/expect-expect": "off",
         "vitest/no-conditional-expect": "off",
         "vitest/no-standalone-expect": "off",
@@ -154,11 +154,11 @@ const config: OxlintConfig = {
         "typescript/no-non-null-assertion": "off",
       },
     },
-    // Suites of tests that take the runner as an argument.
+    // These files export test suites that take the test runner as an argument.
     { files: ["packages/*/src/testing/**"], rules: { "eslint/max-lines-per-function": "off" } },
     { files: ["tools/**", "test/**", "apps/demo/**", "examples/**"], rules: { "eslint/no-console": "off" } },
     {
-      // They have to run on any Node.
+      // CommonJS launchers must run on any version of Node.js.
       files: ["**/*.cjs"],
       rules: {
         "eslint/no-var": "off",
@@ -166,7 +166,7 @@ const config: OxlintConfig = {
         "unicorn/prefer-node-protocol": "off",
       },
     },
-    // A transaction has a list of that name, in its document and in the command.
+    // A transaction has a `then` list, both in its JSON document and in the CLI command.
     { files: ["**/txn*.ts", "test/cluster/transactions.test.ts"], rules: { "unicorn/no-thenable": "off" } },
     ...perFolder,
   ],

@@ -8,7 +8,7 @@ import { chooseSeed } from "./tools/seed.ts";
 // Workspace packages resolve to their sources, so no test needs a build of what it tests.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
 
-// The tests of the tests: QUORATE_MUTANT names a mutant of the registry, whose sources are loaded instead.
+// Mutation testing: QUORATE_MUTANT names a mutant in the registry, whose sources are loaded instead of the real ones.
 const mutant = chosenMutant();
 const mutation: Plugin = {
   name: "mutation",
@@ -28,8 +28,8 @@ const longCluster = ["test/**/*.long.test.ts", "test/{browser,chaos,cluster,cons
 const long = [...longUnit, ...longCluster];
 
 /**
- * The tests of folders without a state or a platform, of which one leaves nothing behind for the next. What replaces a
- * module is not among them: an earlier file may have loaded the real one.
+ * The tests of pure folders, which leave no state behind and can share a process. Tests that mock a module are
+ * excluded, because an earlier file may have loaded the real one.
  */
 const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path), "protos", "apps/visualizer"]
   .flatMap((path) => globSync(`${path}/src/**/*.test.ts`, { cwd: import.meta.dirname }))
@@ -38,7 +38,7 @@ const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path)
 /** One worker per core: by default vitest leaves one core free, and many tests wait for timers. */
 const units = { maxWorkers: "100%", testTimeout: 60_000, hookTimeout: 60_000, sequence: { groupOrder: 0 } };
 
-/** Real processes wait for each other half of the time: two files run at once, after all other tests. */
+/** Tests with real processes spend half their time waiting, so two files run concurrently, after all other tests. */
 const realProcesses = {
   testTimeout: 120_000,
   hookTimeout: 120_000,
@@ -53,7 +53,7 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    // What is cached of a mutant must never be taken for the shipped code.
+    // The module cache is off for mutants, so that mutated code is never reused as production code.
     fsModuleCache: mutant === undefined,
     exclude: excluded,
     execArgv: ["--conditions=@quorate/source"],

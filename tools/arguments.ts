@@ -6,7 +6,7 @@ export class UsageError extends Error {}
 /** A file that is unreadable, unwritable or malformed. The command prints the message and exits with 2. */
 export class FileError extends Error {}
 
-/** The result of {@link parsed}. */
+/** The result of {@link parseFlags}. */
 export type Parsed<Options extends ParseArgsOptionsConfig> = ReturnType<
   typeof parseArgs<{ options: Options; allowPositionals: false }>
 >["values"];

@@ -74,7 +74,7 @@ const inSuite = (name: string): boolean => !(name in checks) || longChecks.has(n
 const wanted = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
 
 const counts = [
-  // First, because the tests and half of the checks need its output.
+  // Build first, because the tests and half of the checks need its output.
   ...(wanted("build") ? [await check("build", () => runPnpm(["run", "build"], minutes(5)))] : []),
   ...(await inParallel(
     2,
@@ -86,7 +86,7 @@ const counts = [
             check(name, body),
       ),
   )),
-  // Not in parallel with the checks, because many tests wait for real processes.
+  // The tests do not run in parallel with the checks, because many of them wait for real processes.
   ...(wanted("tests") ? [await tests()] : []),
 ];
 const passed = counts.reduce((sum, count) => sum + count.passed, 0);

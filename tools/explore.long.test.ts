@@ -14,17 +14,17 @@ function explore(...args: readonly string[]) {
   return run(process.execPath, ["--conditions=@quorate/source", script, ...args], { deadlineMs: 80_000 });
 }
 
-describe("the arguments of an exploration", () => {
-  it("have defaults", () => {
+describe("the arguments of npm run explore", () => {
+  it("default to all scopes and two jobs", () => {
     expect(readArguments([], names)).toEqual({ scopes: names, states: undefined, jobs: 2, list: false });
   });
 
-  it("name scopes by their beginning, and a bound", () => {
+  it("select scopes by prefix, and set a state limit", () => {
     const read = readArguments(["--scope", "S1 r", "--scope", "S2", "--states", "5", "--list"], names);
     expect(read).toEqual({ scopes: names.slice(1), states: 5, jobs: 2, list: true });
   });
 
-  it("name one scope alone by its whole name", () => {
+  it("select a single scope by its exact name, even if it is a prefix of others", () => {
     expect(readArguments(["--scope", "S1"], names).scopes).toEqual(["S1"]);
   });
 
@@ -36,18 +36,18 @@ describe("the arguments of an exploration", () => {
     [["--jobs", "99999999999"], '--jobs must be an integer from 1 to 256, got "99999999999"'],
     [["--scopes", "S1"], "--scopes"],
     [["S1"], "S1"],
-  ])("%j are refused with what is wrong", (args, message) => {
+  ])("are rejected with a usage error for %j", (args, message) => {
     expect(() => readArguments(args, names)).toThrow(UsageError);
     expect(() => readArguments(args, names)).toThrow(message);
   });
 });
 
-describe("an exploration of what ships", () => {
+describe("a model-checking run", () => {
   const [s1] = runs.filter(({ name }) => name === "S1");
   const ended = (how: "fixpoint" | "states" | "violation") =>
     ({ states: 9, transitions: 9, depth: 9, ended: how, violation: undefined }) as const;
 
-  it("is a failure if it no longer comes to the fixpoint it is known to reach", () => {
+  it("fails on a violation, a missed known bug or a missed fixpoint", () => {
     if (s1 === undefined) throw new Error("there is no S1");
     expect(problemOf(s1, ended("fixpoint"), s1.statesMax)).toBeUndefined();
     expect(problemOf(s1, ended("states"), s1.statesMax)).toMatch(/no fixpoint within [\d,]+ states/);
@@ -58,12 +58,12 @@ describe("an exploration of what ships", () => {
   });
 });
 
-describe("the verdict on explorations", () => {
+describe("the summary of model-checking runs", () => {
   const named = (name: string) => runs.filter((each) => each.name === name);
   const [s1, wrong, repaired] = ["S1", "2016", "2016 repaired"].flatMap(named);
   if (s1 === undefined || wrong === undefined || repaired === undefined) throw new Error("a scope has another name");
 
-  it("says what was explored, and what of it was cut short", () => {
+  it("names what was checked, and which runs were cut short", () => {
     expect(verdictOf([[s1, false]])).toBe("no violation in the production code");
     expect(verdictOf([[wrong, false]])).toBe("the known bug in the 2016 engine was found");
     expect(verdictOf([[repaired, false]])).toBe("no violation in the repaired 2016 engine");
@@ -78,7 +78,7 @@ describe("the verdict on explorations", () => {
     );
   });
 
-  it("takes a run for cut short only where its own bound would have let it go on", () => {
+  it("counts a run as cut short only if --states is below the scope's own limit", () => {
     const exploration = { states: 9, transitions: 9, depth: 9, ended: "states", violation: undefined } as const;
     expect(isCutShort(wrong, exploration, wrong.statesMax - 1)).toBe(true);
     expect(problemOf(wrong, exploration, wrong.statesMax - 1)).toBeUndefined();
@@ -89,7 +89,7 @@ describe("the verdict on explorations", () => {
 });
 
 describe("npm run explore", () => {
-  it("explores what was named, prints a table and exits with 0", slow, async () => {
+  it("explores the selected scopes, prints a table and exits with 0", slow, async () => {
     const { code, output } = await explore("--scope", "S2 two", "--scope", "S4 abandoned");
     expect(output).toMatch(/S2 two rounds +3,142 +[\d,]+ +\d+ +fixpoint/);
     expect(output).toMatch(/S4 abandoned +[\d,]+ +[\d,]+ +\d+ +fixpoint/);
@@ -97,7 +97,7 @@ describe("npm run explore", () => {
     expect(code).toBe(0);
   });
 
-  it("ends at the bound it is given", slow, async () => {
+  it("stops each scope at the limit given by --states", slow, async () => {
     const { code, output } = await explore("--scope", "S7", "--scope", "2016", "--states", "500");
     expect(output).toMatch(/^S7 +50\d +[\d,]+ +\d+ +cut short/m);
     expect(output).toMatch(/^2016 +50\d +[\d,]+ +\d+ +cut short/m);
@@ -105,7 +105,7 @@ describe("npm run explore", () => {
     expect(code).toBe(0);
   });
 
-  it("lists the scopes with what they are about", slow, async () => {
+  it("lists the scopes with --list", slow, async () => {
     const { code, output } = await explore("--list");
     for (const family of ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "W", "2016"]) {
       expect(output).toMatch(new RegExp(`^${family}`, "m"));
@@ -113,14 +113,14 @@ describe("npm run explore", () => {
     expect(code).toBe(0);
   });
 
-  it("says what is wrong with its arguments and exits with 64", slow, async () => {
+  it("prints the error and the usage, and exits with 64, for an invalid argument", slow, async () => {
     const { code, output } = await explore("--scope", "S11");
     expect(output).toContain('explore: --scope must be a scope name or prefix, got "S11"');
     expect(output).toContain("Usage: npm run explore");
     expect(code).toBe(64);
   });
 
-  it("prints how it is called and exits with 0 for --help", slow, async () => {
+  it("prints the usage and exits with 0 for --help", slow, async () => {
     const { code, stdout } = await explore("--help");
     expect(stdout).toMatch(/^Usage: npm run explore/);
     expect(code).toBe(0);

@@ -17,14 +17,17 @@ var FLAGS = /--max[-_]semi[-_]space[-_]size/.test(process.env.NODE_OPTIONS || ""
   ? []
   : ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"];
 
-/** The Node that the lockfile pins for this platform, else the running one if it is new enough, else undefined. */
+/**
+ * Returns the Node.js binary that the lockfile pins for this platform, or else the running one if it is new enough, or
+ * else undefined.
+ */
 function findNode() {
   var pinned = path.join(root, "node_modules", "node-" + process.platform + "-" + process.arch, "bin", "node");
   if (fs.existsSync(pinned)) return fs.realpathSync(pinned);
   return isSupported(process.versions.node) ? process.execPath : undefined;
 }
 
-/** Whether a version of Node can run the server: `engines` of apps/node. */
+/** Whether a version of Node.js can run the server, according to `engines` in apps/node. */
 function isSupported(version) {
   var parts = version.split(".").map(Number);
   return parts[0] >= 24 || (parts[0] === 22 && parts[1] >= 18) || (parts[0] === 23 && parts[1] >= 8);
@@ -44,7 +47,7 @@ function launch(script, args, flags) {
     return;
   }
   var file = path.resolve(root, script);
-  // npm moves into the repository before it runs a script and leaves the caller's folder in INIT_CWD.
+  // npm changes into the repository before it runs a script, and stores the caller's directory in INIT_CWD.
   if (process.env.INIT_CWD) process.chdir(process.env.INIT_CWD);
   if (fs.realpathSync(process.execPath) !== node) {
     spawn(node, flags.concat(process.argv.slice(1)));

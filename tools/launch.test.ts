@@ -37,7 +37,7 @@ function started(script: string): { readonly child: ChildProcess; readonly ended
 }
 
 describe("the launcher", () => {
-  it("leaves arguments, stdin, stdout and the exit code alone and runs in the caller's folder", async () => {
+  it("passes arguments, stdin, stdout and the exit code through, and runs in the caller's directory", async () => {
     const ended = await run(process.execPath, [launcher, join(folder, "echo.mjs"), "a b", "$HOME", "--x=it's"], {
       deadlineMs: 9_000,
       env: { INIT_CWD: folder },
@@ -52,18 +52,18 @@ describe("the launcher", () => {
 
   const windows = "--import=data:text/javascript,Object.defineProperty(process,`platform`,{value:`win32`})";
   it.each([
-    ["the heap of a node", "", ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"]],
-    ["the young generation that was chosen", "--max-semi-space-size=8", []],
-    ["its own heap where a process cannot be replaced", windows, []],
+    ["the default V8 heap flags", "", ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"]],
+    ["no heap flags if NODE_OPTIONS sets the semi-space size", "--max-semi-space-size=8", []],
+    ["no heap flags on Windows, where it cannot re-execute itself", windows, []],
   ])("runs a script with %s", async (_, options, flags) => {
     const env = { NODE_OPTIONS: options };
     const ended = await run(process.execPath, [launcher, join(folder, "flags.mjs")], { deadlineMs: 9_000, env });
-    // What merges signals is handed on to whatever the script becomes.
+    // The signal deduplication module is passed on in case the script re-executes itself.
     const all = [...flags, "--require", join(root, "tools/signals.cjs")];
     expect([ended.code, ended.stdout]).toEqual([0, `${JSON.stringify(all)}\n`]);
   });
 
-  it("lets a signal reach the script, which decides about the exit code", async () => {
+  it("forwards a signal to the script, which determines the exit code", async () => {
     const { child, ended } = started("wait.mjs");
     child.on("ready", () => child.kill("SIGTERM"));
     expect(await ended).toEqual([42, "ready\nterm\n"]);

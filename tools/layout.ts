@@ -8,7 +8,9 @@ export interface Folder {
   readonly importsTypes?: readonly string[];
   /** Modules from which sources may import only the given names. */
   readonly importsOnly?: Readonly<Record<string, readonly string[]>>;
-  /** Time and randomness are passed in: the clock, timers and random numbers of the platform are banned. */
+  /**
+   * Whether the platform's clock, timers and random numbers are banned, because time and randomness must be injected.
+   */
   readonly pure?: true;
   /**
    * The folders under `src`, lowest first: each may import only those before it. The files directly in `src` compose the

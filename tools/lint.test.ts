@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
-// Lints a small tree of the same layout under the real configuration: a rule that stays silent there guards nothing.
+// Lints a small tree with the repository's layout under the real configuration, to prove that each rule reports a
+// violation.
 
 const forbidden: readonly (readonly [file: string, source: string, rule: string])[] = [
   ["packages/synod/src/a.ts", `import "@quorate/membership";`, "no-restricted-imports"],
@@ -111,11 +112,11 @@ beforeAll(async () => {
 afterAll(() => rmSync(tree, { recursive: true }));
 
 describe("the lint rules", () => {
-  it.each(forbidden)("report in %s: %s", (file, _source, rule) => {
+  it.each(forbidden)("report a violation in %s: %s", (file, _source, rule) => {
     expect(found.get(file)?.join()).toContain(`(${rule})`);
   });
 
-  it.each(allowed)("accept in %s: %s", (file) => {
+  it.each(allowed)("accept %s: %s", (file) => {
     expect(found.get(file)?.filter((code) => /restricted|promises|cycle/.test(code)) ?? []).toEqual([]);
   });
 });

@@ -9,31 +9,31 @@ function isThere(pid: number): boolean {
   }
 }
 
-describe("a command that is run", () => {
-  it("gives its exit code and its output, stdout also alone", async () => {
+describe("running a command", () => {
+  it("returns its exit code, its combined output and its stdout", async () => {
     const ended = await run("sh", ["-c", "cat; echo err >&2; exit 3"], { deadlineMs: 9_000, input: "in\n" });
     expect([ended.code, ended.stdout, ended.output.includes("err\n")]).toEqual([3, "in\n", true]);
   });
 
-  it("ends with 124 at its deadline, and takes its descendants with it", async () => {
+  it("kills it and its descendants at the deadline, and returns 124", async () => {
     const ended = await run("sh", ["-c", "sleep 60 & echo $!; wait"], { deadlineMs: 300 });
     expect([ended.code, ended.output]).toEqual([124, expect.stringContaining("killed after 300 ms")]);
-    // Killed at once, gone as soon as its new parent has noticed.
+    // The descendant is killed immediately, but exists until its new parent has reaped it.
     await expect.poll(() => isThere(Number(ended.stdout)), { timeout: 5_000 }).toBe(false);
   });
 
-  it("does not wait for a descendant that left its group and holds the pipes", async () => {
+  it("does not wait for a descendant that left the process group and keeps the pipes open", async () => {
     const ended = await run("sh", ["-c", "setsid sleep 8 & exit 5"], { deadlineMs: 9_000 });
     expect(ended.code).toBe(5);
   }, 6_000);
 
-  it("ends with 127 when it does not exist", async () => {
+  it("returns 127 if the command does not exist", async () => {
     expect((await run("/nowhere/at-all", [], { deadlineMs: 9_000 })).code).toBe(127);
   });
 });
 
-describe("tasks in parallel", () => {
-  it("give their results in order and never run more than the width at once", async () => {
+describe("inParallel", () => {
+  it("returns the results in order, and runs at most `width` tasks concurrently", async () => {
     let now = 0;
     let most = 0;
     const task = (value: number) => async () => {

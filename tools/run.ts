@@ -8,7 +8,7 @@ export interface Ended {
   readonly stdout: string;
 }
 
-/** `cwd` defaults to the repository root. */
+/** The options of {@link run}. `cwd` defaults to the repository root. */
 export interface RunOptions {
   readonly deadlineMs: number;
   readonly cwd?: string;
@@ -80,7 +80,7 @@ export function runPnpm(args: readonly string[], options: RunOptions): Promise<E
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
 }
 
-/** Runs tasks, at most `width` at a time; the results are in the order of the tasks. */
+/** Runs tasks, at most `width` at a time, and returns their results in the order of the tasks. */
 export async function inParallel<Result>(
   width: number,
   tasks: readonly (() => Promise<Result>)[],

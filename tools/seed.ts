@@ -3,7 +3,10 @@ import { randomInt } from "node:crypto";
 const defaultSeed = 1;
 const seedLimit = 2 ** 31;
 
-/** The seed of all random tests, from the variable SEED: fixed by default, and newly drawn for "random". */
+/**
+ * Returns the seed of all random tests from the SEED variable. It is fixed by default, and newly generated for
+ * "random".
+ */
 export function chooseSeed(text: string | undefined): number {
   if (text === undefined || text === "") return defaultSeed;
   if (text === "random") return randomInt(seedLimit);

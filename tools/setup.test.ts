@@ -7,7 +7,7 @@ import { root } from "./workspace.ts";
 
 const upToDate = "Scope: all 16 workspace projects\nLockfile is up to date, resolution step is skipped\n";
 
-/** Runs the setup with an `npx` that writes these lines and exits so. */
+/** Runs the setup with a fake `npx` that prints this output and exits with this code. */
 async function setupWith(output: string, code: number): Promise<Ended> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-setup-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -16,8 +16,8 @@ async function setupWith(output: string, code: number): Promise<Ended> {
   return run(process.execPath, [join(root, "tools/setup.cjs")], { deadlineMs: 9_000, env });
 }
 
-describe("the setup", () => {
-  it("is silent when there is nothing to do", async () => {
+describe("the setup script", () => {
+  it("prints nothing if everything is up to date", async () => {
     expect(await setupWith(`${upToDate}@quorate/synod:build: cache hit, replaying logs 2b\n`, 0)).toEqual({
       code: 0,
       output: "",
@@ -26,7 +26,7 @@ describe("the setup", () => {
   });
 
   it.each(["Packages: +595\n", "@quorate/synod:build: cache miss, executing 2b\n"])(
-    "shows its whole log when it works: %s",
+    "prints its entire log if it installs or builds something: %s",
     async (work) => {
       expect(await setupWith(`${upToDate}${work}done\n`, 0)).toEqual({
         code: 0,
@@ -36,7 +36,7 @@ describe("the setup", () => {
     },
   );
 
-  it("shows its log when it fails", async () => {
+  it("prints its log if it fails", async () => {
     expect(await setupWith(upToDate, 3)).toEqual({ code: 3, output: upToDate, stdout: "" });
   });
 });

@@ -1,6 +1,7 @@
 "use strict";
-// Loaded before a script: delivers a signal once when it arrives twice within 100 ms. A terminal sends Ctrl-C to the whole
-// group, npm passes its copy on, and to a script a second signal means "stop at once".
+// Preloaded before a script, to deliver a signal only once if it arrives twice within 100 ms. A terminal sends Ctrl-C
+// to the entire process group and npm forwards its own copy, while a script treats a second signal as a request to stop
+// immediately.
 
 var emit = process.emit;
 var lastAt = { SIGINT: 0, SIGTERM: 0, SIGHUP: 0 };

@@ -21,8 +21,8 @@ function simulate(...args: readonly string[]) {
 const slow = { timeout: 90_000 };
 const finding = { seed: 4, invariant: "i", rule: "R0", detail: "d" };
 
-describe("the arguments of a simulation", () => {
-  it("have defaults", () => {
+describe("the arguments of npm run simulate", () => {
+  it("default to 1,000 seeds from seed 1, on two threads", () => {
     expect(readArguments([])).toMatchObject({ from: 1, seeds: 1000, jobs: 2, seed: undefined, plan: {} });
   });
 
@@ -42,16 +42,16 @@ describe("the arguments of a simulation", () => {
     [["--seed", "1", "--plan", "[1]"], "--plan is [1]; give a JSON object"],
     [["--sedes", "5"], "--sedes"],
     [["7"], "7"],
-  ])("%j are refused with what is wrong", (args, message) => {
+  ])("are rejected with a usage error for %j", (args, message) => {
     expect(() => readArguments(args)).toThrow(UsageError);
     expect(() => readArguments(args)).toThrow(message);
   });
 });
 
-describe("the progress of simulations", () => {
+describe("the saved progress of a simulation", () => {
   const one = { ...emptySummary, seeds: 1 };
 
-  it("adds up, joins its ranges, and leaves what is not done", () => {
+  it("sums the summaries, merges adjacent ranges and yields the remaining seeds", () => {
     let progress = noProgress;
     for (const range of [
       [10, 20],
@@ -75,13 +75,13 @@ describe("the progress of simulations", () => {
     expect(countOf([5, 60], progress.done)).toBe(25);
   });
 
-  it("of all the seeds there are is cut into slices one by one", () => {
+  it("slices the full range of seeds lazily", () => {
     const all = [0, Number.MAX_SAFE_INTEGER] as const;
     expect(slicesOf(all, [[0, 50]], 25).next().value).toEqual([50, 75]);
     expect(countOf(all, [[0, 50]])).toBe(Number.MAX_SAFE_INTEGER - 50);
   });
 
-  it("is the same after it was kept in a file", () => {
+  it("round-trips through a file", () => {
     const file = join(folder, "progress.json");
     expect(loadProgress(file)).toEqual(noProgress);
     const progress = withRange(noProgress, [1, 9], { ...one, findings: [finding], faults: { loss: 3 } });
@@ -111,7 +111,7 @@ describe("the progress of simulations", () => {
     [kept({ summary: { ...emptySummary, seeds: "9" } }), '"summary.seeds" is "9"'],
     [kept({ summary: { ...emptySummary, faults: { loss: null } } }), '"summary.faults" is {"loss":null}'],
     [kept({ summary: { ...emptySummary, findings: [{}] } }), '"summary.findings" is [{}]'],
-  ])("is not read from a file that holds %s", (content, problem) => {
+  ])("is rejected if the file contains %s", (content, problem) => {
     const file = join(folder, "wrong.json");
     writeFileSync(file, content);
     expect(() => loadProgress(file)).toThrow(FileError);
@@ -119,36 +119,36 @@ describe("the progress of simulations", () => {
   });
 });
 
-describe("the conclusion of many seeds", () => {
+describe("the exit code of a multi-seed run", () => {
   const situations = Object.fromEntries(allSituations.map((situation) => [situation, 1]));
   const { [allSituations[3] ?? ""]: _, ...others } = situations;
   const all: Summary = { ...emptySummary, seeds: 5_000, situations };
 
-  it("is a failure if so many never reached a situation, and names it", () => {
+  it("is 1 if 5,000 seeds never reached a situation, which the output names", () => {
     expect(conclusionOf(all, false)).toEqual({ code: 0, lines: [] });
     const lines = [`never reached: ${allSituations[3]}`];
     expect(conclusionOf({ ...all, situations: others }, false)).toEqual({ code: 1, lines });
     expect(conclusionOf({ ...all, seeds: 4_999, situations: others }, false).code).toBe(0);
   });
 
-  it("is a failure if something was violated, also where it was interrupted", () => {
+  it("is 1 after a violation even if the run was interrupted, and 130 without one", () => {
     expect(conclusionOf({ ...all, findings: [finding] }, true).code).toBe(1);
     expect(conclusionOf(all, true).code).toBe(130);
   });
 });
 
-describe("the report on many seeds", () => {
-  it("sorts what was found by seed, whichever thread came first", () => {
+describe("the report of a multi-seed run", () => {
+  it("sorts violations by seed, regardless of thread timing", () => {
     const findings = [7, 4, 12].map((seed) => ({ ...finding, seed }));
     expect(findingsOf({ ...emptySummary, findings }).map(({ seed }) => seed)).toEqual([4, 7, 12]);
   });
 
-  it("keeps the lines of a violation together", () => {
+  it("indents every line of a violation's details", () => {
     const text = findingText({ ...finding, detail: "first\nsecond" });
     expect(text).toContain("VIOLATION in seed 4: i (R0)\n  first\n  second\n  replay: ");
   });
 
-  it("says why seeds were not run, and how to go on", () => {
+  it("explains why seeds were not run, and how to resume", () => {
     const summary = { ...emptySummary, findings: [finding, finding] };
     const ending = (left: number, isInterrupted: boolean, resume?: string) =>
       endingText(summary, { left, isInterrupted, resume });
@@ -158,7 +158,7 @@ describe("the report on many seeds", () => {
     expect(ending(2, true, "f.json")).toEqual(["interrupted; 2 seeds were not run; call again with --resume f.json"]);
   });
 
-  it("names ten situations that a short run did not reach, and all of them for a long one", () => {
+  it("lists ten unreached situations for a short run, and all of them for a long one", () => {
     const short = reportOf({ ...emptySummary, seeds: 4_999 });
     expect(short.match(/never: /g)).toHaveLength(10);
     expect(short).toContain(`  and ${allSituations.length - 10} more\n`);
@@ -167,7 +167,7 @@ describe("the report on many seeds", () => {
 });
 
 describe("npm run simulate", () => {
-  it("runs seeds on several threads, goes on from its file, and exits with 0", slow, async () => {
+  it("runs seeds on several threads, resumes from its progress file, and exits with 0", slow, async () => {
     const file = join(folder, "resumed.json");
     const first = await simulate("--seeds", "4", "--resume", file);
     expect(first.output).toMatch(/violations +0/);
@@ -177,7 +177,7 @@ describe("npm run simulate", () => {
     expect(loadProgress(file).done).toEqual([[1, 7]]);
   });
 
-  it("runs no more seeds after ten violations, and says why", slow, async () => {
+  it("stops after ten violations, and prints the reason", slow, async () => {
     const file = join(folder, "failed.json");
     const summary = { ...emptySummary, seeds: 10, findings: Array.from({ length: 10 }, () => finding) };
     saveProgress(file, withRange(noProgress, [1, 11], summary));
@@ -189,7 +189,7 @@ describe("npm run simulate", () => {
     expect(code).toBe(1);
   });
 
-  it("writes the trace of one seed, as data and to read", slow, async () => {
+  it("writes the trace of one seed as JSON and as text", slow, async () => {
     const file = join(folder, "trace.json");
     const { code } = await simulate("--seed", "3", "--trace", file, "--plan", '{"operations":5}');
     expect(code).toBe(0);
@@ -200,7 +200,7 @@ describe("npm run simulate", () => {
     expect(existsSync(`${file}.html`)).toBe(false);
   });
 
-  it("writes the picture of a history that is not linearizable beside its trace", async () => {
+  it("writes the HTML timeline of a non-linearizable history next to its trace", async () => {
     const file = join(folder, "seen.json");
     const plan = planWith(planOfSeed(1), { operations: 0, changes: 0 });
     const files = writeTrace(file, { ...(await runSeed(1, { plan })), timeline: "<p>a picture</p>" });
@@ -209,7 +209,7 @@ describe("npm run simulate", () => {
     expect(readFileSync(file, "utf8")).not.toContain("picture");
   });
 
-  it("exits with 64 and says what is wrong with its flags", slow, async () => {
+  it("prints the error and the usage, and exits with 64, for an invalid flag", slow, async () => {
     const { code, output } = await simulate("--seed", "3", "--plan", '{"sedes":5}');
     expect(output).toContain('simulate: --plan: plan has no field "sedes"');
     expect(output).toContain("Usage: npm run simulate");
@@ -220,14 +220,18 @@ describe("npm run simulate", () => {
     ["--resume", join(folder, "none", "r.json")],
     ["--resume", folder],
     ["--seed", "1", "--trace", join(folder, "none", "t.json")],
-  ])("exits with 2 and one line before it runs anything: %j %j", slow, async (...args) => {
-    const { code, output } = await simulate(...args);
-    expect(output.trim().split("\n")).toHaveLength(1);
-    expect(output).toContain(`simulate: ${args.at(-1)} cannot be`);
-    expect(code).toBe(2);
-  });
+  ])(
+    "exits with 2 and a one-line error before running anything if a file is unusable: %j %j",
+    slow,
+    async (...args) => {
+      const { code, output } = await simulate(...args);
+      expect(output.trim().split("\n")).toHaveLength(1);
+      expect(output).toContain(`simulate: ${args.at(-1)} cannot be`);
+      expect(code).toBe(2);
+    },
+  );
 
-  it.each(["--help", "-h"])("prints how it is called and exits with 0 for %s", slow, async (flag) => {
+  it.each(["--help", "-h"])("prints the usage and exits with 0 for %s", slow, async (flag) => {
     const { code, stdout } = await simulate(flag);
     expect(stdout).toMatch(/^Usage: npm run simulate/);
     expect(code).toBe(0);

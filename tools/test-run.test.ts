@@ -13,14 +13,14 @@ function report(change: object): string {
   return JSON.stringify({ ...good, ...change });
 }
 
-describe("the count of tests", () => {
-  it("takes passed, failed and skipped tests from the report", () => {
+describe("countTests", () => {
+  it("reads the numbers of passed, failed and skipped tests from the report", () => {
     expect(countTests(report({}), 0)).toMatchObject({ passed: 3, failed: 0, skipped: 1, failures: [] });
     const failing = countTests(report({ numFailedTests: 2, success: false }), 1);
     expect(failing).toMatchObject({ passed: 3, failed: 2, skipped: 1 });
   });
 
-  it("fails and names a skipped test where skips are not allowed", () => {
+  it("counts a skipped test as failed, and names it, if skips are not allowed", () => {
     const assertionResults = [{ fullName: "a proxy works", status: "skipped" }];
     const text = report({ testResults: [{ name: "proxy.test.ts", status: "passed", assertionResults }] });
     expect(countTests(text, 0, true)).toEqual({
@@ -31,7 +31,7 @@ describe("the count of tests", () => {
     });
   });
 
-  it("names what failed", () => {
+  it("names the failed tests and the files that did not load", () => {
     const assertionResults = [
       { fullName: "a thing works", status: "passed" },
       { fullName: "a thing lasts", status: "failed" },
@@ -50,7 +50,7 @@ describe("the count of tests", () => {
     expect(countTests(report({ testResults, success: false }), 1).failed).toBe(1);
   });
 
-  it("fails a run that broke outside of its tests, wrote no report, or found no test", () => {
+  it("counts one failure if the run crashed outside its tests, wrote no report or found no test", () => {
     expect(countTests(report({ success: false }), 1).failed).toBe(1);
     expect(countTests(report({}), 1).failed).toBe(1);
     expect(countTests(undefined, 0)).toMatchObject({ passed: 0, failed: 1, skipped: 0 });

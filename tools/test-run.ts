@@ -45,7 +45,7 @@ export function countTests(text: string | undefined, code: number, skipsFail = f
   const unloaded = report.testResults.filter((file) => file.status === "failed" && file.assertionResults.length === 0);
   const failed = report.numFailedTests + unloaded.length;
   const passed = report.numPassedTests;
-  // Errors outside of any test, and a run that found no test at all, fail only the run as a whole.
+  // Errors outside any test, and a run that found no test, count as one failure of the entire run.
   const asWhole = failed === 0 && (code !== 0 || !report.success || passed === 0) ? 1 : 0;
   const failures = asWhole === 1 ? broken.failures : report.testResults.flatMap(failuresIn);
   const skipped = report.numPendingTests + report.numTodoTests;
@@ -92,7 +92,7 @@ export async function runTests(suite: keyof typeof suites, seed: number): Promis
       ["run", "--allowOnly=false", ...projects.map((name) => `--project=${name}`), ...reporting],
       {
         deadlineMs,
-        // Nodes start hundreds of times; the cache saves compiling them after the first.
+        // Nodes start hundreds of times, and the compile cache avoids recompiling their code after the first start.
         env: { NODE_COMPILE_CACHE: join(folder, "compiled"), SEED: String(seed) },
         onOutput: (text) => process.stdout.write(text),
       },

@@ -21,8 +21,8 @@ const markdown = [
   "```",
 ].join("\n");
 
-describe("the examples of a README", () => {
-  it("are the blocks marked as run, with the line they begin on", () => {
+describe("README examples", () => {
+  it("are the code blocks marked `run`, each with its line number", () => {
     const examples = parseExamples(`${markdown}\n`, "a/README.md");
     expect(examples.map(({ language, place: at }) => [language, at])).toEqual([
       ["ts", "a/README.md:5"],
@@ -31,7 +31,7 @@ describe("the examples of a README", () => {
     expect(examples[1]?.code).toBe("echo ok\n");
   });
 
-  it("name the packages they import", () => {
+  it("list the packages that they import", () => {
     const [first] = parseExamples(markdown, "a/README.md");
     expect(first && importedPackages(first)).toEqual(["zod", "@quorate/machine"]);
   });

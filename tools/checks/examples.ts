@@ -7,11 +7,11 @@ import { root } from "../workspace.ts";
 export interface Example {
   readonly language: "ts" | "sh";
   readonly code: string;
-  /** "packages/synod/README.md:12", the line of the opening fence. */
+  /** The file and line of the opening fence, such as "packages/synod/README.md:12". */
   readonly place: string;
 }
 
-/** The runnable examples in the README of a folder relative to the repository, in order; none if it has no README. */
+/** Returns the runnable examples in the README of a folder relative to the repository, or none if it has no README. */
 export function readExamples(path: string): readonly Example[] {
   const file = join(path, "README.md");
   let text: string;
@@ -23,7 +23,7 @@ export function readExamples(path: string): readonly Example[] {
   return parseExamples(text, file);
 }
 
-/** The runnable examples of a Markdown text. `file` is used in their `place`. */
+/** Parses the runnable examples of a Markdown text. `file` is used in their `place`. */
 export function parseExamples(text: string, file: string): readonly Example[] {
   return [...text.matchAll(/^```(ts|sh) run\n(.*?)^```$/gms)].map((match) => ({
     language: match[1] === "sh" ? "sh" : "ts",
@@ -39,14 +39,14 @@ export function importedPackages(example: Example): readonly string[] {
   return [...new Set(names.map((match) => match[1] ?? ""))].filter((name) => !name.startsWith("node:"));
 }
 
-/** Where an example runs: imports resolve from `cwd`; `binaries` is a folder that comes first on PATH. */
+/** The environment of an example. Imports resolve from `cwd`, and `binaries` is a folder that comes first on PATH. */
 export interface Place {
   readonly cwd: string;
   readonly binaries: string;
   readonly nodeArguments: readonly string[];
 }
 
-/** Runs an example; it fails by a non-zero exit code, or after 90 s. */
+/** Runs an example. It fails with a non-zero exit code, or times out after 90 s. */
 export function runExample(example: Example, place: Place): Promise<Ended> {
   const options = {
     cwd: place.cwd,

@@ -17,7 +17,7 @@ it("finds a cycle between a folder and a file beside it", () => {
   expect(cyclesOf({ "main.ts": "./a/1.ts", "a/2.ts": "../main.ts" })).toHaveLength(1);
 });
 
-it("accepts shared dependencies and any import of a test", () => {
+it("reports no cycle for shared dependencies or for imports in tests", () => {
   const imports = { "main.ts": "./a/1.ts", "a/1.ts": "../error.ts", "b/2.ts": "../a/1.ts", "a/1.test.ts": "../b/2.ts" };
   expect(cyclesOf(imports)).toEqual([]);
 });

@@ -22,14 +22,14 @@ export function folderCycles(sources: ReadonlyMap<string, string>): readonly str
   return cyclesIn(graph).map((imports) => `folder cycle:\n  ${imports.join("\n  ")}`);
 }
 
-/** The two entries of the deepest common folder that contain these files. */
+/** Returns the two entries of the deepest common folder that contain these files. */
 function siblingsOf(one: string, other: string): readonly [string, string] {
   const [ones, others] = [one.split("/"), other.split("/")];
   const depth = ones.findIndex((part, index) => part !== others[index]) + 1;
   return [ones.slice(0, depth).join("/"), others.slice(0, depth).join("/")];
 }
 
-/** One cycle for each edge that leads back to an entry on the path of a depth-first search. */
+/** Returns one cycle for each back edge of a depth-first search. */
 function cyclesIn(graph: Graph): readonly (readonly string[])[] {
   const cycles: (readonly string[])[] = [];
   const visited = new Set<string>();

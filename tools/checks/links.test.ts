@@ -36,7 +36,7 @@ describe("the link check", () => {
     expect(problemsOf(text)).toEqual([expect.stringContaining(problem)]);
   });
 
-  it("ignores code", () => {
+  it("ignores links in code spans and code blocks", () => {
     expect(problemsOf("`calls[0](gone)`\n```ts\ncalls[0](gone)\n```")).toEqual([]);
   });
 });

@@ -3,13 +3,13 @@ import { ruleProblems } from "./rules.ts";
 
 const rules = ["## Ballots", "### R1 Ballots", "## R2 Frames"].join("\n");
 
-describe("the rules", () => {
-  it("pass if each is defined and cited", () => {
+describe("the check of rule citations", () => {
+  it("passes if every rule is both defined and cited", () => {
     const texts = new Map([["a.ts", "// Of this epoch (R1, R2)."]]);
     expect(ruleProblems(texts, rules)).toEqual([]);
   });
 
-  it("include those of standbys, and have no lettered parts", () => {
+  it("covers standby rules, and rejects citations with a letter suffix", () => {
     const part = ["R1", "a"].join("");
     expect(ruleProblems(new Map([["a.ts", `// R1, R2, ${part} and G2.`]]), `${rules}\n### G1 Standbys`)).toEqual([
       `a.ts: cites ${part}, which is not defined in docs/internals/rules.md`,
@@ -18,7 +18,7 @@ describe("the rules", () => {
     ]);
   });
 
-  it("miss one that is cited, and have none that nobody cites", () => {
+  it("reports a cited rule that is undefined, and a defined rule that is never cited", () => {
     const texts = new Map([
       ["a.ts", "// As R1 and R17 say."],
       ["docs/internals/rules.md", "R2"],

@@ -4,7 +4,7 @@ import { findMarks, manifestProblems, pathProblems, referenceProblems } from "./
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
 describe("the tidy check", () => {
-  it("finds marks that must not stay, with file and line", () => {
+  it("reports forbidden patterns with their file and line", () => {
     const mark = ["TO", "DO"].join("");
     expect(findMarks("a.ts", `fine\n// ${mark}: later`)).toEqual([
       `a.ts:2: // ${mark}: later: resolve it or file an issue`,
@@ -14,14 +14,14 @@ describe("the tidy check", () => {
     expect(findMarks("a.ts", "todos(); framework/home/x")).toEqual([]);
   });
 
-  it("wants the sources that the docs name", () => {
+  it("reports source paths in the docs that do not exist", () => {
     const text = "decided in `packages/a/src/b.ts`, as `tools/c.ts` says; `npm test`";
     expect(pathProblems("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
       "docs/d.md: packages/a/src/b.ts does not exist",
     ]);
   });
 
-  it("wants one version, one license and pinned dependencies in every manifest", () => {
+  it("requires the shared version, the license and catalog dependencies in every manifest", () => {
     expect(manifestProblems({ path: "packages/a", manifest }, "1.0.0")).toEqual([]);
     expect(manifestProblems({ path: "packages/a", manifest }, "1.0.1")).toHaveLength(1);
     expect(manifestProblems({ path: "packages/a", manifest: { ...manifest, license: "MIT" } }, "1.0.0")).toHaveLength(
@@ -31,7 +31,7 @@ describe("the tidy check", () => {
     expect(manifestProblems({ path: "packages/a", manifest: { ...manifest, dependencies } }, "1.0.0")).toHaveLength(2);
   });
 
-  it("wants the references of a tsconfig to mirror the dependencies", () => {
+  it("requires the references of a tsconfig to match the package's dependencies", () => {
     const synod = { path: "packages/synod", manifest: { ...manifest, name: "@quorate/synod" } };
     const dependencies = { "@quorate/synod": "workspace:*" };
     const membership = { path: "packages/membership", manifest: { ...manifest, dependencies } };

@@ -17,7 +17,7 @@ import {
   transactionSystem,
 } from "@quorate/simulator/explorer";
 
-/** One exploration of the command. */
+/** One model-checking run of the command. */
 export interface ExploreRun {
   readonly name: string;
   readonly about: string;
@@ -105,7 +105,7 @@ export const runs: readonly ExploreRun[] = [
 
 const nameWidth = 24;
 
-/** Whether a bound below its own kept a run from its end. */
+/** Whether a state limit below the run's own stopped it early. */
 export function isCutShort({ statesMax }: ExploreRun, { ended }: Exploration, bound: number): boolean {
   return ended === "states" && bound < statesMax;
 }
@@ -128,10 +128,10 @@ export function rowOf(run: ExploreRun, { exploration, seconds }: ExploreReport, 
   return `${short.padEnd(nameWidth)}${numbers}  ${ending.padEnd(10)}${seconds.toFixed(1).padStart(7)} s`;
 }
 
-/** The head of the table. */
+/** The header row of the table. */
 export const head = `${"scope".padEnd(nameWidth)}${["states", "transitions", "depth"].map((each) => each.padStart(12)).join("")}  ended`;
 
-/** A counter-example as a script. */
+/** Formats a counterexample as numbered steps. */
 export function scriptOf({ name }: ExploreRun, { violation }: Exploration): string {
   if (violation === undefined) return "";
   const steps = violation.steps.map((step, index) => `${String(index + 1).padStart(4)}  ${step}`);

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { runPnpm } from "../run.ts";
 import { publishedPackages } from "../workspace.ts";
 
-/** Packs every published package into a folder, as it would be uploaded; returns the absolute paths of the tarballs. */
+/**
+ * Packs every published package into a folder, as it would be uploaded, and returns the absolute paths of the tarballs.
+ */
 export async function packAll(folder: string): Promise<readonly string[]> {
   const names = publishedPackages().map(({ manifest }) => `--filter=${manifest.name}`);
   const packed = await runPnpm(["--recursive", ...names, "pack", "--pack-destination", folder], {

@@ -16,7 +16,8 @@ export async function layOutProgram(tarball: string, folder: string): Promise<vo
 
 /**
  * Copies a package and its dependencies: into the common folder if the name is free there, otherwise into the folder of
- * the package that depends on it. `path` is the package's place in pnpm's store, which has its dependencies beside it.
+ * the package that depends on it. `path` is the package's location in pnpm's store, which has its dependencies beside
+ * it.
  */
 function copyPackage(path: string, name: string, common: string, own: string): void {
   const place = join(existsSync(join(common, name)) ? own : common, name);
@@ -35,7 +36,9 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   }
 }
 
-/** Leaves out pnpm's own links, the binaries of other platforms, type declarations and source maps. */
+/**
+ * Whether a file is copied. pnpm's own links, binaries for other platforms, type declarations and source maps are not.
+ */
 function isUsed(file: string, path: string): boolean {
   const [, folder, platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
   if (folder === "prebuilds") return platform === undefined || platform === `${process.platform}-${process.arch}`;

@@ -59,7 +59,7 @@ async function runRange({ from, seeds, jobs }: SimulateArguments): Promise<numbe
   return isInterrupted ? 130 : 0;
 }
 
-/** One line per group of counts. The first word of a name is its group. */
+/** Formats one line per group of counts. The first word of a name is its group. */
 function countsText(counts: Summary["counts"]): string {
   const groups = Map.groupBy(Object.keys(counts).toSorted(), (name) => name.split(" ")[0] ?? "");
   const lines = [...groups].map(([group, names]) => {

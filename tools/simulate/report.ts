@@ -2,7 +2,7 @@ import { type SeedResult, type Summary, allSituations, differenceOf, planOfSeed,
 
 /** This many seeds must reach every situation; otherwise the simulator has lost coverage. */
 const enoughSeeds = 5_000;
-/** The most unreached situations to list for a smaller run, where some are expected. */
+/** The maximum number of unreached situations to list for a smaller run, where some are expected. */
 const missingShown = 10;
 
 export function progressLine(summary: Summary, total: number, seconds: number, ran: number): string {

@@ -49,7 +49,7 @@ export function withRange({ done, summary }: Progress, range: Range, more: Summa
   return { format, done: joined, summary: merged(summary, more) };
 }
 
-/** The parts of a range that are not done, in slices of at most `size` seeds. */
+/** Yields the parts of a range that are not done, in slices of at most `size` seeds. */
 export function* slicesOf([from, to]: Range, done: readonly Range[], size: number): Generator<Range, undefined> {
   let next = from;
   for (const [start, end] of [...done, [to, to] as const]) {
@@ -61,7 +61,7 @@ export function* slicesOf([from, to]: Range, done: readonly Range[], size: numbe
   return undefined;
 }
 
-/** How many seeds of a range are not done. */
+/** Returns how many seeds of a range are not done. */
 export function countOf(range: Range, done: readonly Range[]): number {
   let count = 0;
   for (const [from, to] of slicesOf(range, done, Number.POSITIVE_INFINITY)) count += to - from;

@@ -1,7 +1,7 @@
 import { Worker } from "node:worker_threads";
 import type { Range } from "./state.ts";
 
-/** Simulations allocate many short-lived objects. */
+/** The young generation is enlarged, because simulations allocate many short-lived objects. */
 const resourceLimits = { maxYoungGenerationSizeMb: 64 };
 
 /** Distributes ranges of seeds to `count` threads that run `script`; rejects when one of them fails. */

@@ -19,8 +19,8 @@ import { startScripted } from "./test-support/scripted.test-support.ts";
 const seed = Number(process.env["SEED"]);
 console.info(`birth tests: SEED=${seed}`);
 
-describe("a cluster of one", () => {
-  it("is formed in one batch: its id, first configuration, register record and adoption", async () => {
+describe("bootstrapping a single-member cluster", () => {
+  it("writes the cluster id, first configuration and configuration register in one batch", async () => {
     const { replica, store, clock } = await startScripted();
     store.batches.length = 0;
     const forming = replica.form();
@@ -33,7 +33,7 @@ describe("a cluster of one", () => {
     await replica.close();
   });
 
-  it("is formed once, though asked for twice at a time", async () => {
+  it("succeeds only once if it is requested twice concurrently", async () => {
     const { replica, clock } = await startScripted();
     const [first, second] = [replica.form(), replica.form().catch((error: unknown) => error)];
     await clock.settle();
@@ -47,7 +47,7 @@ describe("a cluster of one", () => {
   });
 });
 
-describe("a reservation", () => {
+describe("a bootstrap reservation", () => {
   const former = memberOf("former");
   const asked = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
     kind: "reserve",
@@ -67,7 +67,7 @@ describe("a reservation", () => {
     return scripted;
   }
 
-  it("is answered only when it is durable", async () => {
+  it("is acknowledged only after it is durable", async () => {
     const { ask, clock, store, replica } = await startScripted();
     const release = store.hold("write");
     const answers = ask(former, nothing, asked(), anyone);
@@ -79,7 +79,7 @@ describe("a reservation", () => {
     await replica.close();
   });
 
-  it("keeps the store from forming anything itself", async () => {
+  it("prevents the store from forming a cluster itself", async () => {
     const { replica, clock } = await reserved();
     const refused = replica.form().catch((error: unknown) => error);
     await clock.settle();
@@ -88,7 +88,7 @@ describe("a reservation", () => {
     await replica.close();
   });
 
-  it("may be asked for again by the same former", async () => {
+  it("can be repeated by the same bootstrapping node", async () => {
     const { ask, clock, replica } = await reserved();
     const answers = ask(former, nothing, asked(), anyone);
     await clock.settle();
@@ -100,7 +100,7 @@ describe("a reservation", () => {
     ["token", asked({ token: "other" })],
     ["list", asked({ list: ["former=x", "self=y", "third=z"] })],
     ["former", asked({ former: "store-other" as StoreId })],
-  ])("is not given to another %s", async (_, body) => {
+  ])("rejects a second request with a different %s", async (_, body) => {
     const { ask, clock, replica } = await reserved();
     const answers = ask(former, nothing, body, anyone);
     await clock.settle();
@@ -109,7 +109,7 @@ describe("a reservation", () => {
   });
 });
 
-describe("an initial list", () => {
+describe("bootstrapping from an initial member list", () => {
   let cluster: TestCluster;
   beforeEach(async () => {
     cluster = await startTestCluster([], seed);
@@ -128,7 +128,7 @@ describe("an initial list", () => {
   ];
   const refusedAs = (reason: string) => ({ reason, outcome: "not-applied" });
   const isProbe = ({ messages }: Frame) => messages.some(({ body }) => body.kind === "probe");
-  /** Whether any node has said since that it is reserved. */
+  /** Returns a function that reports whether any node has acknowledged a reservation since this call. */
   const watchReservations = () => {
     let isReserved = false;
     cluster.network.filter(({ messages }) => {
@@ -139,7 +139,7 @@ describe("an initial list", () => {
   };
   const stageOf = ({ replica }: TestNode) => replica.status().stage.kind;
 
-  it("becomes one cluster of all its nodes", async () => {
+  it("creates one cluster of all listed nodes", async () => {
     const [a, b, c] = await start();
     const id = await a.replica.formWith(listed(names));
     for (const node of [a, b, c]) {
@@ -165,11 +165,11 @@ describe("an initial list", () => {
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 3 });
   });
 
-  it("serves no client before it is committed, across a restart of the former, which goes on by itself", async () => {
+  it("serves no clients until it commits, and resumes after the bootstrapping node restarts", async () => {
     const [a, b, c] = await start();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     const first = a.replica.formWith(listed(names)).catch((error: unknown) => error);
-    await until("the former formed", () => stageOf(a) === "forming");
+    await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     await expect(put(a, "k", "early")).rejects.toMatchObject(refusedAs("NOT_READY"));
     a.crash();
     expect(await first).toMatchObject({ reason: "NOT_READY" });
@@ -185,11 +185,11 @@ describe("an initial list", () => {
     expect(stageOf(a)).toBe("member");
   });
 
-  it("may be asked for again by the restarted former, but not exchanged for another", async () => {
+  it("can be repeated after a restart, but not with a different list or token", async () => {
     const [a] = await start();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     void a.replica.formWith(listed(names)).catch(() => undefined);
-    await until("the former formed", () => stageOf(a) === "forming");
+    await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     a.crash();
     await a.restart();
     await expect(a.replica.formWith(listed(["a", "b"]))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
@@ -200,7 +200,7 @@ describe("an initial list", () => {
     expect(stageOf(a)).toBe("member");
   });
 
-  it("is refused by a node that was reserved for another one", async () => {
+  it("fails if a node is reserved for another bootstrap", async () => {
     const [a] = await start();
     const isReserved = watchReservations();
     const first = a.replica.formWith(listed(["a", "b", "missing"])).catch((error: unknown) => error);
@@ -215,14 +215,14 @@ describe("an initial list", () => {
     expect(stageOf(cluster.node("c"))).toBe("blank");
   });
 
-  it("is refused by a node that belongs to a cluster already", async () => {
+  it("fails if a node already belongs to a cluster", async () => {
     const [a, b] = await start();
     await b.replica.form();
     await expect(a.replica.formWith(listed(["a", "b"]))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
     expect(stageOf(a)).toBe("blank");
   });
 
-  it("never changes a member back to what it was born as", async () => {
+  it("never resets an existing cluster to its initial members", async () => {
     const [a, b] = await start();
     await a.replica.formWith(listed(["a", "b"]));
     const request = { target: targets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
@@ -233,9 +233,9 @@ describe("an initial list", () => {
   });
 
   it.each([
-    ["does not name the former", listed(["b", "c"])],
-    ["names a node twice", listed(["a", "b", "b"])],
-  ])("that %s is refused before anything is done", async (_, initial) => {
+    ["omits the bootstrapping node", listed(["b", "c"])],
+    ["contains a node twice", listed(["a", "b", "b"])],
+  ])("rejects a list that %s, without changing the store", async (_, initial) => {
     const [a] = await start();
     await expect(a.replica.formWith(initial)).rejects.toMatchObject(refusedAs("INVALID_ARGUMENT"));
     expect(stageOf(a)).toBe("blank");

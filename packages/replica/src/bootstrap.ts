@@ -167,8 +167,8 @@ function initialFrom({ token, list }: { readonly token: string; readonly list: r
 }
 
 /**
- * Durably reserves every other initial member, so that none forms a cluster itself. Retries until all agree, one
- * refuses or `isStopped` returns true.
+ * Durably reserves every other initial member, so that none forms a cluster itself. Retries until all accept, one
+ * rejects or `isStopped` returns true.
  */
 async function reserveAll(options: {
   readonly exchange: Exchange;

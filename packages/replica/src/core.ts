@@ -60,7 +60,7 @@ import { RestartCheck } from "./membership/restart-check.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { Transactions } from "./transactions/transactions.ts";
 
-/** The acceptor, and the parts that ask other stores for votes. */
+/** The acceptor, and the components that send requests to other stores. */
 interface VotingParts {
   readonly self: StoreId;
   readonly ballots: Ballots;
@@ -75,7 +75,7 @@ interface VotingParts {
   readonly restartCheck: RestartCheck;
 }
 
-/** The parts that run rounds for clients. */
+/** The components that run rounds for clients. */
 interface ServingParts {
   readonly bounds: Bounds;
   readonly promises: PromiseCache;
@@ -89,7 +89,7 @@ interface ServingParts {
   readonly learner: Learner;
 }
 
-/** All parts that run rounds. */
+/** All components that run rounds. */
 interface DrivingParts extends ServingParts {
   readonly gatekeeper: Gatekeeper;
   readonly cutter: Cutter;
@@ -103,7 +103,7 @@ interface DrivingParts extends ServingParts {
   readonly relayReceiver: RelayReceiver;
 }
 
-/** The parts of a replica for one life of its store, wired together. A reformatted store gets new ones. */
+/** The wired components of a replica for one store id. They are recreated when the store is reformatted. */
 export interface Core extends VotingParts, DrivingParts {
   receive(frame: Frame, from: Link): void;
   stop(): void;
@@ -114,7 +114,7 @@ export interface OpenedStore {
   readonly state: DurableState;
   readonly head: StoreHead;
   readonly startHistory: StartHistory;
-  /** Whether it was blank and formatted just now. */
+  /** Whether the store was blank and has just been formatted. */
   readonly isNew: boolean;
 }
 
@@ -135,20 +135,20 @@ export async function readStore(
   return { state, head: { ...head, sequence }, startHistory, isNew: found === undefined };
 }
 
-/** The commands of one forwarded batch take no more than this share of a frame. */
+/** The commands of one forwarded batch may use at most 1/`commandsShare` of a frame. */
 const commandsShare = 4;
 
-/** Builds the parts. `onFatal` stops the process: nothing is served afterwards (R18). */
+/** Builds the components. `onFatal` must stop the process, so that nothing is served afterwards (R18). */
 export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal: (error: Error) => void): Core {
   let stopped = false;
   const fatal = (error: Error) => {
-    // Errors are expected while the parts are being stopped.
+    // Errors are expected while the components are being stopped.
     if (!stopped) onFatal(error);
   };
   const voting = createVoting(options, opened, fatal, () => driving);
   const driving: DrivingParts = createDriving(options, voting, { isNew: opened.isNew, onFatal: fatal });
   const { host, outbox, ...parts } = voting;
-  // Built once, and not for every frame.
+  // This object is built once, to avoid an allocation per frame.
   const receiving = { host, outbox, ...parts, ...driving, clock: options.clock, onFatal: fatal };
   return {
     host,
@@ -167,7 +167,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
       driving.relay.stop();
       driving.transactions.stop();
       driving.reconfigurations.stop();
-      // Operations are answered before their rounds end, so that none of them is carried on.
+      // Reject the operations before ending their rounds, so that none of them is retried.
       driving.proposer.stop();
       driving.rounds.stop();
       host.stop();
@@ -185,7 +185,7 @@ function createVoting(
   const { clock, limits, observe, store } = options;
   const declared = { node: options.node, role: options.role, neverJoins: options.neverJoins };
   const self = state.identity.store;
-  // A fresh id at every start: no ballot of an earlier process can be drawn again (R1).
+  // Every start uses a new process id, so that no ballot of an earlier process can be generated again (R1).
   const ballots = new Ballots(startHistory.process, head.counter, observe);
   const onLocalWrite = subscribeToLocalWrites(options.attention, ballots.proposer);
   const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
@@ -280,7 +280,7 @@ function createExchange(
   return { outbox, peers, exchange, walls };
 }
 
-/** Builds the parts that run rounds, on data and on the configuration. */
+/** Builds the components that run rounds on data and on the configuration. */
 function createDriving(
   options: ReplicaOptions,
   voting: VotingParts,
@@ -357,7 +357,7 @@ function createRelay(
   };
 }
 
-/** Builds the parts that run rounds for clients of this node and of others. */
+/** Builds the components that run rounds for the clients of this node and of other nodes. */
 function createServing(options: ReplicaOptions, voting: VotingParts): ServingParts {
   const { clock, random, limits, observe, commands, failpoint, delays } = options;
   const { self, host, ballots, exchange, inForce, peers } = voting;
@@ -375,7 +375,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     batchBytesMax: limits.frameBytesMax / commandsShare,
   });
   const isFull = (store: StoreId, sinceMs?: number) => (store === self ? host.isFull : peers.isFull(store, sinceMs));
-  // A store that has not been heard from recently may have disk space again.
+  // A store that has sent nothing recently may have disk space again.
   const lacksRoom = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
     return !hasQuorumWithRoom(inForce.dataElectorate(), (store) => isFull(store, sinceMs));
@@ -430,7 +430,9 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   return { bounds, promises, rounds, proposer, forwardReceiver, reader, lister, snapshots, transactions, learner };
 }
 
-/** Progress as this node knows it: of its own change, or as announced by another coordinator. */
+/**
+ * Returns the progress of the running membership change, whether this node coordinates it or another node announced it.
+ */
 export function progressKnown({ reconfigurations, watcher, inForce }: Core): Progress | undefined {
   const { progress } = watcher;
   const { configuration } = inForce;

@@ -14,11 +14,11 @@ export const defaultReplicaLimits: ReplicaLimits = Object.freeze({
     graceMs: 2_000,
     retryMs: 500,
     catchUp: "copy",
-    // Leaves the remaining disk and network bandwidth to clients.
+    // These rates leave the remaining disk and network bandwidth to clients.
     copyKeysPerSecond: 100_000,
     copyBytesPerSecond: 64 * mebibyte,
   }),
-  // Fits a 1 KiB application key behind a prefix.
+  // This fits a 1 KiB application key plus its namespace prefix.
   keyBytesMax: 2 * kibibyte,
   payloadBytesMax: mebibyte,
   frameBytesMax: 4 * mebibyte,

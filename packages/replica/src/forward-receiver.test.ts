@@ -23,7 +23,7 @@ afterEach(() => node.replica.close());
 const letters = (...texts: readonly string[]) =>
   texts.map((text, index) => ({ number: 7 + index, command: encodeText(text) }));
 
-/** Has this node write "o"; resolves with the ballot that it is promised for the next round. */
+/** Makes this node write "o", and resolves with the ballot that it was promised for the next round. */
 async function own(): Promise<Ballot> {
   const done = node.replica.change("k", append("o"), node.clock.now() + 10_000);
   await node.promise();
@@ -44,8 +44,8 @@ async function acceptFor(): Promise<Sent> {
   return toB;
 }
 
-describe("Forwarding: operations that another node sent", () => {
-  it("are applied in one round under their origin, which is told of the attempt before it is told that it is chosen", async () => {
+describe("operations forwarded by another node", () => {
+  it("are applied in one round under their origin, which is notified of the attempt and then of the result", async () => {
     const next = await own();
     await node.forward({ operations: letters("x", "y") });
     const toB = await acceptFor();
@@ -67,7 +67,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(await replies()).toEqual([{ kind: "chosen", ballot, alone: false }]);
   });
 
-  it("share a round with this node's own, after them", async () => {
+  it("share a round with local operations, and are applied after them", async () => {
     await own();
     const mine = node.replica.change("k", append("m"), node.clock.now() + 10_000);
     await node.forward();
@@ -77,7 +77,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(await mine).toMatchObject({ output: "om" });
   });
 
-  it("are recorded though they change nothing", async () => {
+  it("are recorded for deduplication even if they change nothing", async () => {
     await own();
     await node.forward({ operations: letters(".") });
     node.say(await acceptFor(), accepted());
@@ -87,7 +87,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(envelope.entries).toContainEqual({ origin: processOf(node.b), number: 9, ballot });
   });
 
-  it("are not applied again: a second copy is told the ballot that they are in at", async () => {
+  it("are not applied again for a duplicate request, which receives the original ballot", async () => {
     await own();
     await node.forward();
     const first = await acceptFor();
@@ -109,7 +109,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(proposalIn(toB).text).toBe("ox");
   });
 
-  it("are declined where some are in already: all or nothing", async () => {
+  it("are all declined if only some of them were already applied", async () => {
     await own();
     await node.forward({ operations: letters("x") });
     node.say(await acceptFor(), accepted());
@@ -119,7 +119,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("are carried by no ballot at or below their birth", async () => {
+  it("are only proposed at a ballot above their lower-bound ballot", async () => {
     const next = await own();
     await node.forward({ birth: next });
     await node.promise();
@@ -128,7 +128,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(text).toBe("ox");
   });
 
-  it("are declined when their round is not chosen, and not tried again", async () => {
+  it("are declined and not retried if their round is not chosen", async () => {
     await own();
     await node.forward();
     for (const sent of await node.take("accept")) node.say(sent, { kind: "conflict", highest: node.ballotOfB(90) });
@@ -137,7 +137,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect(await node.take("prepare", "accept")).toEqual([]);
   });
 
-  it("are reads too, which are recorded nowhere", async () => {
+  it("are not recorded for deduplication if they are reads", async () => {
     await own();
     await node.forward({ operations: [{ number: 0, command: undefined }] });
     const toB = await acceptFor();
@@ -145,14 +145,14 @@ describe("Forwarding: operations that another node sent", () => {
     expect(await replies()).toMatchObject([{ answers: [{ output: { output: encodeText("o") } }] }]);
   });
 
-  it("are declined at once by a node that does not hold the promise, which looks at no command", async () => {
+  it("are declined without being decoded if this node does not hold the promise", async () => {
     await node.forward();
     expect(await replies()).toEqual([{ kind: "declined" }]);
     expect(node.made()).toBe(0);
     expect(await node.take("prepare")).toEqual([]);
   });
 
-  it("are taken over with their key by a node that gathers what others write too", async () => {
+  it("make the preferred proposer of shared keys take over their key", async () => {
     for (let count = 0; count < 16; count++) {
       node.started("a");
       const [sent] = await node.take("forward");
@@ -169,7 +169,7 @@ describe("Forwarding: operations that another node sent", () => {
     expect((await replies()).map(({ kind }) => kind)).toEqual(["attempted", "chosen"]);
   });
 
-  it("are declined while this node's own are with another", async () => {
+  it("are declined while this node is itself forwarding operations on the key", async () => {
     node.started("a");
     await node.take("forward");
     await node.forward();
@@ -178,25 +178,25 @@ describe("Forwarding: operations that another node sent", () => {
   });
 
   it.each([
-    ["of a command that is not known here", { operations: letters("") }],
-    ["of the cluster's own register", { key: "\u0000configuration" }],
-    ["of which there are none", { operations: [] }],
-    ["whose numbers do not grow", { operations: [...letters("x"), ...letters("y")] }],
-    ["without a number", { operations: [{ number: 0, command: encodeText("x") }] }],
-  ])("are declined at once: %s", async (_, body) => {
+    ["an unknown command", { operations: letters("") }],
+    ["the configuration key", { key: "\u0000configuration" }],
+    ["an empty batch", { operations: [] }],
+    ["sequence numbers that do not increase", { operations: [...letters("x"), ...letters("y")] }],
+    ["a change without a sequence number", { operations: [{ number: 0, command: encodeText("x") }] }],
+  ])("are declined immediately if the request has %s", async (_, body) => {
     await own();
     await node.forward(body);
     expect(await replies()).toEqual([{ kind: "declined" }]);
   });
 
-  it("are declined where their birth is of another epoch, or absurd", async () => {
+  it("are declined if their lower-bound ballot has another epoch or an implausible counter", async () => {
     const next = await own();
     await node.forward({ birth: { ...next, epoch: 2 } });
     await node.forward({ birth: { ...next, counter: 2 ** 50 } });
     expect(await replies()).toEqual([{ kind: "declined" }, { kind: "declined" }]);
   });
 
-  it("are declined in a frame of another configuration, or for another store (R2, R12)", async () => {
+  it("are declined if the frame is for another cluster, configuration or store (R2, R12)", async () => {
     await own();
     const body = { kind: "forward", key: "k", birth: node.ballotOfB(1), operations: letters("x") } as const;
     const from = { node: node.b.node, store: node.b.store, process: processOf(node.b) };
@@ -206,7 +206,7 @@ describe("Forwarding: operations that another node sent", () => {
     }
   });
 
-  it("are declined once this node drains", async () => {
+  it("are declined once this node is draining", async () => {
     await own();
     await node.replica.drain(node.clock.now());
     await node.forward();
@@ -215,7 +215,7 @@ describe("Forwarding: operations that another node sent", () => {
   });
 });
 
-describe("Forwarding: operations on a key that a transaction of this node is using", () => {
+describe("forwarded operations on a key that a local transaction has locked", () => {
   /** Starts a transaction whose primary key is "k", and confirms both of its locks. */
   async function lock(transform: Transform<undefined>): Promise<void> {
     await own();
@@ -232,7 +232,7 @@ describe("Forwarding: operations on a key that a transaction of this node is usi
     await node.clock.settle();
   }
 
-  it("wait for its commit instead of being declined", async () => {
+  it("wait for the commit instead of being declined", async () => {
     const { promise: evaluated, resolve } = Promise.withResolvers<void>();
     await lock(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
     await node.forward();
@@ -243,7 +243,7 @@ describe("Forwarding: operations on a key that a transaction of this node is usi
     expect(proposed).toContain("tx");
   });
 
-  it("are declined before their origin times out, and reads immediately", async () => {
+  it("are declined before their origin times out, or immediately if they are reads", async () => {
     await lock(() => new Promise(() => {}));
     await node.forward();
     await node.clock.advance(24);

@@ -31,14 +31,14 @@ export interface ForwardReceiverOptions {
 }
 
 /**
- * How long a batch waits for a transaction of this node, which takes about this many phases. Its origin waits at least
- * 30 ms for a silent owner, and 120 ms for one that is running rounds.
+ * A batch waits for a local transaction for about this many phases. Its origin waits at least 30 ms for an unresponsive
+ * owner, and 120 ms for one that is running rounds.
  */
 const transactionPhases = 8;
 const waitMsMin = 25;
 const waitMsMax = 80;
 
-/** Receives forwarded operations: accepts those that this node may and can apply, and declines the rest at once. */
+/** Receives forwarded operations. It queues those that this node can apply, and declines the rest immediately. */
 export class ForwardReceiver {
   readonly #options: ForwardReceiverOptions;
 
@@ -50,7 +50,7 @@ export class ForwardReceiver {
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { clock, phaseMs, decisionOn } = this.#options;
     const decision = decisionOn(body.key);
-    // Reads never wait, because the reply barrier is one.
+    // Reads never wait, because the reply barrier is implemented as a forwarded read.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
       return this.#admit(header, origin, body, reply);
     }
@@ -93,7 +93,7 @@ export class ForwardReceiver {
     } catch {
       return false;
     }
-    // Observing the birth ballot makes all later ballots higher (R17). An implausible counter is rejected (R20).
+    // Observing the lower-bound ballot makes all later ballots higher (R17). An implausible counter is rejected (R20).
     return birth.epoch === epoch && this.#options.ballots.meet(birth);
   }
 

@@ -6,7 +6,7 @@ import { encodeText } from "./content/text.ts";
 import { createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
-it("a cluster that was founded on contents serves them, without a write for each, and its members grow", async () => {
+it("a cluster restored from a backup serves reads without rewriting the keys, and can add a member", async () => {
   const disk = createMemoryDisk();
   const pages = [["a", "b"], ["c"]].map((keys) =>
     keys.map(
@@ -37,7 +37,7 @@ it("a cluster that was founded on contents serves them, without a write for each
   const before = (await n1.replica.read("a", soon()))?.revision ?? "";
   const { revision = "", version } = await cluster.put(n1, "a", "new");
   expect(version).toBe(8);
-  // Counters of the same epoch: `epoch.counter.proposer.index`.
+  // A revision is `epoch.counter.proposer.index`. Both revisions are from epoch 1, so compare their counters.
   const counterOf = (text: string) => text.split(".").slice(0, 2).map(Number);
   expect([counterOf(before)[0], (counterOf(revision)[1] ?? 0) > (counterOf(before)[1] ?? 0)]).toEqual([1, true]);
   const n2 = await cluster.add("n2");

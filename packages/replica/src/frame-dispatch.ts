@@ -83,7 +83,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
       continue;
     }
     const member = inForce.memberOf(frame.from.store);
-    // Reply on the link that accepts use, to preserve their order.
+    // Reply on the connection that accepts use, to preserve their order.
     const way = member === undefined ? link : exchange.wayTo(member);
     parts.forwardReceiver.receive(header, process, body, answerBy(way));
   }

@@ -23,8 +23,8 @@ const ask = ({ replica }: TestNode, query: Partial<RegistersQuery> = {}): Promis
 
 const keysIn = ({ registers }: RegisterPage): readonly string[] => registers.map(({ key }) => key);
 
-describe("the registers of a store", () => {
-  it("are shown with their ballots, revision, version and size, the cluster's own register left out", async () => {
+describe("Replica.inspect", () => {
+  it("returns each register's ballots, revision, version and size, and omits the configuration register", async () => {
     const a = await start();
     await cluster.put(a, "k", "one");
     const { revision } = await cluster.put(a, "k", "two");
@@ -37,7 +37,7 @@ describe("the registers of a store", () => {
     expect(bytes).toBeGreaterThan("two".length);
   });
 
-  it("of a prefix begin with the key that is the prefix itself, and end before the next one", async () => {
+  it("returns exactly the keys with a prefix, including the prefix itself", async () => {
     const a = await start();
     for (const key of ["kv", "kv/", "kv/a", "kv/b", "kv0", "machine/x", "kv/é"]) await cluster.put(a, key, "v");
     expect(keysIn(await ask(a, { prefix: "kv/" }))).toEqual(["kv/", "kv/a", "kv/b", "kv/é"]);
@@ -46,7 +46,7 @@ describe("the registers of a store", () => {
     for (const prefix of ["\u0000", configurationKey]) expect(keysIn(await ask(a, { prefix }))).toEqual([]);
   });
 
-  it.each([1, 2, 3, 100])("come in pages of %i, each once and in order", async (entriesMax) => {
+  it.each([1, 2, 3, 100])("returns every key once and in order with a page size of %i", async (entriesMax) => {
     const a = await start();
     const keys = ["p", "p/1", "p/2", "p/3", "p/4"];
     for (const key of ["o", ...keys, "q"]) await cluster.put(a, key, "v");
@@ -56,12 +56,12 @@ describe("the registers of a store", () => {
       expect(page.registers.length).toBeLessThanOrEqual(entriesMax);
       found.push(...keysIn(page));
       if (page.last) break;
-      expect(found.length, "pages do not go on for ever").toBeLessThanOrEqual(keys.length);
+      expect(found.length, "paging terminates").toBeLessThanOrEqual(keys.length);
     }
     expect(found).toEqual(keys);
   });
 
-  it("say whether another page follows, the key that is the prefix itself counted", async () => {
+  it("reports whether another page follows, counting the key that equals the prefix", async () => {
     const a = await start();
     for (const key of ["p", "p/1", "p/2"]) await cluster.put(a, key, "v");
     await expect(ask(a, { prefix: "p", entriesMax: 2 })).resolves.toMatchObject({ last: false });
@@ -70,14 +70,14 @@ describe("the registers of a store", () => {
     await expect(ask(a, { prefix: "p", entriesMax: 3 })).resolves.toMatchObject({ last: true });
   });
 
-  it("after a key outside of the prefix are those of the prefix, or none", async () => {
+  it("handles a cursor that lies before or after the prefix range", async () => {
     const a = await start();
     for (const key of ["o", "p/1", "q"]) await cluster.put(a, key, "v");
     expect(keysIn(await ask(a, { prefix: "p", after: "o" }))).toEqual(["p/1"]);
     await expect(ask(a, { prefix: "p", after: "q" })).resolves.toEqual({ registers: [], last: true });
   });
 
-  it("that are deleted are shown without a revision until they are collected", async () => {
+  it("shows a deleted key with its garbage collection state and without a revision", async () => {
     const a = await start(["a", "b", "c"]);
     await cluster.put(a, "k", "v");
     cluster.node("c").crash();
@@ -85,14 +85,14 @@ describe("the registers of a store", () => {
     const collectionOf = async () => (await ask(a)).registers.map(({ content }) => content);
     expect(await collectionOf()).toEqual([{ kind: "deleted", collection: "waiting" }]);
     const seen = new Set<string>();
-    await cluster.until("a try of the collection is seen", async () => {
+    await cluster.until("a collection attempt is visible", async () => {
       for (const content of await collectionOf()) if (content.kind === "deleted") seen.add(content.collection);
       return seen.has("trying");
     });
     expect([...seen]).not.toContain("unseen");
   });
 
-  it("that the disk cannot read stop the node: a damaged record is never skipped (R19)", async () => {
+  it("stops the node if a record is corrupt (R19)", async () => {
     let isBroken = false;
     const failing = (store: AcceptorStore): AcceptorStore => ({
       open: () => store.open(),
@@ -110,7 +110,7 @@ describe("the registers of a store", () => {
     await expect(ask(a)).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
-  it("need no quorum, and are refused with a reason where the query is wrong", async () => {
+  it("works without a quorum, and rejects an invalid query with INVALID_ARGUMENT", async () => {
     const a = await start(["a", "b", "c"]);
     await cluster.put(a, "k", "v");
     cluster.node("b").crash();

@@ -22,7 +22,7 @@ export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyByt
     throw refuse(`page size must be a positive integer, got ${entriesMax}`);
 }
 
-/** A page of the registers that match the query, in the order of `compareKeys`. Rejects if the store does. */
+/** Reads a page of the registers that match the query, in `compareKeys` order. Rejects on a storage error. */
 export async function readPage(
   store: AcceptorStore,
   { prefix, after, entriesMax }: RegistersQuery,
@@ -41,7 +41,7 @@ export async function readPage(
   };
 }
 
-/** Describes the registers of a page. */
+/** Converts a store's page to the result of `Replica.inspect`. */
 export function describePage({ entries, last }: StorePage, collection: Collection): RegisterPage {
   const registers = entries.map(([key, { promised, accepted, value }]): StoredRegister => {
     const bytes = value?.length ?? 0;

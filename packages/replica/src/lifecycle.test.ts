@@ -15,7 +15,7 @@ const later = () => node.clock.now() + 10_000;
 const fatal = () => node.events.filter(({ kind }) => kind === "fatal");
 const read = { kind: "read", key: "k" } as const;
 
-/** The configuration that leaves this node out is chosen, and this node learns of it. */
+/** Makes this node adopt a configuration that removes it. */
 async function retire(): Promise<void> {
   const { joint, last } = changeTo(node.last, [node.b, node.c]);
   node.ask(node.b, last, { kind: "adopt", links: [joint, last] });
@@ -23,11 +23,11 @@ async function retire(): Promise<void> {
   expect(node.replica.status().stage).toEqual({ kind: "retired", removed: true });
 }
 
-/** What another member says it saw of this store. */
+/** Builds the frame field in which a peer reports a durable batch that it saw from this store. */
 const sawOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
 
-describe("R19: a frame that saw more of this store than it was opened with", () => {
-  it("is fatal, however much was written since: nothing is served any more", async () => {
+describe("R19: rollback detection from the batch numbers that peers saw", () => {
+  it("stops the node if a peer saw a batch that was missing at startup, regardless of later writes", async () => {
     // The store was blank when it was opened, and has written more since.
     expect(node.replica.status().durableSequence).toBeGreaterThan(2);
     const sound = node.ask(node.b, node.last, read, sawOf("an earlier process", 0));
@@ -45,7 +45,7 @@ describe("R19: a frame that saw more of this store than it was opened with", () 
     await expect(node.replica.change("k", write, later())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
-  it("is nothing to fear if it was this very process that wrote it", async () => {
+  it("accepts a batch number that the current process reported", async () => {
     void node.replica.read("k", later()).catch(() => undefined);
     const [sent] = await node.take("read");
     const own = sawOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
@@ -54,7 +54,7 @@ describe("R19: a frame that saw more of this store than it was opened with", () 
     expect(answers).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("tells every peer how far its present process was seen, and the furthest few before", async () => {
+  it("sends each peer the highest batches seen from its most advanced processes", async () => {
     const told = async (process: string, durable: number) => {
       const from = { node: node.b.node, store: node.b.store, process: process as ProposerId };
       node.ask(node.b, node.last, read, { from, durable });
@@ -83,7 +83,7 @@ describe("R19: a frame that saw more of this store than it was opened with", () 
 });
 
 describe("R18: a storage error", () => {
-  it("stops everything once, answers every operation, and the store is still closed", async () => {
+  it("is reported once, fails all pending operations, and still lets the store be closed", async () => {
     const changing = node.replica.change("k", write, later()).catch((error: unknown) => error);
     const reading = node.replica.read("other", later()).catch((error: unknown) => error);
     node.store.fail("write");
@@ -99,8 +99,8 @@ describe("R18: a storage error", () => {
   });
 });
 
-describe("who serves", () => {
-  it("nobody whose store belongs to no cluster", async () => {
+describe("admission of client operations", () => {
+  it("rejects with NOT_READY if the store belongs to no cluster", async () => {
     const { replica } = await startScripted();
     for (const attempt of [replica.change("k", write, 1), replica.read("k", 1), reconfigure(replica)]) {
       await expect(attempt).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
@@ -108,7 +108,7 @@ describe("who serves", () => {
     await replica.close();
   });
 
-  it("nobody whose birth is not durable yet", async () => {
+  it("rejects with NOT_READY until the cluster's first configuration is durable", async () => {
     const young = await startScripted();
     const release = young.store.hold("write");
     const forming = young.replica.form();
@@ -123,7 +123,7 @@ describe("who serves", () => {
     await young.replica.close();
   });
 
-  it("no ex-member, which names the members to use", async () => {
+  it("rejects with NOT_A_MEMBER on a removed member, and lists the current members", async () => {
     await retire();
     const members = [node.b.address, node.c.address].join(",");
     for (const attempt of [node.replica.change("k", write, later()), node.replica.read("k", later())]) {
@@ -131,7 +131,7 @@ describe("who serves", () => {
     }
   });
 
-  it("nobody while draining, which ends when all is answered", async () => {
+  it("rejects with DRAINING during a drain, which ends when pending operations finish", async () => {
     const pending = node.replica.change("k", write, later());
     await node.clock.settle();
     let drained = false;
@@ -145,7 +145,7 @@ describe("who serves", () => {
     await draining;
   });
 
-  it("drains no longer than it is told to", async () => {
+  it("ends a drain at its deadline even if operations are pending", async () => {
     const pending = node.replica.change("k", write, later()).catch((error: unknown) => error);
     const draining = node.replica.drain(node.clock.now() + 200);
     await node.clock.advance(220);
@@ -154,7 +154,7 @@ describe("who serves", () => {
     expect(await pending).toMatchObject({ reason: "NO_QUORUM" });
   });
 
-  /** Both peers agree to the write that is under way. */
+  /** Responds to the pending write with promises and accepts from both peers. */
   async function answerWrite(): Promise<void> {
     const zero = { epoch: 0, counter: 0, proposer: "" as never };
     await node.clock.advance(1);
@@ -166,20 +166,20 @@ describe("who serves", () => {
   }
 });
 
-describe("keys", () => {
+describe("key validation", () => {
   it.each([
-    ["an empty one", ""],
-    ["one that is too long", "ü".repeat(513)],
-    ["one that is no Unicode text", "broken \ud800 pair"],
-    ["one of the cluster's own", "\u0000configuration"],
-  ])("%s is refused, and the node lives", async (_, key) => {
+    ["an empty key", ""],
+    ["a key that is too long", "ü".repeat(513)],
+    ["a key with an unpaired surrogate", "broken \ud800 pair"],
+    ["a reserved key", "\u0000configuration"],
+  ])("rejects %s without stopping the node", async (_, key) => {
     for (const attempt of [node.replica.change(key, write, later()), node.replica.read(key, later())]) {
       await expect(attempt).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     }
     expect(fatal()).toEqual([]);
   });
 
-  it("of the full length are taken", async () => {
+  it("accepts a key of the maximum length", async () => {
     const reading = node.replica.read("ü".repeat(512), later());
     const [toB] = await node.take("read");
     const accepted = { epoch: 0, counter: 0, proposer: "" as never };
@@ -188,8 +188,8 @@ describe("keys", () => {
   });
 });
 
-describe("close", () => {
-  it("answers a change, a read and a birth under way, each with its outcome", async () => {
+describe("Replica.close", () => {
+  it("rejects a pending bootstrap as unknown and a pending read as not applied", async () => {
     const young = await startScripted();
     young.store.hold("write");
     const forming = young.replica.form().catch((error: unknown) => error);
@@ -202,12 +202,12 @@ describe("close", () => {
     expect(await reading).toMatchObject({ outcome: "not-applied" });
   });
 
-  it("may be asked for again, and waits for the same end", async () => {
+  it("can be called repeatedly and concurrently", async () => {
     await Promise.all([node.replica.close(), node.replica.close()]);
     await node.replica.close();
   });
 
-  it("leaves nothing that could be asked for afterwards", async () => {
+  it("makes all later calls reject with NOT_READY", async () => {
     await node.replica.close();
     const { replica } = node;
     const attempts = [
@@ -221,12 +221,12 @@ describe("close", () => {
   });
 });
 
-describe("R12: a retired store is reformatted, and nothing else is", () => {
-  it("refuses for a member", async () => {
+describe("R12: Replica.reformat", () => {
+  it("rejects on a store that is still a member", async () => {
     await expect(node.replica.reformat()).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
   });
 
-  it("begins again as another store, blank and with nothing of the old one", async () => {
+  it("turns a retired store into a blank one with a new id", async () => {
     await retire();
     const before = node.replica.status();
     await node.replica.reformat();
@@ -241,7 +241,7 @@ describe("R12: a retired store is reformatted, and nothing else is", () => {
     expect(await node.store.get(["\u0000configuration"])).toEqual([undefined]);
   });
 
-  it("does it once, though asked for twice at a time", async () => {
+  it("rejects the second of two concurrent calls", async () => {
     await retire();
     const [first, second] = [node.replica.reformat(), node.replica.reformat()];
     await expect(second).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
@@ -251,7 +251,7 @@ describe("R12: a retired store is reformatted, and nothing else is", () => {
     expect(node.replica.status().store).toBe(store);
   });
 
-  it("stops the node if the disk fails half-way", async () => {
+  it("stops the node if erasing the disk fails", async () => {
     await retire();
     node.store.fail("erase");
     await expect(node.replica.reformat()).rejects.toThrow("the disk fails at erase");
@@ -259,7 +259,7 @@ describe("R12: a retired store is reformatted, and nothing else is", () => {
     await expect(node.replica.read("k", later())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
-  it("does not come back to life when it is closed meanwhile", async () => {
+  it("does not restart the replica if it is closed during the erase", async () => {
     await retire();
     const release = node.store.hold("erase");
     const reformatting = node.replica.reformat().catch((error: unknown) => error);

@@ -10,10 +10,10 @@ import {
   startScriptedMember,
 } from "./test-support/scripted.test-support.ts";
 
-/** The member before its last batches were lost, and its disk without them. */
+/** The member before its last batches were lost, and a copy of its disk that lacks them. */
 let first: ScriptedMember;
 let behind: MemoryDisk;
-/** The sightings that b has of the first process. */
+/** The batch numbers that b has seen from the first process. */
 let seen: readonly Sighting[];
 let node: Scripted;
 
@@ -38,18 +38,18 @@ async function reopened(): Promise<void> {
   node = await startScripted({}, behind);
 }
 
-/** Both others answer the question of a member that was just opened. */
+/** Responds from both peers to the restart check of a member that was just opened. */
 async function allHeard(): Promise<void> {
   for (const sent of await node.take("read")) node.answer(sent, observed);
   await node.clock.settle();
 }
 
-/** Nobody answers for longer than this node waits. */
+/** Advances the clock until the restart check times out. */
 function patienceEnds(): Promise<void> {
   return node.clock.advance(3 * testLimits.roundMs);
 }
 
-/** Has the store vote, and so write, `batches` times. */
+/** Makes the store write `batches` batches by sending it prepares. */
 async function written(batches: number): Promise<void> {
   const { c, last } = first;
   for (let batch = 0; batch < batches; batch++) {
@@ -68,15 +68,15 @@ async function processOf({ replica, clock, take }: Scripted): Promise<ProposerId
   return sent.frame.from.process;
 }
 
-/** b is back, and says what it has seen. */
+/** Sends a request from b that reports the batches it has seen, and returns the responses. */
 async function heardFromB() {
   const answers = node.ask(first.b, first.last, { kind: "read", key: "k" }, { seen });
   await node.clock.settle();
   return answers;
 }
 
-describe("R19: a store that lost its last batches, of which only a member knows that is away", () => {
-  it("is found out after it was started again, though it has written more since", async () => {
+describe("R19: a store that lost batches which only an unreachable member had seen", () => {
+  it("stops when that member returns, even after restarts and further writes", async () => {
     await reopened();
     await patienceEnds();
     await written(10);
@@ -91,7 +91,7 @@ describe("R19: a store that lost its last batches, of which only a member knows 
     expect(fatal()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
   });
 
-  it("is found out again by every process that a supervisor starts", async () => {
+  it("stops again after every restart", async () => {
     await reopened();
     await patienceEnds();
     await written(10);
@@ -103,7 +103,7 @@ describe("R19: a store that lost its last batches, of which only a member knows 
     }
   });
 
-  it("is not suspected for what its later processes told", async () => {
+  it("does not mistake the batches of its later processes for lost data", async () => {
     seen = [];
     for (let start = 0; start < 12; start++) {
       await reopened();
@@ -121,10 +121,10 @@ describe("R19: a store that lost its last batches, of which only a member knows 
   });
 });
 
-describe("R19: the record of the openings", () => {
+describe("R19: the record of process starts", () => {
   const metas = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
 
-  it("is durable before anything is told, and removed once all other members were heard", async () => {
+  it("is durable before any frame is sent, and deleted once all other members have responded", async () => {
     await reopened();
     await node.take("read");
     expect(metas()).toMatchObject([["opening", expect.any(Uint8Array)]]);
@@ -134,7 +134,7 @@ describe("R19: the record of the openings", () => {
     expect(metas().slice(1)).toEqual([["opening", undefined]]);
   });
 
-  it("is kept while one of them is missing: that patience ended says nothing", async () => {
+  it("is kept if the restart check times out without a response from one member", async () => {
     await reopened();
     const [toB] = await node.take("read");
     node.answer(toB, observed);

@@ -36,14 +36,14 @@ function retryable(role: string): readonly unknown[] {
   return Array.from({ length: 5 }, () => ({ reason: "NOT_READY", outcome: "not-applied", role }));
 }
 
-describe("lists, snapshots, backups and watches", () => {
+describe("lists, snapshots, backups and watches in a cluster with a witness", () => {
   it("are rejected by a witness", async () => {
     const cluster = await startPair();
     const { w } = cluster;
     expect(await errorsOf(cluster, w)).toEqual(retryable("witness"));
   });
 
-  it("that are running on a voter fail when it learns that it is suspended, and new ones are rejected", async () => {
+  it("fail on a voter once it learns that it is suspended", async () => {
     const cluster = await startPair();
     const { a, b } = cluster;
     await cluster.put(a, "k", "old");
@@ -52,14 +52,14 @@ describe("lists, snapshots, backups and watches", () => {
     expect(b.replica.status().role).toBe("voter");
     const running = errorsOf(cluster, b);
     await cluster.pause(1_000);
-    // The witness tells b of the failover, but b cannot return.
+    // The witness notifies b of the failover, but b cannot rejoin because it cannot reach a.
     cluster.network.heal();
     cluster.network.cut(a.address, b.address);
     expect(await running).toEqual(retryable("suspended"));
     expect(await errorsOf(cluster, b)).toEqual(retryable("suspended"));
   });
 
-  it("continue on the survivor", async () => {
+  it("continue on the surviving voter after a failover", async () => {
     const cluster = await startPair();
     const { a } = cluster;
     const watch = a.replica.watch(everything);
@@ -73,7 +73,7 @@ describe("lists, snapshots, backups and watches", () => {
   });
 });
 
-describe("a backup", () => {
+describe("a backup of a cluster with a witness", () => {
   it("reads both voters and not the witness", async () => {
     const cluster = await startPair();
     const { b } = cluster;
@@ -81,7 +81,7 @@ describe("a backup", () => {
   });
 });
 
-describe("garbage collection", () => {
+describe("garbage collection in a cluster with a witness", () => {
   it("does not need the witness", async () => {
     const cluster = await startPair();
     const { a, b, w } = cluster;
@@ -94,7 +94,7 @@ describe("garbage collection", () => {
     expect(a.replica.status().registers).toBe(1);
   });
 
-  it("reports the suspended voter as the obstacle, and resumes after its return", async () => {
+  it("is blocked by a suspended voter, and resumes after that voter returns", async () => {
     const cluster = await startPair();
     const { a, b } = cluster;
     await cluster.put(a, "k", "old");
@@ -108,10 +108,10 @@ describe("garbage collection", () => {
   });
 });
 
-describe("repair", () => {
+describe("repair in a cluster with a witness", () => {
   const lagOf = ({ replica }: TestNode) => replica.status().standings.map(({ node, isBehind }) => [node, isBehind]);
 
-  it("compares only voters, and a restarted sole voter is not behind", async () => {
+  it("compares only voters, and does not report a restarted sole voter as lagging", async () => {
     const cluster = await startPair();
     const { a, w } = cluster;
     expect(lagOf(a)).toEqual([
@@ -127,7 +127,7 @@ describe("repair", () => {
   });
 });
 
-describe("a rescue", () => {
+describe("disaster recovery of a cluster with a witness", () => {
   /** Starts a cluster whose disks can be read directly. */
   async function startWithDisks(): Promise<{ cluster: WitnessCluster; diskOf: (node: TestNode) => Promise<Remains> }> {
     const disks: MemoryDisk[] = [];

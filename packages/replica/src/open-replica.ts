@@ -62,7 +62,7 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
     await options.beforeVoting?.();
     return new OpenReplica(options, await readStore(options, head));
   } catch (error) {
-    // Closed, because the next try opens another store on the same disk.
+    // Close the store, because a retry opens another one on the same disk.
     await store.close().catch(() => undefined);
     throw error;
   }
@@ -187,8 +187,8 @@ class OpenReplica implements Replica {
   }
 
   /**
-   * Runs a change against a read, and returns its output if it leaves the value unchanged, otherwise undefined. While
-   * the disk is full nearly every change does, and a round for each would rewrite the value.
+   * Evaluates a change on the result of a read. Returns its output if it leaves the value unchanged, and otherwise
+   * undefined. While the disk is full nearly every change is a no-op, and a round for each would rewrite the value.
    */
   async #tryOut<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output> | undefined> {
     const current = await this.#core.reader.read(key, deadline);
@@ -242,7 +242,8 @@ class OpenReplica implements Replica {
     for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
     const [only, ...others] = sorted;
-    // As an ordinary change, a transaction on one key would wait for a gap between groups.
+    // A single-key transaction runs as an ordinary change, unless a transaction group is using the key: it would then
+    // have to wait for a gap between groups.
     if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
       const onEachKey: OnKey = (key, became) => {
         if (key === only && became !== undefined) onHome?.(became);
@@ -357,7 +358,7 @@ class OpenReplica implements Replica {
       this.#checkRunning();
       this.#core = this.#createCore(opened);
     } catch (error) {
-      // A half erased store must not serve anything (R18).
+      // A partly erased store must not serve anything (R18).
       this.#fail(error instanceof Error ? error : new Error(String(error)));
       throw error;
     } finally {
@@ -395,7 +396,7 @@ class OpenReplica implements Replica {
     const { reconfigurations, inForce } = this.#core;
     const { clock, limits } = this.#options;
     await this.#within(reconfigurations.ending(), Math.min(2 * limits.change.graceMs, deadline - clock.now()));
-    // The wait may have outlasted this node.
+    // The node may have stopped during the wait.
     this.#checkRunning();
     const { adopted } = inForce;
     const progress = progressKnown(this.#core);
@@ -448,7 +449,7 @@ class OpenReplica implements Replica {
     });
   }
 
-  /** Refuses to start after the deadline, because the change would continue with no caller waiting for it. */
+  /** Throws if the deadline has passed, because the change would continue with no caller waiting for it. */
   #checkTime(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
     throw new OperationError("NO_QUORUM", "not-applied", `the deadline expired before ${what} started`);

@@ -25,8 +25,8 @@ const increment: Change<number> = (current) => {
   return { kind: "write", payload, output: next };
 };
 
-describe("one register", () => {
-  it("is read by every node after any node wrote it", async () => {
+describe("a replicated register", () => {
+  it("returns the latest write on every node, whichever node wrote it", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     await put(cluster.node("a"), "k", "one");
     for (const name of ["a", "b", "c"]) expect(await get(cluster.node(name), "k")).toBe("one");
@@ -34,7 +34,7 @@ describe("one register", () => {
     for (const name of ["c", "a", "b"]) expect(await get(cluster.node(name), "k")).toBe("two");
   });
 
-  it("counts every increment once, through all nodes at once", async () => {
+  it("applies every increment exactly once when all nodes increment concurrently", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const perNode = 50;
     await Promise.all(
@@ -46,7 +46,7 @@ describe("one register", () => {
     expect(output).toBe(3 * perNode + 1);
   });
 
-  it("holds what a change wrote, whatever its caller does with the bytes afterwards", async () => {
+  it("is unaffected if the caller modifies the payload after writing it", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const { replica } = cluster.node("a");
     const payload = Uint8Array.of(1, 2, 3);
@@ -62,7 +62,7 @@ describe("one register", () => {
     expect((await replica.read("k", soon()))?.payload).toEqual(Uint8Array.of(1, 2, 3));
   });
 
-  it("takes what waits for a key into few rounds", async () => {
+  it("batches 500 queued changes into fewer than ten rounds", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const ballots = new Set<number>();
     cluster.network.filter(({ messages }) => {
@@ -75,7 +75,7 @@ describe("one register", () => {
     expect(ballots.size).toBeLessThan(10);
   });
 
-  it("reads a missing key as missing and leaves no trace of it", async () => {
+  it("reads a missing key as absent without creating a register", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     await put(cluster.node("a"), "there", "x");
     const before = cluster.nodes.map(({ replica }) => replica.status().registers);
@@ -83,7 +83,7 @@ describe("one register", () => {
     expect(cluster.nodes.map(({ replica }) => replica.status().registers)).toEqual(before);
   });
 
-  it("serves with a minority down, and says NO_QUORUM or unknown with a majority down", async () => {
+  it("serves with a minority down, and fails with NO_QUORUM or OUTCOME_UNKNOWN with a majority down", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     await put(cluster.node("a"), "k", "one");
     cluster.node("c").crash();
@@ -102,7 +102,7 @@ describe("one register", () => {
     expect(unsent).toMatchObject({ outcome: "not-applied", reason: "NO_QUORUM" });
   });
 
-  it("keeps what was acknowledged across a restart of every node", async () => {
+  it("keeps acknowledged writes across a restart of every node", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     for (let index = 0; index < 30; index++) await put(cluster.node("a"), `k${index}`, `v${index}`);
     for (const node of cluster.nodes) node.crash();
@@ -111,8 +111,8 @@ describe("one register", () => {
   });
 });
 
-describe("changes of membership", () => {
-  it("grows, shrinks and replaces every node while clients write, and loses nothing", async () => {
+describe("membership changes", () => {
+  it("loses no write while the cluster grows, shrinks and replaces every node", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const random = seededRandom(seed);
     let writing = true;
@@ -143,16 +143,16 @@ describe("changes of membership", () => {
     expect(acknowledged).toBeGreaterThan(100);
   });
 
-  it("tells a removed node so", async () => {
+  it("retires a removed node, which then rejects reads with NOT_A_MEMBER", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = [cluster.node("a"), cluster.node("b"), cluster.node("c")];
     await reconfigure(a, [a, b]);
-    await until("c knows", () => c.replica.status().stage.kind === "retired");
+    await until("c is retired", () => c.replica.status().stage.kind === "retired");
     expect(c.events).toContainEqual({ kind: "retired", reason: "removed" });
     await expect(get(c, "k")).rejects.toMatchObject({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
   });
 
-  it("has a node that removed itself know it when it says so", async () => {
+  it("retires a node that removes itself before its reconfigure call resolves", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = [cluster.node("a"), cluster.node("b"), cluster.node("c")];
     await reconfigure(c, [a, b]);

@@ -11,7 +11,7 @@ interface Left extends Remains {
   readonly node: string;
 }
 
-/** Three members whose disks can be read by themselves. */
+/** Starts three members whose disks can be read directly. */
 async function started(
   seed = 1,
 ): Promise<{ readonly cluster: VirtualCluster; readonly read: (node: string) => Promise<Left> }> {
@@ -51,13 +51,13 @@ async function contentsOf({ members }: Survey<Left>): Promise<Record<string, str
   return contents;
 }
 
-describe("the disks that are left of a cluster", () => {
-  it("have all that was acknowledged if they are a majority, and say what is missing if not", async () => {
+describe("disaster recovery from surviving stores", () => {
+  it("recovers all acknowledged writes from a majority, and reports the missing members otherwise", async () => {
     const { cluster, read } = await started();
     const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
     await cluster.put(n1, "a", "old");
     await cluster.put(n1, "b", "old");
-    await cluster.until("all have both", async () => (await read("n3")).head.registers === 3);
+    await cluster.until("all members have both keys", async () => (await read("n3")).head.registers === 3);
     n3.crash();
     await cluster.put(n1, "a", "new");
     await cluster.remove(n1, "b");
@@ -70,7 +70,7 @@ describe("the disks that are left of a cluster", () => {
     expect(await contentsOf(alone)).toEqual({ a: "old", b: "old" });
   });
 
-  it("are left out where the newest members are others, and an old copy is known by what the others have seen", async () => {
+  it("ignores the store of a removed member, and detects an old copy from what the others saw", async () => {
     const { cluster, read } = await started();
     const [n1, n2, n3] = ["n1", "n2", "n3"].map((name) => cluster.node(name));
     if (n1 === undefined || n2 === undefined || n3 === undefined) throw new Error("three nodes were started");
@@ -81,7 +81,7 @@ describe("the disks that are left of a cluster", () => {
     await n1.replica.reconfigure(request, () => {}, cluster.now() + 10_000);
     const old = await read("n2");
     await cluster.remove(n1, "gone");
-    // What was seen of others is written along with later batches.
+    // The batch numbers seen from other members are only persisted with later batches.
     await cluster.pause(2_000);
     await cluster.put(n1, "more", "1");
     await cluster.put(n1, "more", "2");
@@ -96,7 +96,7 @@ describe("the disks that are left of a cluster", () => {
     expect(aged.members.map(({ lostBatches }) => lostBatches > 0)).toEqual([false, true]);
   });
 
-  it("are refused if they are of different clusters, of none, or copies of one another", async () => {
+  it("rejects stores that belong to no cluster or to different clusters, or are copies of each other", async () => {
     const { cluster, read } = await started();
     await cluster.put(cluster.node("n1"), "a", "1");
     const [blank, other] = [createMemoryStore(createMemoryDisk()), await started(2)];

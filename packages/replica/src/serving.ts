@@ -4,7 +4,7 @@ import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
 
-/** The error of a node that is not serving yet, or no longer. The operation was not applied. */
+/** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
 export function notReady(detail: string): OperationError {
   return new OperationError("NOT_READY", "not-applied", detail);
 }

@@ -26,7 +26,7 @@ const limits = {
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-it.each([3, 1])("a newcomer behind a link of %d MB/s is caught up, and most copies go there once", async (rate) => {
+it.each([3, 1])("a new member behind a %d MB/s link catches up, and most values are sent only once", async (rate) => {
   const link = slowLinkTo("memory://b", rate * 1_000_000);
   cluster = await startVirtualCluster(["a"], seed, { limits, transport: link.transport });
   const [a] = cluster.nodes as [TestNode];
@@ -34,7 +34,7 @@ it.each([3, 1])("a newcomer behind a link of %d MB/s is caught up, and most copi
   const keys = Array.from({ length: 64 }, (_, index) => `k${index}`);
   for (const key of keys) await cluster.change(a, key, () => ({ kind: "write", payload, output: undefined }));
   const b = await cluster.add("b");
-  // A majority of two members is both, so the change cannot end without the newcomer.
+  // A majority of two members needs both, so the change cannot complete without the new member.
   const request = { target: targets([a, b]), replace: [], expectedEpoch: undefined, dryRun: false };
   const bytes = keys.length * payload.length;
   const timeoutMs = (4_000 * bytes) / (rate * 1_000_000);

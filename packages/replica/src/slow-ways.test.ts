@@ -13,7 +13,10 @@ import { decodeText } from "./content/text.ts";
 const [clients, turns, keys] = [48, 20, 8];
 const members = ["n1", "n2", "n3"].map((name) => ({ node: name as NodeId, address: `memory://${name}` }));
 
-/** A network that loses nothing and keeps the order of each way, but some ways are slow at times: one overtakes another. */
+/**
+ * Returns a frame's delay. The network is lossless and ordered per connection, but occasional long delays let one
+ * connection overtake another.
+ */
 const delayMs = (random: Random): number => random.uint32() % (random.uint32() % 10 === 0 ? 120 : 3);
 
 let nodes: Replica[] = [];
@@ -47,7 +50,7 @@ async function open(clock: ManualClock, random: Random): Promise<void> {
   await nodes[0]?.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
 }
 
-/** Runs clients that change the same few keys through every node in turn; resolves with the failures. */
+/** Runs clients that change the same few keys through every node in turn, and resolves with the failures. */
 async function load(clock: ManualClock, random: Random): Promise<readonly string[]> {
   const failures: string[] = [];
   const client = async (index: number): Promise<void> => {
@@ -61,21 +64,25 @@ async function load(clock: ManualClock, random: Random): Promise<readonly string
   return failures;
 }
 
-describe("a cluster in which nothing fails, but answers overtake each other", () => {
-  it.each([1, 2])("knows what became of every operation (seed %i)", { timeout: 60_000 }, async (seed) => {
-    const [clock, random] = [createManualClock(), seededRandom(seed)];
-    let failures: readonly string[] | undefined;
-    const run = open(clock, random)
-      .then(() => load(clock, random))
-      .then((ended) => (failures = ended));
-    while (failures === undefined && clock.now() < 60_000) await clock.advance(5);
-    expect(failures).toEqual([]);
-    await run;
-    const reads = Promise.all(
-      Array.from({ length: keys }, (_, key) => nodes[0]?.read(`k${key}`, Number.POSITIVE_INFINITY)),
-    );
-    await clock.advance(2_000);
-    const counted = (await reads).map((current) => Number(current && decodeText(current.payload)));
-    expect(counted.reduce((sum, count) => sum + count, 0)).toBe(clients * turns);
-  });
+describe("a healthy cluster whose connections overtake each other", () => {
+  it.each([1, 2])(
+    "completes every operation exactly once, without unknown outcomes (seed %i)",
+    { timeout: 60_000 },
+    async (seed) => {
+      const [clock, random] = [createManualClock(), seededRandom(seed)];
+      let failures: readonly string[] | undefined;
+      const run = open(clock, random)
+        .then(() => load(clock, random))
+        .then((ended) => (failures = ended));
+      while (failures === undefined && clock.now() < 60_000) await clock.advance(5);
+      expect(failures).toEqual([]);
+      await run;
+      const reads = Promise.all(
+        Array.from({ length: keys }, (_, key) => nodes[0]?.read(`k${key}`, Number.POSITIVE_INFINITY)),
+      );
+      await clock.advance(2_000);
+      const counted = (await reads).map((current) => Number(current && decodeText(current.payload)));
+      expect(counted.reduce((sum, count) => sum + count, 0)).toBe(clients * turns);
+    },
+  );
 });

@@ -13,20 +13,20 @@ import { type ManualClock, createManualClock } from "./test-support/manual-clock
 import type { Random } from "./api/ports.ts";
 import { type Weather, slowStore, unreliableTransport } from "./test-support/unreliable.test-support.ts";
 
-// Virtual time: a seed replays the same run. SOAK_MS runs one seed after the other for that long.
+// The test runs in virtual time, so a seed replays the same run. It tries successive seeds for SOAK_MS.
 const firstSeed = Number(process.env["SEED"]);
 console.info(`soak: SEED=${firstSeed}`);
 const soakMs = Number(process.env["SOAK_MS"] ?? 6_000);
-/** How long the weather is bad, and when a run is taken to hang. */
+/** The length of the fault phase, and the time after which a run counts as hung. */
 const virtualMs = 20_000;
 const virtualMsMax = 200_000;
 const busy = ["log-1", "log-2", "log-3", "brief-1", "brief-2"];
-/** Keys that are deleted as often as written, and then left alone for long enough to be collected. */
+/** Keys that are deleted as often as they are written, and then stay idle long enough to be collected. */
 const rare = Array.from({ length: 16 }, (_, index) => `brief-and-rare-${index}`);
 const keys = [...busy, ...rare];
 const isBrief = (key: string) => key.startsWith("brief");
 
-/** One cluster in bad weather, its clients and its faults. */
+/** One run: a cluster with injected faults, and its clients. */
 class Run {
   readonly ledger: Ledger = new Ledger();
   readonly clock: ManualClock = createManualClock();
@@ -83,7 +83,7 @@ class Run {
     await this.#sleep(virtualMs);
     this.#running = false;
     await storm;
-    // A change that was decided waits for a majority of its new members, which may be cut off or down.
+    // A chosen membership change waits for a majority of its new members, which may be partitioned or down.
     await this.#clearUp(cluster);
     await Promise.all([...clients, administrator]);
     await this.#closeTheBooks(cluster);
@@ -132,7 +132,7 @@ class Run {
     return current;
   }
 
-  /** Weather, cuts and crashes, of no more than a minority of the members at a time. */
+  /** Injects network and disk faults, partitions and crashes. At most a minority of the members is down at a time. */
   async #storm(cluster: TestCluster): Promise<void> {
     while (this.#running) {
       await this.#sleep(100 + this.#dice(500));
@@ -158,13 +158,13 @@ class Run {
     const others = cluster.nodes.filter((each) => each !== node && !this.#down.has(each));
     const members = this.#members(others[0]);
     const living = members.filter((each) => !this.#down.has(each) && each !== node);
-    // A change may be under way, whose other set needs its majority too.
+    // A membership change may be in progress, and its other member set also needs a majority.
     if (members.length === 0 || living.length * 2 <= members.length || this.#down.size > 0) return;
     this.#down.add(node);
     node.crash();
   }
 
-  /** Grows, shrinks and replaces the set of members; changes may fail. */
+  /** Randomly adds, removes and replaces members. The changes may fail. */
   async #administrate(cluster: TestCluster): Promise<void> {
     while (this.#running) {
       await this.#sleep(500 + this.#dice(1500));
@@ -184,7 +184,7 @@ class Run {
     }
   }
 
-  /** The storm is over: everybody comes back. */
+  /** Ends the fault phase: heals the network and restarts all crashed nodes. */
   async #clearUp(cluster: TestCluster): Promise<void> {
     Object.assign(this.#weather, { lossPercent: 0, repeatPercent: 0, delayMsMax: 2, syncMsMax: 1 });
     cluster.network.heal();
@@ -192,7 +192,7 @@ class Run {
     this.#down.clear();
   }
 
-  /** Checks that all members agree with each other, and with the answers that clients got. */
+  /** Checks that all members agree with each other, and with the responses that the clients received. */
   async #closeTheBooks(cluster: TestCluster): Promise<void> {
     const settled = await this.#settled(cluster);
     let present = 0;
@@ -210,7 +210,7 @@ class Run {
     await this.#allCollected(settled, present);
   }
 
-  /** Deleted keys, and promises that no value followed, leave no trace (R14). */
+  /** Checks that deleted keys and unused promises are garbage-collected (R14). */
   async #allCollected(members: readonly TestNode[], present: number): Promise<void> {
     const endMs = this.clock.now() + 30_000;
     const registers = () => members.map(({ replica }) => replica.status().registers);
@@ -223,7 +223,7 @@ class Run {
     this.#collected += members.reduce((sum, { replica }) => sum + replica.status().collection.collected, 0);
   }
 
-  /** The members of a stable configuration that all of them adopted. */
+  /** Waits until all members have adopted a stable configuration, and returns them. */
   async #settled(cluster: TestCluster): Promise<readonly TestNode[]> {
     const endMs = this.clock.now() + 60_000;
     while (this.clock.now() < endMs) {
@@ -277,9 +277,9 @@ function outcomeOf(error: unknown): OperationError["outcome"] {
 let run: Run | undefined;
 afterEach(() => run?.close());
 
-describe("a cluster in bad weather, crashing and changing its members", () => {
+describe("a cluster under network faults, crashes and membership changes", () => {
   it(
-    "applies acknowledged operations once, unknown ones at most once, others never, and agrees at the end",
+    "applies acknowledged operations once, unknown ones at most once and failed ones never, and converges",
     async () => {
       const endMs = performance.now() + soakMs;
       let seed = firstSeed;

@@ -7,7 +7,7 @@ function refusals({ events }: TestNode): number {
   return events.filter((event) => event.kind === "fatal" && event.error.message.includes("lost durable data")).length;
 }
 
-/** Stops b, writes at the sole voter a, and stops a. `old` is a copy from before the failover, or from after it. */
+/** Stops b, writes on the sole voter a, and stops a. `old` is a copy of a's disk from before or after the failover. */
 async function withOldCopy(seed: number, copied: "before" | "after") {
   const cluster = await startWitnessCluster(seed);
   const { a, b } = cluster;
@@ -29,7 +29,7 @@ async function startFrom({ a }: WitnessCluster, disk: MemoryDisk): Promise<void>
 }
 
 async function expectRefused(cluster: WitnessCluster, count: number): Promise<void> {
-  await cluster.until("the old copy is refused", () => refusals(cluster.a) === count);
+  await cluster.until("the old copy is rejected", () => refusals(cluster.a) === count);
   await expect(cluster.get(cluster.a, "k")).rejects.toMatchObject({ reason: "NOT_READY" });
 }
 
@@ -42,9 +42,9 @@ async function expectServing(cluster: WitnessCluster, intact: MemoryDisk): Promi
 }
 
 describe("R19: a sole voter that was started from an old copy of its disk", () => {
-  it("refuses the copy at every start, and serves from the intact disk in between", async () => {
+  it("rejects the copy at every start, and serves from the intact disk in between", async () => {
     const { cluster, old, intact } = await withOldCopy(1, "after");
-    // More starts than the start history records separately.
+    // The loop restarts more often than the start history records separately.
     for (let start = 1; start <= 10; start++) {
       await startFrom(cluster, old);
       await expectRefused(cluster, start);
@@ -52,7 +52,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     }
   });
 
-  it("serves from the intact disk although the copy outwaited an unreachable witness", async () => {
+  it("serves from the intact disk even after the copy ran while the witness was unreachable", async () => {
     const { cluster, old, intact } = await withOldCopy(2, "before");
     const { a, w } = cluster;
     cluster.isolate(a);
@@ -67,7 +67,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     await expectServing(cluster, intact);
   });
 
-  it("serves from the intact disk although the copy first reached a member that could not detect it", async () => {
+  it("serves from the intact disk even if the copy first reached a member that could not detect it", async () => {
     const { cluster, old, intact } = await withOldCopy(3, "after");
     const { a, b, w } = cluster;
     await b.restart();
@@ -79,7 +79,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     await expectServing(cluster, intact);
   });
 
-  it("refuses the first disk once a clone of it has acknowledged a write", async () => {
+  it("rejects the original disk once a clone of it has acknowledged a write", async () => {
     const { cluster, intact } = await withOldCopy(4, "after");
     await startFrom(cluster, intact.clone());
     await cluster.put(cluster.a, "k", "newer");

@@ -19,13 +19,13 @@ import {
   zeroBallot,
 } from "./index.ts";
 
-// The rules of ballots and acceptors, in the order of R1, Acceptor, R3, R15.
+// Tests the rules for ballots and acceptors: R1, the acceptor's rules, R3 and R15.
 
 const seed = Number(process.env["SEED"]);
 const p = "p" as ProposerId;
 const q = "q" as ProposerId;
 
-/** Ballot `1.5` or `1.5.q`. */
+/** Parses a ballot such as `1.5` or `1.5.q`. */
 function b(text: string): Ballot {
   const [epoch, counter, proposer = "p"] = text.split(".");
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
@@ -35,13 +35,13 @@ function bytes(text: string): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
-/** A register; a value follows from its ballot. */
+/** Builds a register whose value is derived from its accepted ballot. */
 function register(promised: string, accepted?: string): Register {
   if (accepted === undefined) return { promised: b(promised), accepted: zeroBallot, value: undefined };
   return { promised: b(promised), accepted: b(accepted), value: bytes(accepted) };
 }
 
-describe("R1, ballots", () => {
+describe("R1: ballots", () => {
   it.each([
     ["1.5", "1.5", 0],
     ["1.5", "1.6", -1],
@@ -70,37 +70,43 @@ describe("R1, ballots", () => {
     );
   });
 
-  it("has a zero below every ballot that is drawn", () => {
+  it("orders the zero ballot below every generated ballot", () => {
     expect(isZeroBallot(zeroBallot)).toBe(true);
     expect(isZeroBallot(b("0.0"))).toBe(false);
     const [, drawn] = drawBallot({ proposer: p, counter: 0 }, 1);
     expect(compareBallots(drawn, zeroBallot)).toBeGreaterThan(0);
   });
 
-  it("prints as epoch, counter and proposer", () => {
+  it("formats a ballot as epoch.counter.proposer", () => {
     expect(formatBallot(b("3.14.p"))).toBe("3.14.p");
   });
 
-  it("knows the birth that every round of an operation is above", () => {
+  it("ballotBefore decrements the counter, and throws at zero", () => {
     expect(ballotBefore(b("3.14"))).toEqual(b("3.13"));
     expect(() => ballotBefore(b("3.0"))).toThrow("must be positive");
   });
 });
 
-describe("Acceptor, prepare", () => {
+describe("the acceptor's prepare rule", () => {
   const cases: readonly (readonly [string, Register | undefined, string, string, boolean])[] = [
-    ["above nothing", undefined, "0.0.", "1.1", true],
-    ["above the floor of an absent register", undefined, "1.4", "1.5", true],
-    ["at the floor of an absent register", undefined, "1.5", "1.5", false],
-    ["below the floor of an absent register", undefined, "1.5", "1.4", false],
-    ["above the promise", register("1.5"), "0.0.", "1.6", true],
-    ["at the promise: a ballot has one owner", register("1.5"), "0.0.", "1.5", false],
-    ["below the promise", register("1.5"), "0.0.", "1.4", false],
-    ["above what was accepted", register("1.5", "1.5"), "0.0.", "1.6", true],
-    ["at what was accepted", register("1.5", "1.5"), "0.0.", "1.5", false],
-    ["below what was accepted", register("1.5", "1.5"), "0.0.", "1.4.q", false],
-    ["between accepted and promise", register("1.9", "1.5"), "0.0.", "1.7", false],
-    ["above a present register though below the floor", register("1.5", "1.5"), "1.9", "1.6", true],
+    ["promises a ballot for an absent register without a floor", undefined, "0.0.", "1.1", true],
+    ["promises a ballot above the floor of an absent register", undefined, "1.4", "1.5", true],
+    ["rejects a ballot at the floor of an absent register", undefined, "1.5", "1.5", false],
+    ["rejects a ballot below the floor of an absent register", undefined, "1.5", "1.4", false],
+    ["promises a ballot above the current promise", register("1.5"), "0.0.", "1.6", true],
+    [
+      "rejects a ballot equal to the current promise, so that a ballot has one owner",
+      register("1.5"),
+      "0.0.",
+      "1.5",
+      false,
+    ],
+    ["rejects a ballot below the current promise", register("1.5"), "0.0.", "1.4", false],
+    ["promises a ballot above the accepted one", register("1.5", "1.5"), "0.0.", "1.6", true],
+    ["rejects a ballot equal to the accepted one", register("1.5", "1.5"), "0.0.", "1.5", false],
+    ["rejects a ballot below the accepted one", register("1.5", "1.5"), "0.0.", "1.4.q", false],
+    ["rejects a ballot between the accepted one and the promise", register("1.9", "1.5"), "0.0.", "1.7", false],
+    ["ignores the floor if the register exists", register("1.5", "1.5"), "1.9", "1.6", true],
   ];
 
   it.each(cases)("%s", (_, before, floor, ballot, promises) => {
@@ -117,19 +123,19 @@ describe("Acceptor, prepare", () => {
   });
 });
 
-describe("Acceptor, accept", () => {
+describe("the acceptor's accept rule", () => {
   const cases: readonly (readonly [string, Register | undefined, string, string, boolean])[] = [
-    ["above nothing", undefined, "0.0.", "1.1", true],
-    ["above the floor", undefined, "1.4", "1.5", true],
-    ["at the floor", undefined, "1.5", "1.5", false],
-    ["at the promise", register("1.5"), "0.0.", "1.5", true],
-    ["above the promise", register("1.5"), "0.0.", "1.6", true],
-    ["below the promise", register("1.5"), "0.0.", "1.4", false],
-    ["above what was accepted", register("1.5", "1.5"), "0.0.", "1.6", true],
-    ["below what was accepted", register("1.5", "1.5"), "0.0.", "1.4", false],
-    ["the same again", register("1.5", "1.5"), "0.0.", "1.5", true],
-    ["the same again, though a later ballot is promised", register("1.9", "1.5"), "0.0.", "1.5", true],
-    ["another one below a later promise", register("1.9", "1.5"), "0.0.", "1.6", false],
+    ["accepts a ballot for an absent register without a floor", undefined, "0.0.", "1.1", true],
+    ["accepts a ballot above the floor", undefined, "1.4", "1.5", true],
+    ["rejects a ballot at the floor", undefined, "1.5", "1.5", false],
+    ["accepts the promised ballot", register("1.5"), "0.0.", "1.5", true],
+    ["accepts a ballot above the promise", register("1.5"), "0.0.", "1.6", true],
+    ["rejects a ballot below the promise", register("1.5"), "0.0.", "1.4", false],
+    ["accepts a ballot above the accepted one", register("1.5", "1.5"), "0.0.", "1.6", true],
+    ["rejects a ballot below the accepted one", register("1.5", "1.5"), "0.0.", "1.4", false],
+    ["acknowledges a duplicate accept", register("1.5", "1.5"), "0.0.", "1.5", true],
+    ["acknowledges a duplicate accept even after a later promise", register("1.9", "1.5"), "0.0.", "1.5", true],
+    ["rejects a new ballot below a later promise", register("1.9", "1.5"), "0.0.", "1.6", false],
   ];
 
   it.each(cases)("%s", (_, before, floor, ballot, accepts) => {
@@ -152,19 +158,33 @@ describe("Acceptor, accept", () => {
     expect(step.changed).toBe(before === undefined || !sameBallot(before.accepted, b(ballot)));
   });
 
-  it("refuses another value at a ballot that carries one (R15)", () => {
+  it("rejects a different value at the accepted ballot (R15)", () => {
     const slot = { register: register("1.5", "1.5"), floor: zeroBallot };
     expect(accept(slot, { ballot: b("1.5"), value: bytes("other"), next: undefined }).reply.kind).toBe("conflict");
     expect(accept(slot, { ballot: b("1.5"), value: bytes("1.55"), next: undefined }).reply.kind).toBe("conflict");
   });
 
   const piggybacks: readonly (readonly [string, Register | undefined, string, string, boolean, string])[] = [
-    ["promises the next ballot", undefined, "1.5", "1.6", true, "1.6"],
-    ["promises it over the promise of this round", register("1.5"), "1.5", "1.6", true, "1.6"],
-    ["promises it though the accept is a repetition", register("1.5", "1.5"), "1.5", "1.6", true, "1.6"],
-    ["confirms it when it is promised already", register("1.6", "1.5"), "1.5", "1.6", true, "1.6"],
-    ["says that a later promise stands", register("1.9", "1.5"), "1.5", "1.6", false, "1.9"],
-    ["never lowers the promise to a late copy's next", register("1.8", "1.5"), "1.5", "1.6", false, "1.8"],
+    ["promises the piggybacked next ballot", undefined, "1.5", "1.6", true, "1.6"],
+    ["replaces this round's promise with the piggybacked ballot", register("1.5"), "1.5", "1.6", true, "1.6"],
+    ["promises the piggybacked ballot on a duplicate accept", register("1.5", "1.5"), "1.5", "1.6", true, "1.6"],
+    ["confirms a piggybacked ballot that is already promised", register("1.6", "1.5"), "1.5", "1.6", true, "1.6"],
+    [
+      "reports that the piggybacked ballot is not promised if a later one is",
+      register("1.9", "1.5"),
+      "1.5",
+      "1.6",
+      false,
+      "1.9",
+    ],
+    [
+      "does not lower the promise to the piggybacked ballot of a delayed duplicate",
+      register("1.8", "1.5"),
+      "1.5",
+      "1.6",
+      false,
+      "1.8",
+    ],
   ];
 
   it.each(piggybacks)("%s", (_, before, ballot, next, nextPromised, promised) => {
@@ -178,7 +198,7 @@ describe("Acceptor, accept", () => {
   });
 });
 
-describe("Acceptor, whatever is asked in whatever order", () => {
+describe("an acceptor under any sequence of requests", () => {
   const ballot = fc.record({
     epoch: fc.constant(1),
     counter: fc.integer({ min: 1, max: 6 }),
@@ -193,7 +213,7 @@ describe("Acceptor, whatever is asked in whatever order", () => {
         for (const { kind, ballot: asked, piggyback } of messages) {
           const value = bytes(formatBallot(asked));
           const next = piggyback ? { ...asked, counter: asked.counter + 1 } : undefined;
-          // The floor stands for the promises of a register that is not there.
+          // The floor is the implied promise of an absent register.
           const before = slot.register ?? { promised: floor, accepted: zeroBallot, value: undefined };
           const step =
             kind === "prepare"
@@ -215,10 +235,10 @@ describe("Acceptor, whatever is asked in whatever order", () => {
   });
 });
 
-describe("R3, a chosen configuration", () => {
+describe("R3: installChosen", () => {
   const value = bytes("chosen");
 
-  it("is written regardless of promises, none of which falls", () => {
+  it("writes a chosen value regardless of promises, and lowers none of them", () => {
     expect(installChosen({ register: register("1.9", "1.5"), floor: zeroBallot }, { ballot: b("1.7"), value })).toEqual(
       { register: { promised: b("1.9"), accepted: b("1.7"), value }, changed: true },
     );
@@ -232,15 +252,15 @@ describe("R3, a chosen configuration", () => {
     });
   });
 
-  it.each(["1.7", "1.8"])("is not written over the accepted ballot %s", (accepted) => {
+  it.each(["1.7", "1.8"])("does not overwrite the equal or higher accepted ballot %s", (accepted) => {
     const before = register("1.9", accepted);
     const after = installChosen({ register: before, floor: zeroBallot }, { ballot: b("1.7"), value });
     expect(after).toEqual({ register: before, changed: false });
   });
 });
 
-describe("R15, the source of ballots", () => {
-  it("draws each ballot once, above everything seen", () => {
+describe("R15: the ballot generator", () => {
+  it("generates each ballot above every counter it has generated or observed", () => {
     const [second, first] = drawBallot({ proposer: p, counter: 4 }, 7);
     expect(first).toEqual(b("7.5"));
     const [third, higher] = drawBallot(observeCounter(second, 40), 7);
@@ -248,7 +268,7 @@ describe("R15, the source of ballots", () => {
     expect(drawBallot(observeCounter(third, 3), 6)[1]).toEqual(b("6.42"));
   });
 
-  it(`never draws a ballot twice, whatever it sees (seed ${seed})`, () => {
+  it(`never generates a ballot twice, whatever counters it observes (seed ${seed})`, () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat(50)), { maxLength: 60 }), (steps) => {
         let source = { proposer: p, counter: 0 };

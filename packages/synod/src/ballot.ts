@@ -48,8 +48,8 @@ export function isZeroBallot(ballot: Ballot): boolean {
 }
 
 /**
- * Returns `ballot` with its counter reduced by one. For an operation first proposed at `ballot`, this is its birth
- * ballot: a strict lower bound on the ballots of all rounds that carry it (R17).
+ * Returns `ballot` with its counter reduced by one. For an operation first proposed at `ballot`, this is a strict lower
+ * bound on the ballots of all rounds that carry it (R17).
  */
 export function ballotBefore(ballot: Ballot): Ballot {
   assert(ballot.counter > 0, "ballot counter must be positive");

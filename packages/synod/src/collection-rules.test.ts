@@ -14,7 +14,7 @@ import {
   zeroBallot,
 } from "./index.ts";
 
-// R14: what a store may forget, and the floor it remembers instead.
+// Tests which registers a store may remove, and the floor that it keeps instead (R14).
 
 const seed = Number(process.env["SEED"]);
 const tombstone = Uint8Array.of(0);
@@ -30,13 +30,13 @@ function slotOf(promised: number, accepted: number, floor = 0): Slot {
   return { register, floor: low };
 }
 
-/** The least ballot a store has left to a key: its promise, or the floor where there is no register. */
+/** Returns the effective promise for a key: that of its register, or the floor if there is no register. */
 function promiseOf({ register, floor }: Slot): Ballot {
   return register === undefined ? floor : maxBallot(register.promised, register.accepted);
 }
 
-describe("R14, step (b) of a collection", () => {
-  it("removes the register of exactly this ballot and raises the floor to it", () => {
+describe("R14: collecting a tombstone (step b)", () => {
+  it("removes a register that accepted exactly this ballot, and raises the floor to it", () => {
     expect(collect(slotOf(5, 5), ballot(5))).toEqual({
       register: undefined,
       floor: ballot(5),
@@ -50,31 +50,31 @@ describe("R14, step (b) of a collection", () => {
   });
 
   it.each([
-    ["a later promise is outstanding", slotOf(6, 5)],
-    ["a later ballot was accepted, whatever its value", slotOf(6, 6)],
-    ["an earlier ballot was accepted, whatever its value", slotOf(4, 4)],
-    ["the tombstone never came, and only its promise is there", slotOf(5, 0)],
-  ])("keeps the register where %s", (_, slot) => {
+    ["a later ballot is promised", slotOf(6, 5)],
+    ["a later ballot was accepted", slotOf(6, 6)],
+    ["an earlier ballot was accepted", slotOf(4, 4)],
+    ["the tombstone's ballot was promised but never accepted", slotOf(5, 0)],
+  ])("keeps the register if %s", (_, slot) => {
     const { register, floor } = slot;
     expect(collect(slot, ballot(5))).toEqual({ register, floor, removed: false, reply: { kind: "kept" } });
   });
 
-  it("answers a repetition as done, and does nothing", () => {
+  it("replies collected to a duplicate request, and changes nothing", () => {
     const after = collect(slotOf(5, 5), ballot(5));
     expect(collect(after, ballot(5))).toEqual({ ...after, removed: false });
   });
 
-  it("does not say collected where it never was", () => {
+  it("replies kept for an absent register whose floor is below the ballot", () => {
     expect(collect({ register: undefined, floor: ballot(4) }, ballot(5)).reply).toEqual({ kind: "kept" });
   });
 
-  it("keeps a key that was created again", () => {
+  it("keeps a key that was recreated", () => {
     const { register, floor } = collect(slotOf(5, 5), ballot(5));
     const again = accept({ register, floor }, { ballot: ballot(8), value: tombstone, next: undefined });
     expect(collect({ register: again.register, floor }, ballot(5)).reply).toEqual({ kind: "kept" });
   });
 
-  it("leaves no room for late copies of the rounds before it", () => {
+  it("rejects delayed prepares and accepts up to the collected ballot", () => {
     const after = collect(slotOf(5, 5), ballot(5));
     expect(accept(after, { ballot: ballot(5), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
     expect(accept(after, { ballot: ballot(4), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
@@ -82,13 +82,13 @@ describe("R14, step (b) of a collection", () => {
   });
 });
 
-describe("R14, a register that holds only a promise", () => {
-  it("is dropped, and the floor keeps its promise", () => {
+describe("R14: dropPromise", () => {
+  it("removes a register that holds only a promise, and raises the floor to cover it", () => {
     expect(dropPromise(slotOf(5, 0, 3))).toEqual({ register: undefined, floor: ballot(5), removed: true });
     expect(dropPromise(slotOf(5, 0, 9))).toEqual({ register: undefined, floor: ballot(9), removed: true });
   });
 
-  it("is none where something was accepted, or nothing is there", () => {
+  it("changes nothing if the register has an accepted value or is absent", () => {
     const accepted = slotOf(6, 5);
     expect(dropPromise(accepted)).toEqual({ ...accepted, removed: false });
     const absent = { register: undefined, floor: ballot(5) };
@@ -102,7 +102,7 @@ interface Step {
   readonly piggyback: boolean;
 }
 
-describe("R14, whatever is asked in whatever order", () => {
+describe("R14: a store under any sequence of requests", () => {
   const step: fc.Arbitrary<Step> = fc.record({
     kind: fc.constantFrom<Step["kind"][]>("prepare", "accept", "collect", "drop", "elsewhere"),
     ballot: fc.record({
@@ -126,12 +126,12 @@ describe("R14, whatever is asked in whatever order", () => {
       case "drop":
         return dropPromise(slot);
       default:
-        // The floor is one for all keys: another key was collected.
+        // All keys share one floor, so this simulates the collection of another key.
         return { ...slot, floor: maxBallot(floor, asked) };
     }
   }
 
-  it(`never lowers the floor, the promise of a key, or what it takes to be accepted (seed ${seed})`, () => {
+  it(`never lowers the floor, a key's promise or its accepted ballot (seed ${seed})`, () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
         let slot: Slot = { register: undefined, floor: zeroBallot };
@@ -142,7 +142,7 @@ describe("R14, whatever is asked in whatever order", () => {
           expect(compareBallots(slot.floor, before.floor)).toBeGreaterThanOrEqual(0);
           expect(compareBallots(promiseOf(slot), promiseOf(before))).toBeGreaterThanOrEqual(0);
           const register: Register | undefined = slot.register;
-          // Nothing that is older than what was there once comes back, removed or not.
+          // An older value never reappears, even if the register was removed in between.
           if (register !== undefined && register.value !== undefined) {
             expect(compareBallots(register.accepted, accepted)).toBeGreaterThanOrEqual(0);
             accepted = register.accepted;

@@ -20,8 +20,8 @@ import {
   zeroBallot,
 } from "./index.ts";
 
-// Runs that lose an acknowledged write or a read value when one rule is left out. Each is played twice over the
-// real functions: without the rule, to see the damage, and with it.
+// Executions that lose an acknowledged write or a read value if one rule is omitted. Each runs twice on the real
+// functions: without the rule, to show the violation, and with it.
 
 class Store {
   slot: Slot = { register: undefined, floor: zeroBallot };
@@ -38,7 +38,7 @@ class Store {
     return reply.kind === "accepted";
   }
 
-  /** Takes over what another store holds, as a catch-up in `epoch` does (R7); whether it did. */
+  /** Copies another store's value as a catch-up in `epoch` does (R7), and returns whether it was stored. */
   fill({ accepted, value }: Register, epoch: number): boolean {
     if (value === undefined) throw new Error("nothing to copy");
     const { register, filled } = fill(this.slot, { ballot: accepted, value }, epoch);
@@ -46,7 +46,7 @@ class Store {
     return filled;
   }
 
-  /** Takes over what another store holds, past any promise. */
+  /** Copies another store's value, bypassing any promise. */
   copy({ accepted, value }: Register): void {
     if (value === undefined) throw new Error("nothing to copy");
     this.slot = { ...this.slot, register: installChosen(this.slot, { ballot: accepted, value }).register };
@@ -74,7 +74,7 @@ function ids(names: string): readonly StoreId[] {
   return names.split("") as StoreId[];
 }
 
-/** Phase one at these stores, in a system of majorities of each group. */
+/** Runs phase one on these stores, with a quorum that needs a majority of each group. */
 function prepareAt(asked: Named, ballotAsked: Ballot, ...groups: readonly string[]): Found {
   const answers = Object.entries(asked).map(([name, store]) => ({
     from: name as StoreId,
@@ -109,11 +109,14 @@ function higher(one: Register, other: Register): Register {
   return compareBallots(one.accepted, other.accepted) >= 0 ? one : other;
 }
 
-describe("C1, one of three members is replaced while a kept one holds a leftover", () => {
-  /** What a reader finds after `old+Z` was acknowledged; `epoch` maps the epoch of a round to that of its ballots. */
+describe("C1: replacing one of three members while a remaining one holds an unchosen value", () => {
+  /**
+   * Returns what a reader finds after `old+Z` was acknowledged. `epoch` maps the epoch of a round to that of its
+   * ballots.
+   */
   function replaceOne(epoch: (of: number) => number): string {
     const { a, b, c, d } = stores("abc");
-    // Y dies after one accept; its client knows nothing.
+    // Proposer Y crashes after one accept, so its client does not learn the outcome.
     const y = ballot(epoch(1), 9, "y");
     prepareAt({ a, c }, y, "abc");
     c.accept(y, "old+Y");
@@ -126,17 +129,17 @@ describe("C1, one of three members is replaced while a kept one holds a leftover
     return text(prepareAt({ c, d }, ballot(epoch(3), 12, "r"), "bcd"));
   }
 
-  it("loses the write with ballots that do not carry their epoch", () => {
+  it("loses an acknowledged write if ballots do not include the epoch", () => {
     expect(replaceOne(() => 1)).toBe("old+Y");
   });
 
-  it("R1 keeps it: every ballot of a later epoch outranks the leftover", () => {
+  it("keeps the write with R1, because every ballot of a later epoch outranks the unchosen value", () => {
     expect(replaceOne((of) => of)).toBe("old+Z");
   });
 });
 
-describe("C3, a quorum holds a value that was copied and never chosen", () => {
-  /** The read of {d, e} by `judgedAt`, and what the next round finds. */
+describe("C3: a quorum holds a value that was copied but never chosen", () => {
+  /** Returns the verdict of a read of {d, e} in epoch `judgedAt`, and the value that the next round finds. */
   function readCopied(judgedAt: number): readonly [read: ReadVerdict, next: string] {
     const { a, b, c, d, e } = stores("abc");
     const w = ballot(1, 5, "w");
@@ -151,19 +154,19 @@ describe("C3, a quorum holds a value that was copied and never chosen", () => {
     return [read, text(prepareAt({ c, d }, ballot(3, 1, "r"), "cde"))];
   }
 
-  it("returns a value that is gone in the next round, if the value's epoch does not matter", () => {
+  it("returns a value that the next round loses if the read ignores the value's epoch", () => {
     const [read, next] = readCopied(1);
     expect(read.kind === "value" && text(read)).toBe("old+W");
     expect(next).toBe("old+Y");
   });
 
-  it("R8 leaves it to an identity round: the value is of an older epoch", () => {
+  it("requires an identity round with R8, because the value is from an older epoch", () => {
     expect(readCopied(3)[0]).toEqual({ kind: "unsettled" });
   });
 });
 
-describe("C4, a deleted register is removed while a later promise is outstanding", () => {
-  /** Whether each of two proposers, both of whom saw nothing, gets its creation accepted. */
+describe("C4: a tombstone is removed while a later promise is outstanding", () => {
+  /** Returns, for each of two proposers that both found the key deleted, whether its create was accepted. */
   function createTwice(collect: (slot: Slot, tombstone: Ballot) => Slot): readonly boolean[] {
     const { a, b, c } = stores("");
     const tombstone = ballot(1, 5, "g");
@@ -183,15 +186,15 @@ describe("C4, a deleted register is removed while a later promise is outstanding
     floor: maxBallot(floor, tombstone),
   });
 
-  it("acknowledges both creations when the promise goes with the register", () => {
+  it("acknowledges two conflicting creates if the promise is removed with the register", () => {
     expect(createTwice(removed)).toEqual([true, true]);
   });
 
-  it("R14 acknowledges one: a register with a later promise stays", () => {
+  it("acknowledges only one create with R14, which keeps a register with a later promise", () => {
     expect(createTwice(collect)).toEqual([false, true]);
   });
 
-  it("R14 keeps late messages out by the floor of what was removed", () => {
+  it("rejects delayed messages with R14, using the floor that the removal left", () => {
     const { a } = stores("");
     const tombstone = ballot(1, 5, "g");
     expect(a.accept(tombstone, "")).toBe(true);
@@ -202,7 +205,7 @@ describe("C4, a deleted register is removed while a later promise is outstanding
   });
 });
 
-describe("C6, a value of the joint epoch is copied past a promise", () => {
+describe("C6: a value from the joint epoch is copied past a promise", () => {
   type Copy = (store: Store, from: Register) => boolean;
 
   function copyInJoint(copy: Copy): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
@@ -210,7 +213,7 @@ describe("C6, a value of the joint epoch is copied past a promise", () => {
     const y = ballot(2, 3, "y");
     prepareAt({ a, b, d, e }, y, "abc", "bde");
     a.accept(y, "old+Y");
-    // Z never saw Y, and reaches no quorum either.
+    // Z never saw Y, and does not reach a quorum either.
     const z = ballot(2, 7, "z");
     prepareAt({ b, c, d }, z, "abc", "bde");
     for (const store of [c, e]) store.accept(z, "old+Z");
@@ -220,7 +223,7 @@ describe("C6, a value of the joint epoch is copied past a promise", () => {
     return [copied, read, text(prepareAt({ b, c, d }, ballot(2, 9, "r"), "abc", "bde"))];
   }
 
-  it("returns a value that is gone in the next round", () => {
+  it("returns a value that the next round loses if the copy bypasses the promise", () => {
     const [, read, next] = copyInJoint((store, from) => {
       store.copy(from);
       return true;
@@ -229,21 +232,21 @@ describe("C6, a value of the joint epoch is copied past a promise", () => {
     expect(next).toBe("old+Z");
   });
 
-  it("R7 checks such a copy like an accept: it is refused, and an identity round has to settle the key", () => {
+  it("rejects the copy with R7, so that the read needs an identity round", () => {
     const [copied, read] = copyInJoint((store, from) => store.fill(from, 2));
     expect(copied).toEqual([false, false]);
     expect(read).toEqual({ kind: "unsettled" });
   });
 });
 
-describe("a proposer that re-uses the ballot of a round that failed", () => {
-  it("is refused by the store that accepted the first value, so R15 burns the ballot", () => {
+describe("a proposer that reuses the ballot of a failed round", () => {
+  it("can leave two different values at one ballot, which is why R15 forbids the reuse", () => {
     const { a, b, c } = stores("");
     const reused = ballot(1, 5, "p1");
     prepareAt({ a, b, c }, reused, "abc");
     expect(a.accept(reused, "one")).toBe(true);
     expect([a, b, c].map((store) => store.accept(reused, "two"))).toEqual([false, true, true]);
-    // Two values at one ballot: which of them the next round continues from depends on whom it asks.
+    // With two values at one ballot, the value that the next round finds depends on its quorum.
     const found = [
       { a, b },
       { b, c },

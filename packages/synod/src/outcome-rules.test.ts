@@ -18,11 +18,11 @@ import {
   zeroBallot,
 } from "./index.ts";
 
-// What a proposer may conclude from answers, in the order of R16, R20, R8.
+// Tests what a proposer may conclude from responses: R16, R20 and R8.
 
 const p = "p" as ProposerId;
 
-/** Ballot `1.5` or `1.5.q`. */
+/** Parses a ballot such as `1.5` or `1.5.q`. */
 function b(text: string): Ballot {
   const [epoch, counter, proposer = "p"] = text.split(".");
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
@@ -51,8 +51,8 @@ const conflict = (highest: string): { kind: "conflict"; highest: Ballot } => ({
 });
 const refused = { kind: "refused" } as const;
 
-describe("R16, the outcome of a prepare", () => {
-  it("is pending until a quorum answered", () => {
+describe("R16: the verdict of a prepare phase", () => {
+  it("is pending until a quorum has promised", () => {
     expect(prepareVerdict(three, [])).toEqual({ kind: "pending" });
     expect(prepareVerdict(three, [from("a", promised()), from("b", conflict("1.9"))])).toEqual({ kind: "pending" });
     expect(prepareVerdict(three, [from("a", promised()), from("d", promised()), from("e", promised())]).kind).toBe(
@@ -60,7 +60,7 @@ describe("R16, the outcome of a prepare", () => {
     );
   });
 
-  it("finds the value of the highest ballot, and the highest floor", () => {
+  it("contains the value with the highest accepted ballot, and the highest floor", () => {
     const answers = [
       from("a", promised("1.3", b("1.2"))),
       from("b", promised("1.7")),
@@ -70,12 +70,12 @@ describe("R16, the outcome of a prepare", () => {
     expect(prepareVerdict(three, answers)).toEqual({ kind: "won", found });
   });
 
-  it("finds nothing when every promise is absent", () => {
+  it("contains no value if no promise has one", () => {
     const found = { accepted: zeroBallot, value: undefined, floor: zeroBallot };
     expect(prepareVerdict(three, [from("a", promised()), from("c", promised())])).toEqual({ kind: "won", found });
   });
 
-  it("is lost when no quorum can form, and tells the highest ballot met", () => {
+  it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
     const answers = [from("a", conflict("1.7")), from("b", promised("1.9")), from("c", conflict("1.8"))];
     expect(prepareVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.8") });
     expect(prepareVerdict(three, [from("a", refused), from("b", refused)])).toEqual({
@@ -95,13 +95,13 @@ describe("R16, the outcome of a prepare", () => {
   });
 });
 
-describe("R16, the outcome of an accept", () => {
+describe("R16: the verdict of an accept phase", () => {
   const yes = (nextPromised: boolean): { kind: "accepted"; nextPromised: boolean } => ({
     kind: "accepted",
     nextPromised,
   });
 
-  it("is pending until a quorum accepted", () => {
+  it("is pending until a quorum has accepted", () => {
     expect(acceptVerdict(three, [from("a", yes(true)), from("b", conflict("1.9"))])).toEqual({ kind: "pending" });
   });
 
@@ -110,18 +110,18 @@ describe("R16, the outcome of an accept", () => {
     [[true, false], false],
     [[true, false, true], true],
     [[false, false, true], false],
-  ])("is chosen by a quorum; the next promise counts only if a quorum gave it: %j", (promises, nextPromised) => {
+  ])("counts the piggybacked promise only if a quorum gave it: %j", (promises, nextPromised) => {
     const answers = promises.map((each, index) => from(stores[index] ?? "", yes(each)));
     expect(acceptVerdict(three, answers)).toEqual({ kind: "won", nextPromised });
   });
 
-  it("is lost, and that means unknown, when no quorum can form", () => {
+  it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
     const answers = [from("a", yes(true)), from("b", conflict("1.9")), from("c", refused)];
     expect(acceptVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.9") });
   });
 });
 
-describe("R20, counters", () => {
+describe("R20: ballot counter limits", () => {
   it.each([
     [0, 1, false],
     [0, absurdJump, false],
@@ -131,11 +131,11 @@ describe("R20, counters", () => {
     [counterLimit - absurdJump, counterLimit - absurdJump, false],
     [counterLimit - absurdJump, counterLimit - absurdJump + 1, true],
     [0, Number.POSITIVE_INFINITY, true],
-  ])("after %d, %d is absurd: %s", (highest, counter, absurd) => {
+  ])("with a highest counter of %d, isAbsurdCounter(%d) is %s", (highest, counter, absurd) => {
     expect(isAbsurdCounter(highest, counter)).toBe(absurd);
   });
 
-  it("are not drawn above the limit", () => {
+  it("drawBallot throws instead of exceeding the limit", () => {
     expect(drawBallot({ proposer: p, counter: counterLimit - 1 }, 1)[1].counter).toBe(counterLimit);
     expect(() => drawBallot({ proposer: p, counter: counterLimit }, 1)).toThrow("limit of 4503599627370496 (rule R20)");
   });
@@ -150,12 +150,12 @@ describe("R20, counters", () => {
     [{ epoch: -1, counter: 1, proposer: p }, false],
     [{ epoch: 1, counter: 1.5, proposer: p }, false],
     [{ epoch: 1, counter: Number.NaN, proposer: p }, false],
-  ])("are judged where a ballot is decoded: %j is one: %s", (ballot, valid) => {
+  ])("isBallot(%j) is %s", (ballot, valid) => {
     expect(isBallot(ballot)).toBe(valid);
   });
 });
 
-describe("R8, a quorum read at epoch 2", () => {
+describe("R8: a quorum read at epoch 2", () => {
   function observed(accepted?: string): Observed {
     if (accepted === undefined) return { kind: "observed", accepted: zeroBallot, value: undefined };
     return { kind: "observed", accepted: b(accepted), value: bytes(accepted) };
@@ -166,21 +166,29 @@ describe("R8, a quorum read at epoch 2", () => {
 
   const cases: readonly (readonly [string, readonly (Observed | typeof refused)[], unknown])[] = [
     ["waits for a quorum", [now], { kind: "pending" }],
-    ["waits for a quorum of answers, not of refusals", [now, refused], { kind: "pending" }],
-    ["returns what a quorum holds", [now, now], value],
-    ["returns what a quorum holds though a store lags", [now, observed("2.4"), now], value],
-    ["returns what a quorum holds though a store lacks it", [none, now, now], value],
-    ["does not return what less than a quorum holds", [now, none], { kind: "unsettled" }],
-    ["does not return a value below the highest seen", [now, now, observed("2.6")], { kind: "unsettled" }],
+    ["does not count a rejection towards the quorum", [now, refused], { kind: "pending" }],
+    ["returns the value that a quorum holds", [now, now], value],
+    ["returns the value that a quorum holds even if another store lags", [now, observed("2.4"), now], value],
+    ["returns the value that a quorum holds even if another store has none", [none, now, now], value],
+    ["does not return a value that only a minority holds", [now, none], { kind: "unsettled" }],
     [
-      "does not return a value of an older epoch, all agreeing",
+      "does not return a value if any store reports a higher ballot",
+      [now, now, observed("2.6")],
+      { kind: "unsettled" },
+    ],
+    [
+      "does not return a value from an older epoch, even if all stores agree",
       [observed("1.9"), observed("1.9"), observed("1.9")],
       { kind: "unsettled" },
     ],
-    ["does not return a value of a later epoch", [observed("3.1"), observed("3.1")], { kind: "unsettled" }],
-    ["returns absence when a quorum has nothing", [none, none], { kind: "absent" }],
-    ["does not return absence when anybody has something", [none, none, observed("1.1")], { kind: "unsettled" }],
-    ["gives up when no quorum can answer", [refused, refused], { kind: "unsettled" }],
+    ["does not return a value from a later epoch", [observed("3.1"), observed("3.1")], { kind: "unsettled" }],
+    ["reports the key as absent if a quorum has no value", [none, none], { kind: "absent" }],
+    [
+      "does not report the key as absent if any store has a value",
+      [none, none, observed("1.1")],
+      { kind: "unsettled" },
+    ],
+    ["is inconclusive if no quorum can respond", [refused, refused], { kind: "unsettled" }],
   ];
 
   it.each(cases)("%s", (_, replies, verdict) => {
@@ -201,8 +209,8 @@ describe("R8, a quorum read at epoch 2", () => {
   });
 });
 
-describe("a programmer's assumption", () => {
-  it("stops the process when it is broken", () => {
+describe("unreachable", () => {
+  it("throws an error that shows the unhandled value", () => {
     expect(() => unreachable({ kind: "new" } as never)).toThrow('unreachable: {"kind":"new"}');
   });
 });

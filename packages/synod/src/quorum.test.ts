@@ -14,7 +14,7 @@ import {
 const stores = ["a", "b", "c", "d", "e"] as StoreId[];
 const all = 2 ** stores.length - 1;
 
-/** Sets of stores as bit masks. */
+/** Converts a bit mask to a set of stores. */
 function pick(mask: number): readonly StoreId[] {
   return stores.filter((_, index) => (mask & (1 << index)) !== 0);
 }
@@ -31,7 +31,7 @@ function size(mask: number): number {
   return count;
 }
 
-// The twin, made to be obviously right: more than half of every group.
+// The reference model, which is obviously correct: more than half of every group.
 function decides(groups: readonly number[], yes: number): boolean {
   return groups.every((group) => 2 * size(group & yes) > size(group));
 }
@@ -40,7 +40,7 @@ function quorum(groups: readonly number[]): Quorum {
   return quorumOf(...groups.map(pick));
 }
 
-describe("a majority", () => {
+describe("the majority", () => {
   it.each([
     [1, 1],
     [2, 2],
@@ -51,13 +51,13 @@ describe("a majority", () => {
     [7, 4],
     [8, 5],
     [9, 5],
-  ])("of %d is %d", (of, needed) => {
+  ])("of %d stores is %d", (of, needed) => {
     expect(majority(of)).toBe(needed);
   });
 });
 
 describe("a quorum", () => {
-  it("has a group, and each group a store, named once", () => {
+  it("rejects no groups, an empty group, and a duplicate store in a group", () => {
     expect(() => quorumOf()).toThrow("at least one group");
     expect(() => quorumOf([])).toThrow("not be empty");
     expect(() => quorumOf(pick(3), [])).toThrow("not be empty");
@@ -68,7 +68,7 @@ describe("a quorum", () => {
     expect(storesOf(quorumOf(pick(0b00111), pick(0b11100)))).toEqual(stores);
   });
 
-  it("is what the twin says, for every set of up to five stores and every pair of them", () => {
+  it("matches the reference model for every set of up to five stores and every pair of sets", () => {
     for (const groups of groupings) {
       const system = quorum(groups);
       for (let yes = 0; yes <= all; yes++) {
@@ -77,7 +77,7 @@ describe("a quorum", () => {
     }
   });
 
-  it("meets every other quorum of the same system, in every group", () => {
+  it("intersects every other quorum of the same system, in every group", () => {
     for (const groups of groupings) {
       const winning = masks.filter((yes) => isQuorum(quorum(groups), pick(yes)));
       for (const one of winning) {
@@ -89,7 +89,7 @@ describe("a quorum", () => {
     }
   });
 
-  it("while joint meets every quorum of the set before it and of the set after it", () => {
+  it("of a joint configuration intersects every quorum of the old and of the new member set", () => {
     for (const [old, next] of groupings) {
       if (old === undefined || next === undefined) continue;
       const joint = masks.filter((yes) => isQuorum(quorum([old, next]), pick(yes)));
@@ -112,8 +112,8 @@ describe("a quorum", () => {
   });
 });
 
-describe("unanimity", () => {
-  it("is won by all of the stores and lost with the first that refuses", () => {
+describe("a unanimous vote", () => {
+  it("is won if all stores agree, and lost at the first rejection", () => {
     for (const mask of masks) {
       const system = unanimityOf(pick(mask));
       for (const [yes, no] of votes()) {
@@ -125,7 +125,7 @@ describe("unanimity", () => {
 });
 
 describe("a tally", () => {
-  it("is won, lost or pending exactly as the votes not yet given allow", () => {
+  it("is won, lost or pending exactly as the outstanding votes allow", () => {
     let seen = 0;
     for (const groups of groupings) {
       const system = quorum(groups);
@@ -139,7 +139,7 @@ describe("a tally", () => {
     expect(seen).toBe(992 * 243);
   });
 
-  it("never takes back a result when more votes come", () => {
+  it("never changes a won or lost result when more votes arrive", () => {
     const groups = [0b00111, 0b11110];
     const system = quorum(groups);
     for (const [yes, no] of votes()) {
@@ -152,7 +152,7 @@ describe("a tally", () => {
     }
   });
 
-  it("counts a store once, a yes over a no, and no stranger", () => {
+  it("counts each store once, prefers a yes to a no, and ignores non-members", () => {
     const system = quorumOf(pick(0b00111));
     const [a, b, , d, e] = stores as [StoreId, StoreId, StoreId, StoreId, StoreId];
     expect(tally(system, [a, a, d, e], [])).toBe("pending");
@@ -161,7 +161,7 @@ describe("a tally", () => {
   });
 });
 
-/** Every way in which five stores can have said yes, no or nothing. */
+/** Yields every combination in which five stores voted yes, voted no or did not vote. */
 function* votes(): Generator<readonly [yes: number, no: number]> {
   for (let yes = 0; yes <= all; yes++) {
     for (let no = 0; no <= all; no++) {

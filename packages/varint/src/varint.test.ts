@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readVarint, varintEnd, varintLength, writeVarint } from "./varint.ts";
 
-/** Numbers of every length, and those next to where a length ends. */
+/** Numbers of every encoded length, including the boundaries between lengths. */
 const numbers = fc.oneof(
   fc.maxSafeNat(),
   fc.tuple(fc.nat(53), fc.integer({ min: -1, max: 1 })).map(([bits, by]) => {
@@ -16,7 +16,7 @@ function bytesOf(value: number): Uint8Array {
 }
 
 describe("a varint", () => {
-  it("is the number's digits to the base 128, the lowest first", () => {
+  it("is encoded as base-128 digits, least significant first", () => {
     fc.assert(
       fc.property(numbers, (value) => {
         const digits: number[] = [];
@@ -26,7 +26,7 @@ describe("a varint", () => {
     );
   });
 
-  it("is read where it was written, in the length foretold, and with zeros behind it", () => {
+  it("round-trips at any offset with the predicted length, also with zero padding", () => {
     fc.assert(
       fc.property(numbers, fc.nat(3), fc.nat(2), (value, offset, zeros) => {
         const bytes = new Uint8Array(20).fill(0xff);
@@ -45,7 +45,7 @@ describe("a varint", () => {
     );
   });
 
-  it("above 2^53 - 1 has an end and no value here, and one of more than ten bytes has neither", () => {
+  it("reads as -2 above 2^53 - 1, and as -1 if it is longer than ten bytes", () => {
     const above = Uint8Array.of(0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10);
     expect([readVarint(above, 0, 8), varintEnd(above, 0, 8)]).toEqual([-2, 8]);
     const largest = new Uint8Array(10).fill(0xff, 0, 9).fill(0x01, 9);
@@ -54,7 +54,7 @@ describe("a varint", () => {
     expect([readVarint(endless, 0, 11), varintEnd(endless, 0, 11)]).toEqual([-1, -1]);
   });
 
-  it.each([-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])("is not made of %d", (value) => {
+  it.each([-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])("cannot be written for %d", (value) => {
     expect(() => bytesOf(value)).toThrow(new RangeError(`value must be an integer from 0 to 2^53 - 1, got ${value}`));
   });
 });

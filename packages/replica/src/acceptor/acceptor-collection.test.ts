@@ -13,7 +13,7 @@ import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 
-// R14 at one store: what it removes, when, and what it remembers of it.
+// Tests R14 on a single store: which registers it removes, when, and how it raises its floor.
 
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3) });
 const live = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3), version: 1, payload: Uint8Array.of(7) });
@@ -27,7 +27,7 @@ const accept = (counter: number, value: Uint8Array, key = "key"): FencedBody => 
 });
 const collect = (counter: number, key = "key"): FencedBody => ({ kind: "collect", key, ballot: ballotOf(counter) });
 
-/** Asks the questions one after the other, each in a batch of its own. */
+/** Sends the requests sequentially, each in its own batch, and returns the responses. */
 async function told(test: TestHost & Awaited<ReturnType<typeof startMember>>, ...bodies: readonly FencedBody[]) {
   const answers: (AnswerBody | undefined)[] = [];
   for (const body of bodies) {
@@ -38,8 +38,8 @@ async function told(test: TestHost & Awaited<ReturnType<typeof startMember>>, ..
   return answers;
 }
 
-describe("R14: a store that is asked to collect", () => {
-  it("removes the tombstone and raises its floor in one batch, which a restart reads back", async () => {
+describe("R14: an acceptor that receives a collect request", () => {
+  it("removes the tombstone and persists the raised floor in one batch", async () => {
     const test = await startMember();
     const before = test.host.registers;
     await told(test, accept(5, tombstone));
@@ -53,7 +53,7 @@ describe("R14: a store that is asked to collect", () => {
     expect(readDurableState({ meta: new Map([...meta, identity]) })?.floor).toEqual(ballotOf(5));
   });
 
-  it("answers only once that is durable", async () => {
+  it("responds only after the removal is durable", async () => {
     const test = await startMember();
     await told(test, accept(5, tombstone));
     const release = test.store.hold("write");
@@ -65,7 +65,7 @@ describe("R14: a store that is asked to collect", () => {
     expect(answer).toEqual([{ kind: "collected" }]);
   });
 
-  it("keeps out, afterwards, whatever was on its way before", async () => {
+  it("rejects delayed prepares and accepts for the key after removing it", async () => {
     const test = await startMember();
     const late = [accept(5, tombstone), accept(4, live), prepare(5), prepare(4)];
     const [, , ...answers] = await told(test, accept(5, tombstone), collect(5), ...late);
@@ -75,7 +75,7 @@ describe("R14: a store that is asked to collect", () => {
     ]);
   });
 
-  it("is asked twice, or long after the key was created again, and does nothing more", async () => {
+  it("changes nothing on a duplicate request, even after the key was recreated", async () => {
     const test = await startMember();
     const [, first, second] = await told(test, accept(5, tombstone), collect(5), collect(5));
     expect([first, second]).toEqual([{ kind: "collected" }, { kind: "collected" }]);
@@ -88,14 +88,14 @@ describe("R14: a store that is asked to collect", () => {
   });
 
   it.each([
-    ["the key was created again before", [accept(5, tombstone), accept(6, live)]],
-    ["a later tombstone is there, which others may lack", [accept(4, tombstone), accept(6, tombstone)]],
-    ["the tombstone never came", [accept(4, tombstone)]],
-    ["a later promise is outstanding (C4)", [accept(5, tombstone), prepare(6)]],
-    ["it is no tombstone", [accept(5, live)]],
-    ["it is nothing that this package wrote", [accept(5, Uint8Array.of(1, 2, 3))]],
-    ["nothing was ever there", []],
-  ])("keeps the register where %s", async (_, before) => {
+    ["the key was recreated", [accept(5, tombstone), accept(6, live)]],
+    ["it holds a later tombstone, which other members may lack", [accept(4, tombstone), accept(6, tombstone)]],
+    ["the tombstone was never accepted", [accept(4, tombstone)]],
+    ["it holds a later promise (C4)", [accept(5, tombstone), prepare(6)]],
+    ["the value is not a tombstone", [accept(5, live)]],
+    ["the value cannot be decoded", [accept(5, Uint8Array.of(1, 2, 3))]],
+    ["the key never existed", []],
+  ])("keeps the register if %s", async (_, before) => {
     const test = await startMember();
     await told(test, ...before);
     const registers = test.host.registers;
@@ -103,13 +103,13 @@ describe("R14: a store that is asked to collect", () => {
     expect([test.host.registers, test.host.state.floor]).toEqual([registers, zeroBallot]);
   });
 
-  it("keeps the configuration register, whatever is in it", async () => {
+  it("never removes the configuration register", async () => {
     const test = await startMember();
     await told(test, accept(7, tombstone, configurationKey));
     expect(await told(test, collect(7, configurationKey))).toEqual([{ kind: "kept" }]);
   });
 
-  it("refuses while joint, and what was asked before the configuration in force", async () => {
+  it("rejects the request in a joint configuration or from an older configuration", async () => {
     const test = await startMember();
     await told(test, accept(5, tombstone));
     const { joint } = changeTo(test.first, [test.self, memberOf("b")]);
@@ -125,7 +125,7 @@ describe("R14: a store that is asked to collect", () => {
     expect(test.host.state.floor).toEqual(zeroBallot);
   });
 
-  it("refuses a ballot of another epoch (R1), and an absurd counter (R20)", async () => {
+  it("rejects a ballot of another epoch (R1) or with an implausibly high counter (R20)", async () => {
     const test = await startMember();
     await told(test, accept(5, tombstone));
     expect(await told(test, { kind: "collect", key: "key", ballot: ballotOf(5, 2) })).toMatchObject([
@@ -134,18 +134,18 @@ describe("R14: a store that is asked to collect", () => {
     expect(await told(test, collect(2 * absurdJump))).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
   });
 
-  it("collects for the second of two that try at once, not for the first", async () => {
+  it("serves only the later of two concurrent collectors", async () => {
     const test = await startMember();
     const answers = await told(test, accept(5, tombstone), prepare(6), collect(5), accept(6, tombstone), collect(6));
     expect(answers.map((answer) => answer?.kind)).toEqual(["accepted", "promised", "kept", "accepted", "collected"]);
-    // The first collector tries again, and its late questions change nothing.
+    // The first collector retries, and its delayed requests change nothing.
     expect(await told(test, collect(5), accept(5, tombstone))).toMatchObject([
       { kind: "collected" },
       { kind: "conflict" },
     ]);
   });
 
-  it("has one floor for all keys, the highest of what it removed", async () => {
+  it("keeps one floor for all keys, at the highest ballot that it removed", async () => {
     const test = await startMember();
     const keys = ["a", "b", "c"];
     for (const [index, key] of keys.entries()) await told(test, accept(5 + index, tombstone, key));
@@ -158,7 +158,7 @@ describe("R14: a store that is asked to collect", () => {
 });
 
 describe("R14: registers that hold only a promise", () => {
-  it("are dropped many at a time, in one batch with a floor over all of them", async () => {
+  it("are removed in one batch that raises the floor to the highest of their promises", async () => {
     const test = await startMember();
     const before = test.host.registers;
     const keys = Array.from({ length: 20 }, (_, index) => `k${index}`);
@@ -171,7 +171,7 @@ describe("R14: registers that hold only a promise", () => {
     expect(test.host.state.floor).toEqual(ballotOf(29));
   });
 
-  it("stay where anything changed since", async () => {
+  it("are kept if they changed after they were selected for removal", async () => {
     const test = await startMember();
     await told(test, prepare(10, "used"), prepare(11, "promised"), prepare(12, "left"));
     await told(test, accept(10, live, "used"), prepare(20, "promised"));
@@ -183,7 +183,7 @@ describe("R14: registers that hold only a promise", () => {
     expect(await told(test, { kind: "read", key: "used" })).toMatchObject([{ value: live }]);
   });
 
-  it("are dropped while joint too", async () => {
+  it("are also removed in a joint configuration", async () => {
     const test = await startMember();
     await told(test, prepare(10));
     void test.host.adopt(cluster, [test.first, changeTo(test.first, [test.self, memberOf("b")]).joint]);

@@ -5,7 +5,7 @@ import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 
-// R5, R7 and R18 at one store: what it shows a catch-up, and what it takes over from one.
+// Tests R5, R7 and R18 on a single store, as the source and as the target of a catch-up.
 
 type Test = Awaited<ReturnType<typeof startMember>>;
 
@@ -28,7 +28,7 @@ function fill(
 const scan = (values: boolean, after?: string): FencedBody => ({ kind: "scan", after, values });
 
 let test: Test;
-/** The links of epochs 1 and 2, of which the second is joint and adopted. */
+/** The configuration entries of the membership change. The joint one has epoch 2. */
 let links: ReturnType<typeof changeTo>;
 
 beforeEach(async () => {
@@ -52,8 +52,8 @@ async function held(key: string): Promise<unknown> {
   return (await test.store.get([key]))[0];
 }
 
-describe("R7: a copy of an older epoch", () => {
-  it("goes in past a promise, which does not fall", async () => {
+describe("R7: a catch-up copy from an older epoch", () => {
+  it("is stored despite a higher promise, and does not lower the promise", async () => {
     await told({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
     await adoptJoint();
     await told({ kind: "prepare", key: "l", ballot: ballotOf(9, 2) });
@@ -62,7 +62,7 @@ describe("R7: a copy of an older epoch", () => {
     expect(await held("l")).toEqual({ promised: ballotOf(9, 2), accepted: ballotOf(5), value: old });
   });
 
-  it("changes nothing where as much or more was accepted, and is acknowledged", async () => {
+  it("is acknowledged without a write if an equal or higher ballot was accepted", async () => {
     await told({ kind: "accept", key: "k", ballot: ballotOf(7), value: other, next: undefined }, test.first);
     await adoptJoint();
     const batches = test.store.batches.length;
@@ -72,7 +72,7 @@ describe("R7: a copy of an older epoch", () => {
     expect(await held("k")).toMatchObject({ accepted: ballotOf(7), value: other });
   });
 
-  it("goes in below the floor, which the register then carries as its promise", async () => {
+  it("is stored below the floor, which becomes the register's promise", async () => {
     await told({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
     await told({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
     await adoptJoint();
@@ -81,8 +81,8 @@ describe("R7: a copy of an older epoch", () => {
   });
 });
 
-describe("R7: a copy of the epoch in force", () => {
-  it("is checked like an accept: a promise refuses it, by its key, and nothing else of the message (C6)", async () => {
+describe("R7: a catch-up copy from the current epoch", () => {
+  it("is rejected by a higher promise, without affecting the other keys of the request (C6)", async () => {
     await adoptJoint();
     await told({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
     expect(await told(fill(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old]))).toEqual({
@@ -93,7 +93,7 @@ describe("R7: a copy of the epoch in force", () => {
     expect(await held("l")).toEqual({ promised: ballotOf(4, 2), accepted: ballotOf(4, 2), value: old });
   });
 
-  it("is refused where a later one was accepted, and acknowledged where it was accepted itself", async () => {
+  it("is rejected if a higher ballot was accepted, and acknowledged if its own ballot was", async () => {
     await adoptJoint();
     await told({ kind: "accept", key: "k", ballot: ballotOf(9, 2), value: other, next: ballotOf(10, 2) });
     expect(await told(fill(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
@@ -102,8 +102,8 @@ describe("R7: a copy of the epoch in force", () => {
   });
 });
 
-describe("a copy", () => {
-  it("is written with all others of its message in one batch, and answered after its sync (R18)", async () => {
+describe("a catch-up copy", () => {
+  it("is written in one batch with the rest of its request, and acknowledged after the sync (R18)", async () => {
     await adoptJoint();
     const batches = test.store.batches.length;
     const release = test.store.hold("write");
@@ -118,7 +118,7 @@ describe("a copy", () => {
     ]);
   });
 
-  it("is refused in a stable configuration, in another epoch, and before the joint one is adopted (R2)", async () => {
+  it("is rejected unless it is sent in the joint configuration that the store has adopted (R2)", async () => {
     expect(await told(fill(["k", ballotOf(0), old]), test.first)).toMatchObject({
       kind: "refused",
       why: "wrong-epoch",
@@ -129,7 +129,7 @@ describe("a copy", () => {
     expect(await held("k")).toBeUndefined();
   });
 
-  it("of a later epoch or with an absurd counter is refused, and nothing of its message is written (R1, R20)", async () => {
+  it("is rejected and not written if its ballot has a future epoch or an implausible counter (R1, R20)", async () => {
     await adoptJoint();
     expect(await told(fill(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
     expect(await told(fill(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
@@ -139,7 +139,7 @@ describe("a copy", () => {
     expect(await held("k")).toBeUndefined();
   });
 
-  it("never touches the configuration register", async () => {
+  it("never overwrites the configuration register", async () => {
     await adoptJoint();
     const before = await held(configurationKey);
     expect(await told(fill([configurationKey, ballotOf(900), old]))).toEqual({
@@ -149,7 +149,7 @@ describe("a copy", () => {
     expect(await held(configurationKey)).toEqual(before);
   });
 
-  it("does not stay in memory, where it would drive out what clients use", async () => {
+  it("is not cached, so that it does not evict the keys that clients use", async () => {
     await adoptJoint();
     await told({ kind: "accept", key: "hot", ballot: ballotOf(4, 2), value: other, next: undefined });
     await told(fill(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
@@ -166,15 +166,15 @@ describe("a copy", () => {
   });
 });
 
-describe("R5: a page of a scan", () => {
-  it("is given only in the configuration that is asked for, once that is durable", async () => {
+describe("R5: a scan request", () => {
+  it("is served only while the request's configuration is the durably adopted one", async () => {
     expect(await told(scan(true))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
     expect(await told(scan(true))).toMatchObject({ kind: "scanned" });
     expect(await told(scan(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
   });
 
-  it("shows what was accepted, tombstones included and bare promises not, and ends behind all it looked at", async () => {
+  it("returns accepted values and tombstones, and skips registers that hold only a promise", async () => {
     await told({ kind: "accept", key: "a", ballot: ballotOf(4), value: other, next: undefined }, test.first);
     await told({ kind: "accept", key: "b", ballot: ballotOf(5), value: tombstone, next: undefined }, test.first);
     await told({ kind: "prepare", key: "c", ballot: ballotOf(6) }, test.first);

@@ -28,20 +28,20 @@ const accept = (key: string, counter: number, epoch = 1): FencedBody => ({
 const writtenKeys = ({ store }: TestHost): readonly (readonly string[])[] =>
   store.batches.map(({ registers }) => registers.map(([key]) => key));
 
-describe("R18: an answer leaves only after every batch with anything stepped before it is durable", () => {
+describe("R18: the acceptor responds only after all earlier writes are durable", () => {
   const answers: readonly (readonly [string, FencedBody | ControlBody, string])[] = [
     ["a promise", prepare("other", 9), "promised"],
-    ["an acceptance", accept("other", 9), "accepted"],
+    ["an accept response", accept("other", 9), "accepted"],
     ["a conflict", prepare("key", 1), "conflict"],
     ["a read", { kind: "read", key: "key" }, "observed"],
     ["a read of another key", { kind: "read", key: "other" }, "observed"],
     ["a confirmation", { kind: "confirm", key: "key", ballot: ballotOf(5) }, "confirmed"],
-    ["a page", { kind: "list", after: undefined }, "page"],
-    ["a probe's answer", { kind: "probe" }, "probed"],
-    ["a refusal", prepare("key", 9, 7), "refused"],
+    ["a list page", { kind: "list", after: undefined }, "page"],
+    ["a probe response", { kind: "probe" }, "probed"],
+    ["a rejection", prepare("key", 9, 7), "refused"],
   ];
 
-  it.each(answers)("%s in the same batch as a write", async (_, body, kind) => {
+  it.each(answers)("delays %s in the same batch as a write", async (_, body, kind) => {
     const test = await startMember();
     const release = test.store.hold("write");
     test.ask(accept("key", 5), test.first);
@@ -54,7 +54,7 @@ describe("R18: an answer leaves only after every batch with anything stepped bef
     expect(answer).toMatchObject([{ kind }]);
   });
 
-  it.each(answers)("%s in the batch after it", async (_, body, kind) => {
+  it.each(answers)("delays %s in the batch after a write", async (_, body, kind) => {
     const test = await startMember();
     const release = test.store.hold("write");
     const accepted = test.ask(accept("key", 5), test.first);
@@ -68,7 +68,7 @@ describe("R18: an answer leaves only after every batch with anything stepped bef
     expect(answer).toMatchObject([{ kind }]);
   });
 
-  it("a read shows what was accepted before it, not what is still being synced after it", async () => {
+  it("a read returns the accepts queued before it, but not those queued after it", async () => {
     const test = await startMember();
     const before = test.ask({ kind: "read", key: "key" }, test.first);
     test.ask(accept("key", 5), test.first);
@@ -79,8 +79,8 @@ describe("R18: an answer leaves only after every batch with anything stepped bef
   });
 });
 
-describe("R18: batches", () => {
-  it("holds everything of a tick in one, and says how much that was", async () => {
+describe("R18: group commit", () => {
+  it("writes all requests of one tick in one batch, and reports their number", async () => {
     const test = await startMember();
     const answers = Array.from({ length: 50 }, (_, index) => test.ask(accept(`k${index}`, 5), test.first));
     await test.clock.settle();
@@ -90,7 +90,7 @@ describe("R18: batches", () => {
     expect(test.events).toContainEqual({ kind: "batch-synced", operations: 50, durationMs: 0 });
   });
 
-  it("lets the next one gather while one is being synced", async () => {
+  it("accumulates the next batch while one is being synced", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     test.ask(accept("first", 5), test.first);
@@ -105,20 +105,20 @@ describe("R18: batches", () => {
     expect(test.store.batches.map(({ registers }) => registers.length)).toEqual([1, 10]);
   });
 
-  it("tells of a register in memory at once, while nothing else is under way", async () => {
+  it("serves a read of a cached register synchronously while the pipeline is idle", async () => {
     const test = await startMember();
     test.ask(accept("key", 5), test.first);
     await test.clock.settle();
     expect(test.ask({ kind: "read", key: "key" }, test.first)).toMatchObject([{ value: bytes(5) }]);
-    // A read that is answered at once is fenced, too (R2).
+    // A synchronous read is also fenced by epoch (R2).
     const { joint } = changeTo(test.first, [memberOf("b")]);
     expect(test.ask({ kind: "read", key: "key" }, joint)).toMatchObject([{ kind: "refused", why: "behind" }]);
     expect(test.ask({ kind: "read", key: "missing" }, test.first)).toEqual([]);
-    // From here on a batch is being synced, so that reads wait for it.
+    // The cache miss started a batch, so this read is queued.
     expect(test.ask({ kind: "read", key: "key" }, test.first)).toEqual([]);
   });
 
-  it("confirms only what was accepted last, and tells everything else", async () => {
+  it("confirms only the last accepted ballot, and otherwise returns the stored value", async () => {
     const test = await startMember();
     test.ask(accept("key", 5), test.first);
     test.ask(prepare("key", 7), test.first);
@@ -132,7 +132,7 @@ describe("R18: batches", () => {
     expect(answers).toEqual([[{ kind: "confirmed" }], [held], [held], [nothing]]);
   });
 
-  it("writes nothing for what changes nothing", async () => {
+  it("writes no batch for a request that changes nothing", async () => {
     const test = await startMember();
     const answer = test.ask({ kind: "read", key: "missing" }, test.first);
     await test.clock.settle();
@@ -140,7 +140,7 @@ describe("R18: batches", () => {
     expect(test.store.batches).toEqual([]);
   });
 
-  it("counts the registers there are after each, and keeps the highest counter met", async () => {
+  it("stores the register count and the highest ballot counter with each batch", async () => {
     const test = await startMember();
     test.ask(accept("a", 5), test.first);
     test.ask(prepare("b", 6), test.first);
@@ -153,7 +153,7 @@ describe("R18: batches", () => {
     expect(test.host.registers).toBe(3);
   });
 
-  it("takes the promise of a register it forgot from the disk, not for absent", async () => {
+  it("reloads the promise of an evicted register from disk", async () => {
     const test = await startMember();
     test.ask(prepare("key", 50), test.first);
     await test.clock.settle();
@@ -165,14 +165,14 @@ describe("R18: batches", () => {
   });
 });
 
-describe("R18: a storage error stops everything", () => {
+describe("R18: a storage error stops the acceptor", () => {
   const failures = [
     ["write", accept("key", 5)],
     ["get", accept("key", 5)],
     ["list", { kind: "list", after: undefined }],
   ] as const;
 
-  it.each(failures)("when %s fails: nothing is answered then or afterwards", async (method, body) => {
+  it.each(failures)("responds to no request once the store's %s has failed", async (method, body) => {
     const test = await startMember();
     test.store.fail(method);
     const failed = test.ask(body, test.first);
@@ -184,7 +184,7 @@ describe("R18: a storage error stops everything", () => {
     expect(test.fatal.map(({ message }) => message)).toEqual([`the disk fails at ${method}`]);
   });
 
-  it("answers nothing of the batch that failed nor of the one that gathered behind it", async () => {
+  it("responds to no request of the failed batch or of the batch queued behind it", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     const first = test.ask(accept("a", 5), test.first);
@@ -198,7 +198,7 @@ describe("R18: a storage error stops everything", () => {
     expect(test.store.batches).toHaveLength(1);
   });
 
-  it("rejects what waits in this process, instead of leaving it waiting", async () => {
+  it("rejects pending local operations with NOT_READY", async () => {
     const test = await startMember();
     test.store.fail("write");
     const identified = test.host
@@ -210,8 +210,8 @@ describe("R18: a storage error stops everything", () => {
   });
 });
 
-describe("a host that is stopped", () => {
-  it("hands no batch to the store afterwards, which may be erased by then", async () => {
+describe("a stopped AcceptorHost", () => {
+  it("writes no further batch to the store, which may have been erased", async () => {
     const test = await startMember();
     const release = test.store.hold("get");
     test.ask(accept("key", 5), test.first);
@@ -222,7 +222,7 @@ describe("a host that is stopped", () => {
     expect(test.store.batches).toEqual([]);
   });
 
-  it("answers nothing of the batch under way", async () => {
+  it("responds to no request of the batch in progress", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     const answer = test.ask(accept("key", 5), test.first);
@@ -237,8 +237,8 @@ describe("a host that is stopped", () => {
   });
 });
 
-describe("R4: adoption is a barrier", () => {
-  it("steps nothing of the older epoch after it, and nothing of the new one before it", async () => {
+describe("R4: adopting a configuration is a barrier", () => {
+  it("rejects requests of the old epoch after it, and of the new epoch before it", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     const before = test.ask(accept("a", 5), test.first);
@@ -258,7 +258,7 @@ describe("R4: adoption is a barrier", () => {
     expect(writtenKeys(test)).toEqual([["a", configurationKey, "d"]]);
   });
 
-  it("is answered, and told to this node's own rounds, only when it and all before it are durable", async () => {
+  it("is acknowledged and reported locally only after it and all earlier batches are durable", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     test.ask(accept("a", 5), test.first);
@@ -281,8 +281,8 @@ describe("R4: adoption is a barrier", () => {
   });
 });
 
-describe("what a host tells this node's proposer of its promises (Forwarding)", () => {
-  it("is the next round of a register that it holds, and nothing of one with a promise alone", async () => {
+describe("AcceptorHost.promisedOf", () => {
+  it("returns the promise only if the register has a value and a higher promise", async () => {
     const test = await startMember();
     test.ask(prepare("promised", 5), test.first);
     test.ask(accept("accepted", 6), test.first);
@@ -293,8 +293,8 @@ describe("what a host tells this node's proposer of its promises (Forwarding)", 
   });
 });
 
-describe("bounds", () => {
-  it("loses questions beyond what may wait for a slow disk, and goes on", async () => {
+describe("AcceptorHost limits", () => {
+  it("drops requests while the queue is full, and serves later ones", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     test.ask(accept("first", 5), test.first);
@@ -310,7 +310,7 @@ describe("bounds", () => {
     expect(later).toHaveLength(1);
   });
 
-  it("keeps no more than 64 MiB of values waiting", async () => {
+  it("queues at most 64 MiB of values", async () => {
     const test = await startMember();
     const release = test.store.hold("write");
     test.ask(accept("first", 5), test.first);
@@ -324,7 +324,7 @@ describe("bounds", () => {
     expect(answers.filter((answer) => answer.length === 1)).toHaveLength(64);
   });
 
-  it("lists on in pages of one key, the first of which is no reserved one", async () => {
+  it("skips reserved keys when listing in pages of one key", async () => {
     const test = await startMember({ pageEntriesMax: 1, pageBytesMax: 1 });
     for (const key of ["a", "b"]) test.ask(accept(key, 5), test.first);
     const [first, second] = [undefined, "a"].map((after) => test.ask({ kind: "list", after }, test.first));
@@ -333,7 +333,7 @@ describe("bounds", () => {
     expect(second).toMatchObject([{ page: { keys: ["b"], last: true } }]);
   });
 
-  it("remembers the durable batches of members only, and forgets those who leave (R19)", async () => {
+  it("tracks the durable batches of members only, and forgets removed members (R19)", async () => {
     const test = await startMember();
     const [b, stranger] = [memberOf("b"), memberOf("stranger")];
     const process = "process-of-b" as ProposerId;

@@ -53,7 +53,7 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   /** Returns this store's replication lag (R29). */
   readonly standing: () => Standing;
   readonly onAnnounce: (body: Extract<FencedBody, { readonly kind: "announce" }>, from: string) => void;
-  /** Called when a node subscribes to this store's accepts. `answer` may be called repeatedly (R22). */
+  /** Called when a node subscribes to this store's accepts. The response callback may be called repeatedly (R22). */
   readonly onFollow: (
     body: Extract<FencedBody, { readonly kind: "follow" }>,
     from: string,
@@ -90,7 +90,7 @@ export class AcceptorHost {
   #durable: number;
   /** Whether this process has been allowed to vote in any configuration. */
   #hasVoted = false;
-  /** The members whose sightings of this store have been compared with its disk (R19). */
+  /** The members whose observed batch numbers for this store have been checked against its disk (R19). */
   readonly #checkedBy = new Set<StoreId>();
   #registers: number;
 
@@ -132,14 +132,15 @@ export class AcceptorHost {
   }
 
   /**
-   * The batch number to report to a peer: 0 until this process votes and that peer's sightings have been checked (R19).
-   * A process on an old copy of the disk thus leaves no sighting that the intact disk would appear to have lost.
+   * Returns the batch number to report to a peer. It is 0 until this process votes and the batch numbers that the peer
+   * has seen from this store have been checked (R19). A process on an old copy of the disk therefore never reports a
+   * batch that the intact disk would appear to have lost.
    */
   durableFor(peer: StoreId | ""): number {
     return this.#hasVoted && this.#checkedBy.has(peer as StoreId) ? this.#durable : 0;
   }
 
-  /** Records that a peer's frame showed no lost batch of this store. */
+  /** Records that a peer's frame revealed no rollback of this store. */
   checkedBy(peer: StoreId): void {
     this.#checkedBy.add(peer);
   }
@@ -188,7 +189,7 @@ export class AcceptorHost {
     if (this.#cache.has(key)) return Promise.resolve(this.#cache.get(key));
     return new Promise((resolve) => {
       // This resolves before the batch is durable. Other steps on this key can only come from a competing proposer, and
-      // invalidate a recalled promise.
+      // they invalidate a promise that is recovered from this register.
       const step = (transaction: Transaction) => resolve(transaction.get(key));
       const abandon = () => resolve(undefined);
       this.#enqueue({ kind: "local", keys: [key], step, bytes: 0, abandon, isPassing: false });
@@ -210,8 +211,8 @@ export class AcceptorHost {
   }
 
   /**
-   * Queues a request. `answer` is called once all earlier steps are durable, possibly synchronously. It is never called
-   * if the queue is full or the host stops.
+   * Queues a request. `respond` is called once all earlier steps are durable, possibly synchronously. It is never
+   * called if the queue is full or the host stops.
    */
   ask(header: FrameHeader, body: FencedBody | ControlBody, from: string, answer: (body: AnswerBody) => void): void {
     const seen = this.#running || this.#stopped ? undefined : this.#look(header, body);
@@ -228,7 +229,7 @@ export class AcceptorHost {
     });
   }
 
-  /** Adopts chosen configurations (R3). Resolves with the answer a peer would get. */
+  /** Adopts chosen configurations (R3). Resolves with the response that a peer would receive. */
   adopt(cluster: string, links: readonly Link[]): Promise<AnswerBody> {
     return this.#local([], (transaction) => this.#adopt(transaction, cluster, links));
   }
@@ -275,7 +276,7 @@ export class AcceptorHost {
   }
 
   /**
-   * Answers a read of a cached register without queueing it. Call it only while the pipeline is idle, when all applied
+   * Serves a read of a cached register without queueing it. Call it only while the pipeline is idle, when all applied
    * state is durable (R18).
    */
   #look(header: FrameHeader, body: FencedBody | ControlBody): AnswerBody | undefined {
@@ -306,7 +307,7 @@ export class AcceptorHost {
     this.#waiting.add(entry);
     if (this.#running) return;
     this.#running = true;
-    // The rest of the tick's messages join this batch.
+    // Deferred so that the other messages of this tick join the batch.
     this.#options.clock.defer(() => {
       this.#run().catch((error: unknown) => this.#fail(error));
     });

@@ -28,7 +28,7 @@ const stateOf = (chain: readonly Link[], reservation?: Reservation): DurableStat
   level: 1,
 });
 
-/** Adopts into a state; shows the step and what its batch would write. */
+/** Runs an adoption and returns its result together with the writes of its batch. */
 function adopted(state: DurableState, links: readonly Link[], register?: Register) {
   const transaction = new Transaction(new RegisterCache(10), new Map([[configurationKey, register]]), zeroBallot);
   const events: ReplicaEvent[] = [];
@@ -41,8 +41,8 @@ function adopted(state: DurableState, links: readonly Link[], register?: Registe
 
 const epochOf = ({ state }: { readonly state: DurableState }) => state.chain.at(-1)?.configuration.epoch;
 
-describe("R3: along the chain of chosen configurations", () => {
-  it("goes to the next link, or to the last one after checking each", () => {
+describe("R3: adopting chosen configurations", () => {
+  it("validates each offered configuration and advances to the last one", () => {
     expect(adopted(stateOf([first, joint]), [last]).answer).toEqual({ kind: "adopted", epoch: 3 });
     const step = adopted(stateOf([first, joint]), [last, next.joint]);
     expect(step.answer).toEqual({ kind: "adopted", epoch: 4 });
@@ -50,38 +50,38 @@ describe("R3: along the chain of chosen configurations", () => {
     expect(step.state.chain).toEqual([first, joint, last, next.joint]);
   });
 
-  it("takes links it has and goes on with those it lacks", () => {
+  it("skips the configurations it already has and adopts the rest", () => {
     expect(epochOf(adopted(stateOf([first, joint]), [first, joint, last]))).toBe(3);
   });
 
   it.each([
     ["nothing", []],
-    ["what it has", [first, joint]],
-    ["an older part", [first]],
-  ])("stays where it is when offered %s, and writes nothing", (_, links) => {
+    ["its current history", [first, joint]],
+    ["an older part of its history", [first]],
+  ])("keeps its epoch and writes nothing when offered %s", (_, links) => {
     const step = adopted(stateOf([first, joint]), links);
     expect(step).toMatchObject({ answer: { kind: "adopted", epoch: 2 }, link: undefined, registers: [] });
     expect(step.meta.size).toBe(0);
   });
 
-  it("asks for earlier links where there is a gap below level 4", () => {
+  it("requests the missing configurations if there is a gap below format level 4", () => {
     const step = adopted(stateOf([firstAtLevel3]), [lastAtLevel3]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "behind", epoch: 1 }, link: undefined });
     expect(step.state.chain).toEqual([firstAtLevel3]);
   });
 
-  it("raises the fatal alarm at an epoch it knows under another id", () => {
+  it("throws if a known epoch is offered with a different configuration id", () => {
     const forged = { ...joint, configuration: { ...joint.configuration, id: idOf("forged") } };
     expect(() => adopted(stateOf([first, joint]), [forged])).toThrow(/two different configurations/);
   });
 
   it.each<readonly [string, readonly Link[]]>([
     [
-      "a successor of another parent",
+      "a successor with the wrong parent",
       [joint, { ...last, configuration: { ...last.configuration, parent: idOf("x") } }],
     ],
     ["a successor chosen at a lower ballot", [joint, { ...last, ballot: zeroBallot }]],
-  ])("refuses and reports %s, and adopts no link that came with it", (_, links) => {
+  ])("rejects and reports %s, and adopts none of the offered configurations", (_, links) => {
     for (const chain of [[], [first]]) {
       const step = adopted(stateOf(chain), chain.length === 0 ? [first, ...links, next.joint] : links);
       expect(step).toMatchObject({ answer: { kind: "refused", why: "wrong-epoch" }, link: undefined, registers: [] });
@@ -91,7 +91,7 @@ describe("R3: along the chain of chosen configurations", () => {
     }
   });
 
-  it("refuses and reports links that were chosen at an absurd ballot, and writes nothing (R20)", () => {
+  it("rejects and reports a configuration chosen at an implausibly high ballot (R20)", () => {
     const counter = 2 * absurdJump;
     const step = adopted(stateOf([first]), [joint, { ...last, ballot: ballotOf(counter, 2) }]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "absurd-counter" }, link: undefined, registers: [] });
@@ -101,8 +101,8 @@ describe("R3: along the chain of chosen configurations", () => {
   });
 });
 
-describe("R3: what an adoption writes, in one batch", () => {
-  it("writes every link, the identity, and the last one as the register's accepted value", () => {
+describe("R3: the batch that an adoption writes", () => {
+  it("contains the new entries, the identity, and the last configuration as the register's accepted value", () => {
     const { meta, registers, state } = adopted(stateOf([first]), [joint, last]);
     const value = encodeConfiguration(last.configuration);
     expect(registers).toEqual([[configurationKey, { promised: last.ballot, accepted: last.ballot, value }]]);
@@ -111,13 +111,13 @@ describe("R3: what an adoption writes, in one batch", () => {
     expect(state.identity.cluster).toBe(cluster);
   });
 
-  it("writes what a restart reads back", () => {
+  it("is read back as the same state after a restart", () => {
     const { meta, state } = adopted(stateOf([]), [first, joint, last]);
     const written = [...meta].flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
     expect(readDurableState({ meta: new Map(written), level: state.level })).toEqual(state);
   });
 
-  it("keeps a promise, which refuses no adoption and never falls", () => {
+  it("preserves a higher promise, which does not block the adoption", () => {
     const promised = ballotOf(90, 2);
     const { registers } = adopted(stateOf([first, joint]), [last], {
       promised,
@@ -127,35 +127,35 @@ describe("R3: what an adoption writes, in one batch", () => {
     expect(registers).toMatchObject([[configurationKey, { promised, accepted: last.ballot }]]);
   });
 
-  it("leaves a value accepted at a higher ballot in the register", () => {
+  it("does not overwrite a value accepted at a higher ballot", () => {
     const higher: Register = { promised: ballotOf(90, 2), accepted: ballotOf(90, 2), value: new Uint8Array([1]) };
     const step = adopted(stateOf([first, joint]), [last], higher);
     expect(step.registers).toEqual([]);
     expect(epochOf(step)).toBe(3);
   });
 
-  it("follows the counters of the ballots, so that later rounds outrank them (R20)", () => {
+  it("raises the ballot counter to that of the adopted ballots (R20)", () => {
     expect(adopted(stateOf([first]), [joint, last]).counter).toBe(last.ballot.counter);
   });
 });
 
 describe("R3, R12: a store without a configuration", () => {
-  it("adopts one that names it", () => {
+  it("adopts a configuration that includes it", () => {
     expect(epochOf(adopted(stateOf([]), [joint]))).toBe(2);
   });
 
-  it("keeps the links that lead to it, so that it can bring others forward", () => {
+  it("keeps the preceding configurations, so that it can update lagging stores", () => {
     const { state } = adopted(stateOf([]), [first, joint, last]);
     expect(state.chain).toEqual([first, joint, last]);
   });
 
-  it("adopts none that does not name it", () => {
+  it("rejects a configuration that does not include it", () => {
     const step = adopted(stateOf([]), [first]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "not-voting" }, link: undefined, registers: [] });
     expect(step.state.identity.cluster).toBeUndefined();
   });
 
-  it("adopts nothing from links with a gap below level 4", () => {
+  it("rejects a history with a gap below format level 4", () => {
     expect(adopted(stateOf([]), [firstAtLevel3, lastAtLevel3]).answer).toEqual({
       kind: "refused",
       why: "behind",
@@ -165,18 +165,18 @@ describe("R3, R12: a store without a configuration", () => {
 
   const reservedBy = (former: StoreId) => stateOf([], { token: "t", list: [], former });
 
-  it("that is reserved adopts one with its former in it, and is reserved no more", () => {
+  it("adopts a configuration that includes the store that reserved it, and clears the reservation", () => {
     const { state } = adopted(reservedBy(b.store), [joint]);
     expect(state.identity).toMatchObject({ cluster, reservation: undefined });
   });
 
-  it("that is reserved adopts none without its former", () => {
+  it("rejects a configuration that lacks the store that reserved it", () => {
     expect(adopted(reservedBy("store-other" as StoreId), [joint]).answer).toMatchObject({ why: "not-voting" });
   });
 });
 
-describe("R12: a store that an earlier change named and left out again", () => {
-  // The change to b, c and self was aborted, and is done again.
+describe("R12: a store whose earlier addition was aborted", () => {
+  // The change to b, c and self was aborted and is now retried.
   const aborted: Link = {
     configuration: abortJoint(joint.configuration, idOf("a3")),
     ballot: ballotOf(3, 2),
@@ -184,7 +184,7 @@ describe("R12: a store that an earlier change named and left out again", () => {
   const again = changeTo(aborted, [b, c, self]);
   const history = [first, joint, aborted, again.joint];
 
-  it("is not retired by what it never adopted: it keeps the links after that", () => {
+  it("is not retired if it never adopted the aborted change, and keeps only the later entries", () => {
     for (const links of [history, [...history, again.last]]) {
       const step = adopted(stateOf([]), links);
       expect(step.answer).toEqual({ kind: "adopted", epoch: links.length });
@@ -194,7 +194,7 @@ describe("R12: a store that an earlier change named and left out again", () => {
     }
   });
 
-  it("keeps the whole history if that names it only at the end, or no more at the end", () => {
+  it("keeps the entire history if it was added only once, or the last entry excludes it", () => {
     expect(adopted(stateOf([]), [first, joint, last]).state.chain).toEqual([first, joint, last]);
     const { state, answer } = adopted(stateOf([]), [first, joint, aborted]);
     expect(state.chain).toEqual([first, joint, aborted]);
@@ -202,7 +202,7 @@ describe("R12: a store that an earlier change named and left out again", () => {
     expect(stageOf(state)).toEqual({ kind: "retired", removed: false });
   });
 
-  it("is retired by what it adopted, and is not counted among those that adopt the next change (R10)", () => {
+  it("is retired if it adopted the aborted change, and rejects the retried change (R10)", () => {
     for (const links of [[again.joint], [aborted, again.joint], []]) {
       const before = stateOf(
         links.length === 1 ? [first, joint, aborted] : links.length === 2 ? [first, joint] : history,
@@ -213,7 +213,7 @@ describe("R12: a store that an earlier change named and left out again", () => {
     }
   });
 
-  it("still says that it adopted what leaves it out, so that it can be told to stop (R11)", () => {
+  it("acknowledges the configuration that excludes it, so that it can be shut down (R11)", () => {
     expect(adopted(stateOf([first, joint]), [aborted]).answer).toEqual({ kind: "adopted", epoch: 3 });
   });
 });

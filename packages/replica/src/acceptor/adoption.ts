@@ -36,10 +36,10 @@ export interface AdoptionStep {
 
 /**
  * Handles an `adopt` request (R3): validates the offered configurations and advances to the last one, or jumps across a
- * gap (T3). One batch writes the new links, the identity and the configuration register, and deletes the links that are
- * no longer retained (T4).
+ * gap (T3). One batch writes the new entries, the identity and the configuration register, and deletes the entries that
+ * are no longer retained (T4).
  *
- * Links that are not valid successors, or have an implausible ballot (R20), are rejected and reported. Throws if two
+ * Entries that are not valid successors, or have an implausible ballot (R20), are rejected and reported. Throws if two
  * configurations have the same epoch, which is fatal.
  */
 export function adopt(
@@ -68,8 +68,8 @@ export function adopt(
   const link = added.at(-1);
   if (link === undefined) return { state, answer: answerIn(state), link: undefined };
 
-  // A correct member never sends such a link: all members record a level before it is used, and new members are checked
-  // for it (R26).
+  // A correct member never sends such an entry: all members record a level before it is used, and new members are
+  // checked for it (R26).
   if (levelOf(link.configuration) > newestLevel) {
     const detail = `configuration ${link.configuration.id} uses format level ${levelOf(link.configuration)}; ${knownLevels}`;
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
@@ -88,7 +88,7 @@ export function adopt(
   return { state: after, answer: answerIn(after), link };
 }
 
-/** Writes the difference between the stored chain and a later one. */
+/** Writes the difference between the stored configuration history and a later one. */
 function replaceChain(transaction: Transaction, stored: Chain, next: Chain): void {
   const storedUntil = stored.at(-1)?.configuration.epoch ?? 0;
   const retainedFrom = next[0]?.configuration.epoch ?? 0;
@@ -97,7 +97,10 @@ function replaceChain(transaction: Transaction, stored: Chain, next: Chain): voi
   for (const link of next) if (link.configuration.epoch > storedUntil) transaction.putMeta(linkMeta(link));
 }
 
-/** The store's retirement once it has adopted `chain`, which is not truncated yet; undefined if it may still vote (R12). */
+/**
+ * Returns the store's retirement after it adopts the given untruncated history, or undefined if it may still vote
+ * (R12).
+ */
 function retirementAfter(state: DurableState, chain: Chain): Retirement | undefined {
   const { identity } = state;
   const before = stageOf(state);
@@ -136,8 +139,8 @@ function noteLevel(transaction: Transaction, state: DurableState, level: number)
 }
 
 /**
- * A retired store refuses even if a later configuration includes it again. It never votes, so it must not count as
- * having adopted (R10, R11, R12).
+ * Builds the response to an adoption. A retired store rejects it even if a later configuration includes the store
+ * again. It never votes, so it must not count as having adopted (R10, R11, R12).
  */
 function answerIn(state: DurableState): AnswerBody {
   const configuration = adoptedIn(state);
@@ -151,8 +154,8 @@ function answerIn(state: DurableState): AnswerBody {
 }
 
 /**
- * Returns the first link for a store without a configuration. One offered link must include this store, and the store
- * that reserved it, if any (R3). Earlier links are kept so that lagging stores can be updated.
+ * Returns the first history entry for a store without a configuration. One offered entry must include this store, and
+ * the store that reserved it, if any (R3). Earlier entries are kept so that lagging stores can be updated.
  */
 function firstLinks({ identity }: DurableState, links: readonly Link[]): Chain | undefined {
   const former = identity.reservation?.former;
@@ -164,9 +167,9 @@ function firstLinks({ identity }: DurableState, links: readonly Link[]): Chain |
 }
 
 /**
- * Selects the links that a store keeps on its first adoption. An earlier attempt to add it, aborted before it heard of
- * that, must not retire it, because it never voted (R12). So if the last link includes the store, such attempts and all
- * links before them are dropped.
+ * Selects the entries that a store keeps on its first adoption. An earlier attempt to add it that was aborted without
+ * its knowledge must not retire it, because it never voted (R12). So if the last entry includes the store, such
+ * attempts and all entries before them are dropped.
  */
 function ownHistory({ identity }: DurableState, links: Chain): Chain {
   const names = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;

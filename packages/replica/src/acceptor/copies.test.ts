@@ -4,7 +4,7 @@ import { ballotOf, cluster, startMember } from "../test-support/acceptor.test-su
 import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import { configurationKey } from "../content/keys.ts";
 
-// What one store takes over of what another accepted (R29).
+// Tests how a store applies the values that repair copies from another member (R29).
 
 const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(20) });
@@ -19,7 +19,7 @@ async function settled<Result>(result: Promise<Result>): Promise<Result> {
   return result;
 }
 
-/** Offers a copy, and says what became of it. */
+/** Offers a repair copy to the store and returns the outcome. */
 async function offered(key: string, ballot: Ballot, value: Uint8Array): Promise<"taken" | "refused" | "left out"> {
   const { epoch, id } = test.first.configuration;
   const header = { cluster, to: test.self.store, epoch, configuration: id };
@@ -28,14 +28,14 @@ async function offered(key: string, ballot: Ballot, value: Uint8Array): Promise<
   return mended?.refused.includes(key) === true ? "refused" : "left out";
 }
 
-describe("a copy of what another member accepted", () => {
-  it("goes in where nothing is, and over what is older", async () => {
+describe("a value that repair copies from another member", () => {
+  it("is stored only if the key is absent or has a lower ballot", async () => {
     expect(await offered("k", ballotOf(20), live)).toBe("taken");
     expect(await offered("k", ballotOf(19), live)).toBe("left out");
     expect(await offered("k", ballotOf(21), tombstone)).toBe("taken");
   });
 
-  it("is refused below a promise, and below the floor that a collection left, whatever its epoch", async () => {
+  it("is rejected below a promise or the garbage collection floor, regardless of its epoch", async () => {
     test.ask({ kind: "prepare", key: "k", ballot: ballotOf(30) }, test.first);
     await test.clock.settle();
     expect(await offered("k", ballotOf(29), live)).toBe("refused");
@@ -45,7 +45,7 @@ describe("a copy of what another member accepted", () => {
     expect(await offered("k", ballotOf(31), live)).toBe("taken");
   });
 
-  it("is left out if it is a tombstone where nothing is, of the cluster's own keys, or of an epoch to come", async () => {
+  it("is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch", async () => {
     expect(await offered("k", ballotOf(20), tombstone)).toBe("left out");
     expect(await offered(configurationKey, ballotOf(20), live)).toBe("left out");
     expect(await offered("k", ballotOf(20, 2), live)).toBe("left out");

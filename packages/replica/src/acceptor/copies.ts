@@ -45,7 +45,7 @@ function objection(reporters: Reporters, epoch: number, ballot: Ballot): AnswerB
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
-/** The result of {@link mendIn}. */
+/** The result of {@link applyRepairCopies}. */
 export interface Mended {
   /** The number of copies that were newer than the stored value, and were written. */
   readonly taken: number;

@@ -10,7 +10,7 @@ interface Disk {
   writes: number;
 }
 
-/** Three members, a key that each holds, and their disks in the same order. */
+/** Starts three members that all store one key, and returns their disks in the same order. */
 async function start(seed: number): Promise<{ readonly cluster: VirtualCluster; readonly disks: readonly Disk[] }> {
   const disks: Disk[] = [];
   const store = (inner: AcceptorStore): AcceptorStore => {
@@ -40,7 +40,7 @@ function fill(disks: readonly Disk[], room: Room): void {
 }
 
 describe("members whose disks are full", () => {
-  it("refuse what would grow them, answer reads and deletes, and go on when there is room", async () => {
+  it("reject puts with NOSPACE, serve reads and deletes, and resume once space is freed", async () => {
     const { cluster, disks } = await start(1);
     fill(disks, "low");
     for (const node of cluster.nodes) {
@@ -48,14 +48,14 @@ describe("members whose disks are full", () => {
       await expect(cluster.put(node, "new", "after")).rejects.toMatchObject(noSpace);
       expect(await cluster.get(node, "key")).toBe("before");
       expect(await cluster.get(node, "new")).toBeUndefined();
-      // A change that keeps the value needs no room.
+      // A change that keeps the value needs no disk space.
       expect((await cluster.change(node, "key", () => ({ kind: "keep", output: 7 }))).output).toBe(7);
     }
     await cluster.remove(cluster.node("n2"), "key");
     expect(await cluster.get(cluster.node("n3"), "key")).toBeUndefined();
     fill(disks, "ample");
-    // The others say by themselves that they have room again.
-    await cluster.until("room at n1", async () =>
+    // The other members report on their own that they have free space again.
+    await cluster.until("n1 accepts a put", async () =>
       cluster.put(cluster.node("n1"), "key", "again").then(
         () => true,
         () => false,
@@ -64,7 +64,7 @@ describe("members whose disks are full", () => {
     expect(await cluster.get(cluster.node("n2"), "key")).toBe("again");
   });
 
-  it("end a change that was under way as not applied, though nobody knew", async () => {
+  it("fail a write as not applied even if the proposer did not know that they were full", async () => {
     const { cluster, disks } = await start(2);
     const [own, ...others] = disks;
     fill(others, "low");
@@ -74,7 +74,7 @@ describe("members whose disks are full", () => {
     for (const node of cluster.nodes) expect(await cluster.get(node, "key")).toBe("before");
   });
 
-  it("never say that there is no space where a delete may be in", async () => {
+  it("cause OUTCOME_UNKNOWN instead of NOSPACE for a delete that may have been accepted", async () => {
     const { cluster, disks } = await start(8);
     const n1 = cluster.node("n1");
     await cluster.put(n1, "key", "again");
@@ -84,7 +84,7 @@ describe("members whose disks are full", () => {
     await expect(deleted).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
   });
 
-  it("are no burden as long as the others are a majority", async () => {
+  it("do not block writes while the other members form a majority", async () => {
     const { cluster, disks } = await start(3);
     fill(disks.slice(0, 1), "low");
     for (const node of cluster.nodes) await cluster.put(node, `by ${node.node}`, "value");
@@ -93,18 +93,18 @@ describe("members whose disks are full", () => {
     for (const node of cluster.nodes) expect(await cluster.get(node, "by n1")).toBe("value");
   });
 
-  it("cost the others no write for a read, though they lag behind", async () => {
+  it("serve reads without causing a write on any member, even when they lag", async () => {
     const { cluster, disks } = await start(6);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     fill(disks.slice(1, 2), "none");
     await cluster.put(n1, "key", "after");
     const before = disks.map(({ writes }) => writes);
-    // n2 asks its own store first, which holds the value before.
+    // n2 reads its own store first, which has the previous value.
     for (let reads = 0; reads < 10; reads++) expect(await cluster.get(n2, "key")).toBe("after");
     expect(disks.map(({ writes }) => writes)).toEqual(before);
   });
 
-  it("copy what they missed when there is room again, and not before", async () => {
+  it("repair the keys they missed only after space is freed", async () => {
     const { cluster, disks } = await start(5);
     const [n1, , n3] = cluster.nodes as [TestNode, TestNode, TestNode];
     const heldByN3 = async () => {
@@ -113,32 +113,32 @@ describe("members whose disks are full", () => {
     };
     fill(disks.slice(2), "low");
     for (let key = 0; key < 20; key++) await cluster.put(n1, `missed ${key}`, "value");
-    await cluster.until("n3 knows what it lacks", () =>
+    await cluster.until("n3 reports the missing keys", () =>
       n3.replica.status().standings.some(({ store, missing }) => store === n3.replica.status().store && missing === 20),
     );
     expect(await heldByN3()).toBe(0);
     fill(disks, "ample");
-    await cluster.until("n3 has it all", async () => (await heldByN3()) === 20);
+    await cluster.until("n3 has all keys", async () => (await heldByN3()) === 20);
   });
 
-  it("leave what they would tidy up until there is room for that", async () => {
+  it("postpone removing an unused promise until there is space for the write", async () => {
     const { cluster, disks } = await start(7);
     const [n1] = cluster.nodes as [TestNode];
     const held = () => n1.replica.status().registers;
     const before = held();
-    // A change of a missing key leaves a promise behind, for a while.
+    // A change of a missing key leaves a temporary promise.
     await cluster.change(n1, "missing", () => ({ kind: "keep", output: undefined }));
     expect(held()).toBe(before + 1);
     fill(disks, "none");
     const writes = disks.map((disk) => disk.writes);
     const sinceMs = cluster.now();
-    await cluster.until("the time to tidy up is over", () => cluster.now() - sinceMs > 10_000);
+    await cluster.until("the removal of the promise is overdue", () => cluster.now() - sinceMs > 10_000);
     expect(disks.map((disk) => disk.writes)).toEqual(writes);
     fill(disks, "low");
     await cluster.until("the promise is gone", () => held() === before);
   });
 
-  it("write nothing at all once nothing is left, and still answer what they agree on", async () => {
+  it("write nothing when no space is left, but still serve reads on which they agree", async () => {
     const { cluster, disks } = await start(4);
     for (const node of cluster.nodes) await cluster.get(node, "key");
     fill(disks, "none");
@@ -147,7 +147,7 @@ describe("members whose disks are full", () => {
       expect(await cluster.get(node, "key")).toBe("before");
       await expect(cluster.put(node, "key", "after")).rejects.toMatchObject(noSpace);
     }
-    // Even a delete takes a few bytes. It waits for them as long as it may.
+    // Even a delete needs a few bytes. It waits for space until its deadline.
     const [n1] = cluster.nodes as [TestNode];
     const deleted = cluster.change(n1, "key", () => ({ kind: "delete", output: undefined }), 1_000);
     await expect(deleted).rejects.toMatchObject(noSpace);

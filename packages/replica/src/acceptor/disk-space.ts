@@ -6,8 +6,8 @@ import type { Room } from "../api/ports.ts";
 import type { Transaction } from "./transaction.ts";
 
 /**
- * Returns the refusal for a request that the store has no disk space for, or undefined if it may proceed. A store that
- * is low on space refuses new data, but serves reads and their rounds, deletes, garbage collection and membership
+ * Returns the rejection for a request that the store has no disk space for, or undefined if it may proceed. A store
+ * that is low on space rejects new data, but serves reads and their rounds, deletes, garbage collection and membership
  * changes. It also accepts the writes that finish a committed transaction, whose keys are unreadable until then (R23).
  */
 export function lackOfRoom(
@@ -41,8 +41,8 @@ function isGrowth(body: FencedBody | ControlBody, registers: Pick<Transaction, "
 }
 
 /**
- * Whether this very round wrote a new value. Any other round repeats a value that a quorum may hold already, or deletes
- * it.
+ * Whether the round with this ballot wrote a new value. Any other round deletes the value, or repeats one that a quorum
+ * may already hold.
  */
 function bringsContent(value: Uint8Array, ballot: Ballot): boolean {
   try {

@@ -66,17 +66,17 @@ function admitted(store: StoreId, configuration: Configuration): readonly Fenced
   return [...data, ...membership].filter((body) => fence.check(header, body) === undefined);
 }
 
-describe("the fence", () => {
+describe("Fence roles", () => {
   it.each<[string, StoreId, Configuration]>([
     ["a witness", w.store, pair],
     ["a witness in a joint configuration", w.store, returning],
     ["a suspended voter", b.store, degraded],
     ["a suspended voter that is being removed", b.store, enterJoint(degraded, [a, w], id("c5"))],
-  ])("of %s refuses every request for data, and admits votes on the configuration", (_, store, configuration) => {
+  ])("on %s, rejects all data requests and admits votes on the configuration", (_, store, configuration) => {
     expect(admitted(store, configuration)).toEqual(membership);
   });
 
-  it("of a returning voter admits requests for data", () => {
+  it("on a returning voter, admits data requests", () => {
     expect(admitted(b.store, returning)).toEqual([...data, ...membership]);
   });
 });

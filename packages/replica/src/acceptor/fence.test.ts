@@ -43,52 +43,52 @@ const fenced: readonly FencedBody[] = [
 ];
 const all: readonly (FencedBody | ControlBody)[] = [...fenced, adopt, probe];
 
-describe("R12: a question names this cluster and this store", () => {
+describe("R12: a request must address this cluster and this store", () => {
   const member = stateOf([first, joint, last]);
 
-  it.each(all)("$kind for another cluster is refused", (body) => {
+  it.each(all)("rejects $kind for another cluster", (body) => {
     expect(check(member, headerOf(last, { cluster: "other" }), body)).toMatchObject({ why: "wrong-cluster" });
   });
 
-  it.each(all)("$kind for another store is refused", (body) => {
+  it.each(all)("rejects $kind for another store", (body) => {
     const header = headerOf(last, { to: "store-other" as StoreId });
     expect(check(member, header, body)).toMatchObject({ why: "wrong-store" });
   });
 
-  it.each([...fenced, adopt])("$kind that names no cluster is refused", (body) => {
+  it.each([...fenced, adopt])("rejects $kind without a cluster id", (body) => {
     expect(check(member, headerOf(last, { cluster: "" }), body)).toMatchObject({ why: "wrong-cluster" });
     expect(check(stateOf([]), headerOf(last, { cluster: "" }), body)).toMatchObject({ why: "wrong-cluster" });
   });
 
-  it.each([probe, reserve])("$kind may be addressed to whoever is there, before there is a cluster", (body) => {
+  it.each([probe, reserve])("admits $kind without a cluster id or store id before the cluster exists", (body) => {
     expect(check(stateOf([]), headerOf(undefined, { cluster: "", to: "" }), body)).toBeUndefined();
   });
 
-  it.each([...fenced, adopt])("$kind may not be addressed to whoever is there", (body) => {
+  it.each([...fenced, adopt])("rejects $kind without a store id", (body) => {
     expect(check(member, headerOf(last, { to: "" }), body)).toMatchObject({ why: "wrong-store" });
   });
 });
 
-describe("R2: a question names the configuration in force", () => {
-  it.each(fenced)("$kind of exactly this epoch and id passes", (body) => {
+describe("R2: a request must carry the current configuration", () => {
+  it.each(fenced)("admits $kind with the current epoch and configuration id", (body) => {
     expect(check(stateOf([first, joint, last]), headerOf(last), body)).toBeUndefined();
   });
 
-  it.each(fenced)("$kind of an older epoch is refused with the links from the asker's on", (body) => {
+  it.each(fenced)("rejects $kind from an older epoch, and returns the configurations since that epoch", (body) => {
     const state = stateOf([first, joint, last]);
     expect(check(state, headerOf(first), body)).toEqual({ kind: "refused", why: "stale", links: [first, joint, last] });
     expect(check(state, headerOf(joint), body)).toEqual({ kind: "refused", why: "stale", links: [joint, last] });
   });
 
-  it.each(fenced)("$kind of a newer epoch is refused with the epoch to be helped from", (body) => {
+  it.each(fenced)("rejects $kind from a newer epoch, and returns the store's own epoch", (body) => {
     expect(check(stateOf([first]), headerOf(last), body)).toEqual({ kind: "refused", why: "behind", epoch: 1 });
   });
 
-  it.each(fenced)("$kind to a store without a configuration is refused, asking for one", (body) => {
+  it.each(fenced)("rejects $kind with epoch 0 if the store has no configuration", (body) => {
     expect(check(stateOf([]), headerOf(first), body)).toEqual({ kind: "refused", why: "behind", epoch: 0 });
   });
 
-  it("sends no more than 64 links at once", () => {
+  it("returns at most 64 configurations in one rejection", () => {
     const chain: Link[] = [first];
     while (chain.length < 201) {
       const change = changeTo(chain.at(-1) ?? first, [self]);
@@ -100,26 +100,26 @@ describe("R2: a question names the configuration in force", () => {
 });
 
 describe("R3: one epoch has one configuration", () => {
-  it.each(fenced)("$kind of this epoch with another id is the fatal alarm", (body) => {
+  it.each(fenced)("returns a fatal error for $kind with the current epoch but another configuration id", (body) => {
     const header = headerOf(last, { configuration: "forged" });
     expect(check(stateOf([first, joint, last]), header, body)).toBeInstanceOf(Error);
   });
 });
 
-describe("R12: a store that no configuration in force names does not vote", () => {
+describe("R12: a store outside the current configuration does not vote", () => {
   const removed = changeTo(last, [memberOf("b"), memberOf("c")]);
   const retired = stateOf([first, joint, last, removed.joint, removed.last]);
 
-  it.each(fenced)("a retired store refuses $kind", (body) => {
+  it.each(fenced)("a retired store rejects $kind", (body) => {
     expect(check(retired, headerOf(removed.last), body)).toMatchObject({ why: "not-voting" });
   });
 
-  it("votes while the joint configuration that removes it is in force", () => {
+  it("a store that is being removed still votes in the joint configuration", () => {
     const leaving = stateOf([first, joint, last, removed.joint]);
     expect(check(leaving, headerOf(removed.joint), { kind: "read", key: "k" })).toBeUndefined();
   });
 
-  it("still learns what is in force, and says what it is", () => {
+  it("a retired store still admits adopt and probe requests, and reports that it is retired", () => {
     for (const body of [adopt, probe]) expect(check(retired, headerOf(undefined), body)).toBeUndefined();
     const probed = new Fence(
       () => retired,
@@ -129,11 +129,11 @@ describe("R12: a store that no configuration in force names does not vote", () =
   });
 });
 
-describe("Birth: only a blank store is reserved", () => {
+describe("bootstrap: only a blank store can be reserved", () => {
   it.each([
-    ["a blank store may be", [], undefined],
-    ["a member may not", [first], { why: "reserved" }],
-    ["one that is joining may not", [joint], { why: "reserved" }],
+    ["a blank store admits a reservation", [], undefined],
+    ["a member rejects a reservation", [first], { why: "reserved" }],
+    ["a joining store rejects a reservation", [joint], { why: "reserved" }],
   ])("%s", (_, chain, expected) => {
     const result = check(stateOf(chain), headerOf(undefined, { cluster: "", to: "" }), reserve);
     if (expected === undefined) expect(result).toBeUndefined();
@@ -144,7 +144,7 @@ describe("Birth: only a blank store is reserved", () => {
     ["blank", []],
     ["member", [first]],
     ["member", [joint]],
-  ] as const)("a probe finds a store %s", (stage, chain) => {
+  ] as const)("a probe reports the stage of a %s store", (stage, chain) => {
     expect(
       new Fence(
         () => stateOf(chain),

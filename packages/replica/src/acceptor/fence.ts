@@ -10,7 +10,7 @@ export const formatVersion = 2;
 export const noWitnessAtBootstrap =
   "a witness cannot be an initial member; create the cluster with its voters, then add the witness";
 
-/** The maximum number of links in one reply. A node that needs more asks again. */
+/** The maximum number of configuration entries in one response. A node that needs more sends another request. */
 const linksMax = 64;
 
 /**
@@ -26,7 +26,7 @@ export class Fence {
   #role: { readonly configuration: Configuration; readonly role: Member["role"] } | undefined;
 
   /**
-   * Creates a fence. `state` returns the current durable state, and `mayVote` tells whether the store may vote yet.
+   * Creates a fence. `state` returns the current durable state, and `mayVote` returns whether the store may vote yet.
    * `declaredRole` is the role with which the node was started.
    */
   constructor(state: () => DurableState, mayVote: (configuration: Configuration) => boolean, declaredRole?: "witness") {
@@ -36,7 +36,7 @@ export class Fence {
   }
 
   /**
-   * Returns undefined if the request may be processed, a refusal if not, or a fatal error if two configurations have
+   * Returns undefined if the request may be processed, a rejection if not, or a fatal error if two configurations have
    * the same epoch (R3).
    */
   check(header: FrameHeader, body: FencedBody | ControlBody): Refusal | Error | undefined {
@@ -85,8 +85,8 @@ export class Fence {
   }
 
   /**
-   * A witness has no data and a suspended voter's is stale, so they refuse every request for data (W1). A returning voter
-   * is a voter of the new set, and serves them.
+   * A witness has no data and a suspended voter's data is stale, so both reject every data request (W1). A returning
+   * voter belongs to the new voter set, and serves data requests.
    */
   #barredByRole(state: DurableState, body: FencedBody): Refusal | undefined {
     const configuration = adoptedIn(state);
@@ -129,13 +129,15 @@ export class Fence {
   }
 }
 
-/** A kind of request that is not listed here counts as data, so that a new kind is refused by default. */
+/** A request kind that is not listed here counts as a data request, so that a new kind is rejected by default. */
 function isAboutData(body: FencedBody): boolean {
   if ("key" in body) return body.key !== configurationKey;
   return body.kind !== "install" && body.kind !== "announce" && body.kind !== "note" && body.kind !== "meet";
 }
 
-/** Returns the links for a sender that is still at `epoch`, starting with that epoch's (R2). */
+/**
+ * Returns the configuration entries for a sender that is still at `epoch`, starting with the entry of that epoch (R2).
+ */
 export function missingLinks({ chain }: DurableState, epoch: number): readonly Link[] {
   return linksFrom(chain, epoch, linksMax);
 }

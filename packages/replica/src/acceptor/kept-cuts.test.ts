@@ -9,7 +9,7 @@ import { type CutQuestion, KeptCuts, keptMax } from "./kept-cuts.ts";
 
 const self: Member = { node: "a" as NodeId, store: "a" as StoreId, address: "a" };
 
-/** A store that adopts one cut after the other, from epoch 2 on. Rounds may begin in each. */
+/** Creates a store that adopts successive backup configurations, starting at epoch 2. Data rounds may begin in each. */
 function keptCuts() {
   const clock = createManualClock();
   let adopted: Stable = formed(self, "c1" as ConfigurationId);
@@ -34,7 +34,7 @@ function keptCuts() {
     adopted = withCut(adopted, [self.store], `c${adopted.epoch + 1}` as ConfigurationId);
     cuts.keep(self.store, adopted, 0);
   };
-  /** Steps a question; the returned function answers it. */
+  /** Processes a request. The returned function produces its response. */
   const step = (body: CutQuestion) => {
     const vote = cuts.vote(body);
     return () =>
@@ -47,8 +47,8 @@ function keptCuts() {
   return { clock, adopt, step, read, asked };
 }
 
-describe("what a store keeps for a cut (R25)", () => {
-  it("is told of the epoch that was asked for, though a later one was adopted in the same batch", async () => {
+describe("a store's backup snapshot (R25)", () => {
+  it("is reported for the requested epoch, even if a later one was adopted in the same batch", async () => {
     const { adopt, step } = keptCuts();
     adopt();
     const [answered, overtaken] = [step({ kind: "meet" }), step({ kind: "meet" })];
@@ -57,14 +57,14 @@ describe("what a store keeps for a cut (R25)", () => {
     expect(await overtaken()).toEqual({ kind: "met", mayBegin: false, isKept: true });
   });
 
-  it("is read as far as a store can, whatever a member asks for, and without the cluster's own keys", async () => {
+  it("is read with a limit of at least one entry, and without the reserved keys", async () => {
     const { adopt, step, asked } = keptCuts();
     adopt();
     await step({ kind: "cut", epoch: 2, after: "", end: undefined, entriesMax: 0, sum: undefined })();
     expect(asked).toEqual([{ after: reservedEnd, entriesMax: 1 }]);
   });
 
-  it("is never evicted for a later cut, and expires when it is not read", async () => {
+  it("is never evicted for a later snapshot, and expires if it is not read", async () => {
     const { clock, adopt, read } = keptCuts();
     for (let cuts = 0; cuts <= keptMax; cuts++) adopt();
     expect(await read(keptMax + 2)).toMatchObject({ kind: "refused" });
@@ -77,7 +77,7 @@ describe("what a store keeps for a cut (R25)", () => {
     expect(await read(keptMax + 3)).toMatchObject({ kind: "scanned" });
   });
 
-  it("is not taken if the cut was released before this store adopted it", async () => {
+  it("is not taken if the backup was released before the store adopted its configuration", async () => {
     const { adopt, step, read } = keptCuts();
     await step({ kind: "release", epoch: 2 })();
     adopt();

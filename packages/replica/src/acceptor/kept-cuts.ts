@@ -15,13 +15,13 @@ export interface KeptCutsOptions {
   readonly isFull: () => boolean;
   /** Whether this node knows that data rounds may start (R25). */
   readonly mayBegin: () => boolean;
-  /** The epoch that is adopted. */
+  /** Returns the adopted epoch. */
   readonly epoch: () => number;
-  /** A record could not be read (R19). */
+  /** Called when a record cannot be read (R19). */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** The questions that are asked for a cut. */
+/** The requests that a backup sends to a store. */
 export type CutQuestion = Extract<FencedBody | ControlBody, { readonly kind: "meet" | "cut" | "release" }>;
 
 interface Kept {
@@ -33,19 +33,27 @@ interface Kept {
 
 type CutBody = Extract<ControlBody, { readonly kind: "cut" }>;
 
-/** The most snapshots that a store holds. It takes none for a further cut, whose coordinator then retries. */
+/**
+ * The maximum number of open snapshots. At the limit, the store takes no new snapshot, and the backup's coordinator
+ * retries.
+ */
 export const keptMax = 32;
 
-/** A snapshot is closed when it was not read for `idleMsMax`, and at the latest after `msMax`. */
+/** A snapshot is closed after `idleMsMax` without a read, and at the latest after `lifetimeMsMax`. */
 const idleMsMax = 120_000;
 const msMax = 6 * 3_600_000;
 const lookMs = 5_000;
 
-/** The snapshots that this store took when it adopted a cut, kept until the backup has read them (R25). */
+/**
+ * The snapshots that this store took when it adopted a backup configuration. They stay open until the backup has read
+ * them (R25).
+ */
 export class KeptCuts {
   readonly #options: KeptCutsOptions;
   readonly #kept = new Map<number, Kept>();
-  /** The highest epoch that was released. A release can arrive before a lagging store adopts the cut. */
+  /**
+   * The highest epoch that was released. A release can arrive before a lagging store adopts the backup configuration.
+   */
   #releasedEpoch = 0;
   #cancelLook: (() => void) | undefined;
   #isStopped = false;
@@ -101,7 +109,7 @@ export class KeptCuts {
       kind: "scan",
       after: startOf(after),
       values: true,
-      // A store takes less for a mistake of its own node, which then ends.
+      // A store treats a limit below 1 as a bug in its own node, which would stop the process.
       entriesMax: Math.max(1, entriesMax),
       ...(end === undefined ? {} : { end }),
       ...(sum === undefined ? {} : { sum }),

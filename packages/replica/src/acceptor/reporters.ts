@@ -12,7 +12,7 @@ export interface Reporters {
   readonly observe: Observer;
 }
 
-/** Refuses and reports a configuration of `epoch` that does not follow the adopted one (R3). */
+/** Rejects and reports a configuration of `epoch` that is not a successor of the adopted one (R3). */
 export function unfitLink({ observe }: Reporters, epoch: number, adopted: Configuration | undefined): Refusal {
   const place = adopted === undefined ? "the first configuration received" : `${adopted.id} of epoch ${adopted.epoch}`;
   const detail = `the configuration received for epoch ${epoch} is not a successor of ${place}`;
@@ -20,7 +20,7 @@ export function unfitLink({ observe }: Reporters, epoch: number, adopted: Config
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
-/** Refuses a ballot whose counter is absurd; follows any other (R20). */
+/** Rejects a ballot with an implausibly high counter. Otherwise raises the local counter to the ballot's (R20). */
 export function absurdity({ ballots }: Pick<Reporters, "ballots">, ballot: Ballot): Refusal | undefined {
   if (ballots.meet(ballot)) return undefined;
   return {

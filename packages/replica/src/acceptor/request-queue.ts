@@ -6,14 +6,16 @@ import type { RegisterCache } from "../cache/register-cache.ts";
 import type { Transaction } from "./transaction.ts";
 import { type Vote, keysOf } from "./vote.ts";
 
-/** A question from a peer: stepped in its turn, and answered once every step up to it is durable. */
+/**
+ * A request from a peer. It is processed in queue order, and the response is sent once every step up to it is durable.
+ */
 export interface Asked {
   readonly kind: "asked";
   readonly header: FrameHeader;
   readonly body: FencedBody | ControlBody;
   readonly from: string;
   readonly answer: (body: AnswerBody) => void;
-  /** The bytes it holds in memory while it waits, about. */
+  /** The approximate memory that the request occupies while it is queued, in bytes. */
   readonly bytes: number;
 }
 
@@ -26,7 +28,7 @@ export interface Local {
   readonly bytes: number;
   /** Called if the host stops before the step is durable. */
   readonly abandon: () => void;
-  /** Whether the step only copies into its registers: then they do not stay in memory. */
+  /** Whether the step only stores copies, in which case its registers are not cached. */
   readonly isPassing: boolean;
 }
 
@@ -35,17 +37,19 @@ export type Entry = Asked | Local;
 /** The maximum number of requests in a batch. The rest wait for the next one. */
 const batchEntriesMax = 4096;
 
-/** Questions that wait while the disk is slow; more are lost, like frames on a bad network. */
+/**
+ * The maximum number of requests queued for a slow disk. Further requests are dropped, like frames on a lossy network.
+ */
 const entriesMax = 16 * batchEntriesMax;
 const usualBytesMax = 64 * 1024 * 1024;
 
 /**
- * The largest batch, as a share of the bytes that may wait: the store holds several copies of a batch while it is
- * written.
+ * The maximum size of a batch, as a fraction of the queue's byte limit. The store holds several copies of a batch while
+ * writing it.
  */
 const batchShare = 1 / 8;
 
-/** The entries that wait for the next batch, in order. */
+/** The FIFO queue of requests that wait for the next batch. */
 export class Waiting {
   readonly #bytesMax: number;
   #entries: Entry[] = [];
@@ -59,7 +63,7 @@ export class Waiting {
     return this.#entries.length === 0;
   }
 
-  /** Whether a question of this size may wait too. */
+  /** Whether the queue has capacity for a request of this size. */
   hasRoom(bytes: number): boolean {
     return this.#entries.length < entriesMax && this.#bytes + bytes <= this.#bytesMax;
   }
@@ -69,7 +73,7 @@ export class Waiting {
     this.#bytes += entry.bytes;
   }
 
-  /** Takes as much as fits into one batch. */
+  /** Removes and returns as many entries as fit into one batch. */
   takeBatch(): readonly Entry[] {
     const bytesMax = this.#bytesMax * batchShare;
     if (this.#entries.length <= batchEntriesMax && this.#bytes <= bytesMax) return this.takeAll();
@@ -92,8 +96,8 @@ export class Waiting {
 }
 
 /**
- * Registers read for a batch. Those in `passing` are only copied into, and would drive registers in use out of the
- * cache.
+ * The registers read for a batch. Those in `uncached` only receive copies, and caching them would evict registers that
+ * are in use.
  */
 export interface Loaded {
   readonly loaded: ReadonlyMap<string, Register | undefined>;
@@ -109,7 +113,7 @@ export async function load(store: AcceptorStore, cache: RegisterCache, entries: 
     for (const key of entry.kind === "asked" ? keysOf(entry.body) : entry.keys)
       if (!cache.has(key)) (isPassing ? passing : keys).add(key);
   }
-  // Adoption writes the configuration register, but no question names its key.
+  // Adoption writes the configuration register, although the request does not contain its key.
   if (!cache.has(configurationKey)) keys.add(configurationKey);
   for (const key of keys) passing.delete(key);
   const wanted = passing.size === 0 ? [...keys] : [...keys, ...passing];

@@ -9,9 +9,9 @@ import type { Clock } from "../api/ports.ts";
 const persistMs = 1000;
 
 /**
- * The sightings kept per store: one for each start that the store remembers, and one for a process that it does not
- * know because that process's batches were lost. The highest are kept, because processes whose batches all survived
- * reported lower numbers.
+ * The number of sightings kept per store: one for each start that the store records, and one for a process that it has
+ * no record of because that process's batches were lost. The highest are kept, because processes whose batches all
+ * survived reported lower numbers.
  */
 const sightingsMax = startsMax + 1;
 
@@ -36,7 +36,7 @@ export class SeenBatches {
     return this.#seen.get(store) ?? [];
   }
 
-  /** Remembers a store's durable batch; only members vote, so only theirs are worth a place. */
+  /** Records a store's durable batch. Only members vote, so other stores are ignored. */
   note(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
     const known = this.of(store);
     const { process, durable } = sighting;
@@ -54,9 +54,9 @@ export class SeenBatches {
   }
 
   /**
-   * Whether the record must be written now. A witness or suspended voter writes no data that the record could be written
-   * along with, and may be the only member that can tell that the surviving voter's disk was rolled back (R19). Returns
-   * true at most once per interval.
+   * Whether the record must be written now. A witness or suspended voter writes no data batches that could carry the
+   * record, and may be the only member that can detect a rollback of the surviving voter's disk (R19). Returns true at
+   * most once per interval.
    */
   needsOwnBatch(self: StoreId, configuration: Configuration | undefined): boolean {
     if (!this.#hasNews || configuration === undefined || memberWith(configuration, self)?.role === undefined)
@@ -67,14 +67,14 @@ export class SeenBatches {
     return true;
   }
 
-  /** Forgets the stores that a new configuration leaves out. */
+  /** Forgets the stores that are not members of a new configuration. */
   keepMembers(configuration: Configuration): void {
     for (const store of this.#seen.keys()) {
       if (memberWith(configuration, store) === undefined) this.#seen.delete(store);
     }
   }
 
-  /** The record to write along, if it is time for it. */
+  /** Returns the record to add to the current batch, or undefined if it was persisted recently. */
   takeDue(): MetaEntry | undefined {
     return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.take();
   }

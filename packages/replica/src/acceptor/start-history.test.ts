@@ -12,12 +12,12 @@ console.info(`opening tests: SEED=${seed}`);
 const random = seededRandom(seed);
 const foreign = "a process from before" as ProposerId;
 
-/** A store that is nothing but its batches: how many there are, and the record of its openings. */
+/** A minimal store that has only a batch count and the record of its starts. */
 class Disk {
   sequence = 10;
   meta: ReadonlyMap<MetaName, Uint8Array> = new Map();
 
-  /** Opens the store as a replica does: the record is durable before the process tells anything. */
+  /** Opens the store as a replica does: the record is durable before the process sends anything. */
   open(): StartHistory {
     const startHistory = new StartHistory(this, newId(random));
     this.meta = new Map([startHistory.meta]);
@@ -34,19 +34,19 @@ class Disk {
     return Object.assign(new Disk(), { sequence: this.sequence, meta: this.meta });
   }
 
-  /** The openings that it tells apart. */
+  /** The starts that are recorded separately. */
   get starts(): readonly unknown[] {
     const bytes = this.meta.get("opening");
     return bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as unknown[]);
   }
 }
 
-/** Whether an opening shows that batches were lost, when a peer has heard of this one from a process. */
+/** Whether the history shows data loss, given that a peer saw `process` report this durable batch. */
 const isLost = (startHistory: StartHistory, process: ProposerId, durable: number) =>
   durable > startHistory.limitOf(process);
 
-describe("R19: the first opening since all were heard", () => {
-  it("is compared with what any earlier process told, whatever was written since", () => {
+describe("R19: the first start after all members confirmed the store", () => {
+  it("detects a lost batch of an earlier process, regardless of later writes", () => {
     const disk = new Disk();
     const startHistory = disk.open();
     disk.write(startHistory, 20);
@@ -55,7 +55,7 @@ describe("R19: the first opening since all were heard", () => {
     expect(isLost(startHistory, startHistory.process, disk.sequence)).toBe(false);
   });
 
-  it("is remembered by the next process, which found more on the disk", () => {
+  it("remains the baseline for the next process, although the disk has more batches by then", () => {
     const disk = new Disk();
     disk.write(disk.open(), 20);
     const next = disk.open();
@@ -64,8 +64,8 @@ describe("R19: the first opening since all were heard", () => {
   });
 });
 
-describe("R19: a process that was opened again", () => {
-  it("trusts what its forerunners told, up to what the one after each of them found", () => {
+describe("R19: a restarted process", () => {
+  it("accepts each predecessor's reported batches up to the batch that its successor found on disk", () => {
     const disk = new Disk();
     const first = disk.open();
     disk.write(first, 5);
@@ -77,12 +77,12 @@ describe("R19: a process that was opened again", () => {
     expect(isLost(third, second.process, 18)).toBe(true);
   });
 
-  it("finds out that a forerunner's batches were lost, also after more were written than that", () => {
+  it("detects that a predecessor's batches were lost, even after more batches were written", () => {
     const disk = new Disk();
     const first = disk.open();
     const behind = disk.clone();
     disk.write(first, 5);
-    // The batches that the first process told of are gone, and no peer says so to the second.
+    // The batches that the first process reported are lost, and no peer reports that to the second process.
     const second = behind.open();
     expect(isLost(second, first.process, 16)).toBe(true);
     behind.write(second, 50);
@@ -91,7 +91,7 @@ describe("R19: a process that was opened again", () => {
     expect(isLost(third, first.process, 11)).toBe(false);
   });
 
-  it("finds out that a forerunner was lost with all that it wrote, its opening too", () => {
+  it("detects the loss of all batches of a predecessor, including its start record", () => {
     const disk = new Disk();
     disk.open();
     const behind = disk.clone();
@@ -104,8 +104,8 @@ describe("R19: a process that was opened again", () => {
   });
 });
 
-describe("R19: when all were heard", () => {
-  it("the record is removed with the next batch, and the next process begins anew", () => {
+describe("R19: after all members have confirmed the store", () => {
+  it("the next batch deletes the start record, and the next process begins a new history", () => {
     const disk = new Disk();
     const first = disk.open();
     expect(first.takeDue()).toBeUndefined();
@@ -120,7 +120,7 @@ describe("R19: when all were heard", () => {
     }
   });
 
-  it("what they may say later is still compared with where this process began", () => {
+  it("later reports are still checked against the batch at which this process started", () => {
     const disk = new Disk();
     const startHistory = disk.open();
     startHistory.heard();
@@ -129,8 +129,8 @@ describe("R19: when all were heard", () => {
   });
 });
 
-describe("R19: opened very often while a member is away", () => {
-  /** Opens a disk `times` times, and mostly writes to it. */
+describe("R19: a store that restarts many times while a member is down", () => {
+  /** Opens a disk `times` times, and writes up to three batches after each start. */
   function openedOften(disk: Disk, times: number): readonly { readonly process: ProposerId; readonly told: number }[] {
     return Array.from({ length: times }, () => {
       const startHistory = disk.open();
@@ -139,7 +139,7 @@ describe("R19: opened very often while a member is away", () => {
     });
   }
 
-  it("tells few openings apart, never forgets the oldest, and draws an id of its own at every start (R1)", () => {
+  it("records at most eight starts, keeps the oldest, and gives every process a unique id (R1)", () => {
     const disk = new Disk();
     const all = openedOften(disk, 50);
     expect(disk.starts).toHaveLength(8);
@@ -150,7 +150,7 @@ describe("R19: opened very often while a member is away", () => {
     expect(isLost(startHistory, foreign, 11)).toBe(true);
   });
 
-  it("takes nothing that any of its processes told for a betrayal", () => {
+  it("does not mistake a batch that one of its processes reported for data loss", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
       const before = openedOften(disk, times);
@@ -159,7 +159,7 @@ describe("R19: opened very often while a member is away", () => {
     }
   });
 
-  it("finds out at the next start that the latest batches were lost, of whichever process", () => {
+  it("detects at the next start that the last process's latest batch was lost", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
       openedOften(disk, times - 1);

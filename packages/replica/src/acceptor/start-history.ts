@@ -45,7 +45,7 @@ export class StartHistory {
   readonly #starts: Starts;
   #isDue = false;
 
-  /** `fresh` is a new random id. */
+  /** Adds this start to the stored history. `fresh` is a new random id. */
   constructor({ sequence, meta }: Pick<StoreHead, "sequence" | "meta">, fresh: string) {
     const bytes = meta.get(openingName);
     const before = bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as readonly Start[]);
@@ -78,7 +78,7 @@ export class StartHistory {
     this.#isDue = true;
   }
 
-  /** The removal of the record, to be written along with the next batch. */
+  /** Returns the deletion of the obsolete record, to be added to the next batch, or undefined if none is due. */
   takeDue(): readonly [MetaName, undefined] | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;

@@ -8,7 +8,7 @@ import { digestOf } from "../content/digest.ts";
 import { type StoreRanges, listedPart } from "../ranges/store-part.ts";
 import type { RegisterBody } from "./vote.ts";
 
-/** The questions that are answered from the store, once everything that was stepped before them is durable. */
+/** The requests that are served from the store, once all earlier steps are durable. */
 export type StoreBody = Exclude<FencedBody, RegisterBody | { readonly kind: "announce" | "note" | "follow" | "meet" }>;
 type CompareBody = Extract<StoreBody, { readonly kind: "compare" }>;
 type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
@@ -31,7 +31,7 @@ const pagesMax = 3;
 /** The size of the first read, which shows how large the values are. */
 const firstRead = 8;
 
-/** Answers a question from the store. */
+/** Serves a request from the store. */
 export async function answerFromStore(body: StoreBody, context: StoreContext): Promise<AnswerBody> {
   switch (body.kind) {
     case "list": {
@@ -53,7 +53,7 @@ export async function answerFromStore(body: StoreBody, context: StoreContext): P
   }
 }
 
-/** A page of the store: it shows all that was stepped before, and what comes later is of this epoch (R5). */
+/** Reads a page of the store. It reflects all earlier steps, and any later write belongs to the current epoch (R5). */
 function listed(
   after: string | undefined,
   { store, pageEntriesMax, pageBytesMax }: StoreContext,
@@ -75,7 +75,7 @@ async function comparedTo({ after, end, digest }: CompareBody, context: StoreCon
   return { kind: "differs", page: { ...scanned, end: isWhole ? end : entries.at(-1)?.[0] }, standing };
 }
 
-/** The registers above a key, and whether they reach the end of the range. */
+/** Reads the registers after a key, and reports whether they reach the end of the range. */
 async function rangeIn(
   store: AcceptorStore,
   after: string,
@@ -114,7 +114,7 @@ async function fetchedFrom({ keys }: FetchBody, { store, pageBytesMax: bytesMax 
   return { kind: "fetched", copies };
 }
 
-/** Starts after the reserved keys: they are no data. */
+/** Returns the key after which a listing starts. Reserved keys are skipped, because they are not data. */
 export function startOf(after: string | undefined): string {
   return after === undefined || compareKeys(after, reservedEnd) < 0 ? reservedEnd : after;
 }

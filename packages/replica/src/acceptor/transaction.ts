@@ -5,7 +5,7 @@ import type { RegisterCache } from "../cache/register-cache.ts";
 
 /**
  * The pending writes of one store batch, layered over the register cache. They are invisible to other code until the
- * batch is durable. Unrelated to multi-key transactions.
+ * batch is durable.
  */
 export class Transaction {
   readonly #cache: RegisterCache;
@@ -18,12 +18,12 @@ export class Transaction {
   #floor: Ballot;
   #growth = 0;
   #level: number | undefined;
-  /** The register looked up last: a vote looks at the same one several times. */
+  /** The last register looked up. A vote reads the same register several times. */
   #lastKey: string | undefined;
   #lastRegister: Register | undefined;
 
   /**
-   * Starts a batch. `loaded` holds the registers read from disk for it, and the keys in `passing` are not cached
+   * Starts a batch. `loaded` holds the registers read from disk for it, and the keys in `uncached` are not cached
    * afterwards.
    */
   constructor(
@@ -119,7 +119,10 @@ export class Transaction {
     return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };
   }
 
-  /** Applies the writes to the cache. Call it once the batch is durable, and before {@link Transaction.tell}. */
+  /**
+   * Applies the writes to the cache. Call it once the batch is durable, and before {@link
+   * PendingBatch.runDurableCallbacks}.
+   */
   settle(): void {
     const cache = (register: Register | undefined, key: string): void => {
       if (!this.#passing.has(key)) this.#cache.set(key, register);
@@ -128,7 +131,7 @@ export class Transaction {
     this.#written.forEach(cache);
   }
 
-  /** Runs the callbacks registered with {@link Transaction.whenDurable}. */
+  /** Runs the callbacks registered with {@link PendingBatch.whenDurable}. */
   tell(): void {
     for (const task of this.#durably) task();
   }

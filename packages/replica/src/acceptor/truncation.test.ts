@@ -85,11 +85,11 @@ function diskWith(member: Member, links: readonly Link[], retainedLinks = 256): 
   return disk;
 }
 
-/** x is named by an aborted change at epoch 2, and again by the change of epoch 5. */
+/** x is added by an aborted change at epoch 2, and again by the change at epoch 5. */
 const addedTwice = historyOf(4, toggle(x), abort, backup, toggle(x), commit);
 const backups = historyOf(4, backup, backup, backup, backup);
 
-describe("T1 to T3: every history of seven epochs", () => {
+describe("T1 to T3: all configuration histories of up to seven epochs", () => {
   function* histories(history: readonly Link[]): Generator<readonly Link[]> {
     yield history;
     const last = history.at(-1)?.configuration as Configuration;
@@ -99,7 +99,7 @@ describe("T1 to T3: every history of seven epochs", () => {
     }
   }
 
-  it("retires a store after a jump exactly if the whole chain would, and keeps `since`", () => {
+  it("retires a store after a jump exactly if the full history would, and preserves `since`", () => {
     const verdicts = new Set<string>();
     for (const history of histories(historyOf(4))) {
       const named = history.map(({ configuration }) => memberWith(configuration, x.store) !== undefined);
@@ -119,14 +119,14 @@ describe("T1 to T3: every history of seven epochs", () => {
 });
 
 describe("T2: retirement", () => {
-  it("outlasts the link that caused it, and a restart", () => {
+  it("persists across a restart after the configuration that caused it is truncated", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2), 1);
     for (const link of addedTwice.slice(2)) disk.adopt([link]);
     expect(disk.epochs).toEqual([6]);
     expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });
   });
 
-  it("is taken over from the chain of a release that did not store it", () => {
+  it("is derived from the history if an older release did not store it", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2));
     disk.adopt(addedTwice.slice(0, 5));
     const { retired: _, ...identity } = disk.state.identity;
@@ -135,7 +135,7 @@ describe("T2: retirement", () => {
     expect(disk.state.identity.retired).toEqual({ removed: false });
   });
 
-  it("tells a removed member from an aborted newcomer with one retained link", () => {
+  it("distinguishes a removed member from an aborted join with only one retained configuration", () => {
     const history = historyOf(4, toggle(x), commit, toggle(x), commit);
     const disk = diskWith(x, history.slice(0, 4), 1);
     disk.adopt(history.slice(4));
@@ -143,8 +143,8 @@ describe("T2: retirement", () => {
   });
 });
 
-describe("T3: a jump", () => {
-  it("retires the newcomer of an aborted change although it is named again, and is not acknowledged", () => {
+describe("T3: a jump over missing configurations", () => {
+  it("retires and is rejected by a store whose join was aborted, even if the store was added again", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2));
     expect(disk.adopt(addedTwice.slice(-1)).answer).toMatchObject({ kind: "refused", why: "not-voting" });
     expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });
@@ -154,7 +154,7 @@ describe("T3: a jump", () => {
     expect(stageOf(diskWith(x, addedTwice.slice(-1)).state)).toEqual({ kind: "member" });
   });
 
-  it("is anticipated by a rescue, which leaves out a store that would be retired", () => {
+  it("is simulated by disaster recovery, which excludes a store that the jump would retire", () => {
     const remains = [diskWith(a, addedTwice), diskWith(x, addedTwice.slice(0, 2))].map(({ meta }) => ({
       head: { sequence: 1, registers: 1, counter: 1, meta },
       list: () => Promise.resolve({ entries: [], last: true }),
@@ -164,14 +164,14 @@ describe("T3: a jump", () => {
 });
 
 describe("T4: truncation", () => {
-  it("keeps the last links", () => {
+  it("keeps only the most recent configurations", () => {
     const disk = diskWith(a, backups.slice(0, 4), 3);
     expect(disk.epochs).toEqual([2, 3, 4]);
     disk.adopt(backups);
     expect(disk.epochs).toEqual([3, 4, 5]);
   });
 
-  it("writes the link and the register of a jump, and deletes all older links, in one batch", () => {
+  it("writes the entry and the register of a jump, and deletes all older entries, in one batch", () => {
     const disk = diskWith(a, backups.slice(0, 2));
     const { answer, registers, level } = disk.adopt(backups.slice(-1));
     expect({ answer, level }).toEqual({ answer: { kind: "adopted", epoch: 5 }, level: 4 });
@@ -181,18 +181,18 @@ describe("T4: truncation", () => {
 
   it.each<readonly [string, (link: Link) => Link, string]>([
     ["a lower ballot", (link) => ({ ...link, ballot: zeroBallot }), "wrong-epoch"],
-    ["an absurd ballot", (link) => ({ ...link, ballot: ballotOf(2 ** 52, 4) }), "absurd-counter"],
+    ["an implausibly high ballot", (link) => ({ ...link, ballot: ballotOf(2 ** 52, 4) }), "absurd-counter"],
     ["an unknown level", (link) => ({ ...link, configuration: { ...link.configuration, level: 99 } }), "not-voting"],
     ["no `joined`", (link) => ({ ...link, configuration: { ...link.configuration, joined: [] } }), "wrong-epoch"],
-  ])("refuses a jump to a link with %s", (_, change, why) => {
+  ])("rejects a jump to a configuration with %s", (_, change, why) => {
     const disk = diskWith(a, backups.slice(0, 2));
     expect(disk.adopt(backups.slice(-1).map(change)).answer).toMatchObject({ kind: "refused", why });
     expect(disk.epochs).toEqual([1, 2]);
   });
 });
 
-describe("T5: below level 4", () => {
-  it("no link is deleted, and no gap is crossed", () => {
+describe("T5: below format level 4", () => {
+  it("keeps all configurations and rejects a jump over a gap", () => {
     const history = historyOf(3, backup, backup, backup, backup);
     const disk = diskWith(a, history.slice(0, 3), 1);
     expect(disk.adopt(history.slice(-1)).answer).toEqual({ kind: "refused", why: "behind", epoch: 3 });

@@ -4,7 +4,7 @@ import { type ScriptedMember, startScriptedMember } from "../test-support/script
 let node: ScriptedMember;
 afterEach(() => node.replica.close());
 
-it("refuses a question of a later version by itself, and answers what came with it", async () => {
+it("rejects a request from a later protocol version, and serves the other requests of its frame", async () => {
   node = await startScriptedMember();
   const answers = node.ask(node.b, node.last, { kind: "read", key: "k" }, { unread: [7] });
   await node.clock.settle();

@@ -72,7 +72,7 @@ export function isLook(body: FencedBody | ControlBody): body is Look {
   return body.kind === "read" || body.kind === "confirm";
 }
 
-/** Answers a read-only register request. */
+/** Serves a read-only register request. */
 export function look(register: Register | undefined, body: Look): AnswerBody {
   const accepted = register?.accepted ?? zeroBallot;
   if (body.kind === "confirm" && sameBallot(accepted, body.ballot)) return { kind: "confirmed" };
@@ -102,7 +102,8 @@ function install(
   link: Extract<FencedBody, { readonly kind: "install" }>["link"],
 ): AnswerBody {
   const { configuration, ballot } = link;
-  // This store has adopted a later configuration, which is in the register already (R3); the coordinator need not wait.
+  // This store has adopted a later configuration, which is already in the register (R3), so the coordinator need not
+  // wait.
   if (configuration.epoch < adopted.epoch) return { kind: "installed" };
   if (configuration.id !== adopted.id && !follows(adopted, configuration)) {
     return unfitLink(reporters, configuration.epoch, adopted);

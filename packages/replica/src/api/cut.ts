@@ -18,14 +18,14 @@ export interface Cut {
   /**
    * Yields every register that has an accepted value, including tombstones, in {@link compareKeys} order and in pages
    * of bounded size. It may be called more than once. Rejects with an {@link OperationError} if a member has lost its
-   * snapshot; take a new cut in that case.
+   * snapshot; take a new snapshot in that case.
    */
   pages(): AsyncIterable<readonly CutEntry[]>;
   /** Releases the members' snapshots. They are also released automatically after a period without reads. */
   close(): Promise<void>;
 }
 
-/** One register of a {@link Cut}. Do not modify its bytes. */
+/** One register of a {@link BackupSnapshot}. Do not modify its bytes. */
 export interface CutEntry {
   /** The stored key, including its namespace prefix. */
   readonly key: string;

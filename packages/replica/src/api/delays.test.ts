@@ -9,7 +9,7 @@ console.info(`tests of what took long: SEED=${seed}`);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-/** Three nodes, of which whatever is sent takes `lateMs` once it is set. */
+/** Starts three nodes whose frames are delayed by the current value of `lateMs`. */
 async function start(lateMs: { now: number }) {
   const operations: SlowOperation[] = [];
   const steps: SlowStep[] = [];
@@ -33,8 +33,8 @@ async function start(lateMs: { now: number }) {
   return { operations, steps };
 }
 
-describe("what took long", () => {
-  it("is told with its steps, and who answered each of them last; the rest is not", async () => {
+describe("slow operation reports", () => {
+  it("cover only slow operations, and include each step's last responder", async () => {
     const late = { now: 0 };
     const { operations, steps } = await start(late);
     const a = cluster.node("a");
@@ -50,7 +50,7 @@ describe("what took long", () => {
     expect(step?.silent).toHaveLength(1);
   });
 
-  it("is told of an operation that fails, too, whoever is silent", async () => {
+  it("cover failed operations, and list the members that did not respond", async () => {
     const { operations, steps } = await start({ now: 0 });
     await cluster.put(cluster.node("a"), "k", "v");
     for (const name of ["b", "c"]) cluster.node(name).crash();

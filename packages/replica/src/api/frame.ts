@@ -36,7 +36,7 @@ export interface Frame {
   readonly seen: readonly Sighting[];
   /** Present while the sender's disk is too full to accept new data. */
   readonly isFull?: true;
-  /** Present while the sender is shutting down and asks the other voter to continue alone (W8). */
+  /** Present while the sender is shutting down and requests that the other voter continue alone (W8). */
   readonly isLeaving?: true;
   /** The sender's wall-clock time, included periodically (R24). */
   readonly wallMs?: number;
@@ -81,7 +81,7 @@ export interface Question {
   readonly body: QuestionBody;
 }
 
-/** A reply to a {@link Question}. */
+/** A response to a {@link PeerRequest}. */
 export interface Reply {
   readonly kind: "answer";
   /** The id of the request. */
@@ -149,7 +149,10 @@ export type FencedBody =
   | { readonly kind: "announce"; readonly progress: Progress }
   /** Record a format level durably, before any configuration uses it (R26). */
   | { readonly kind: "note"; readonly level: number }
-  /** Ask whether the store has adopted the frame's configuration, and whether it has the snapshot for its cut (R25). */
+  /**
+   * Check whether the store has adopted the frame's configuration, and whether it has that configuration's backup
+   * snapshot (R25).
+   */
   | { readonly kind: "meet" };
 
 /** The requests that are processed in any epoch, because they do not ask for a vote. */
@@ -157,7 +160,7 @@ export type ControlBody =
   | { readonly kind: "adopt"; readonly links: readonly ConfigurationLink[] }
   | { readonly kind: "probe" }
   | { readonly kind: "reserve"; readonly token: string; readonly list: readonly string[]; readonly former: StoreId }
-  /** Read the keys between `after` and `end` from the snapshot that the store took for the cut of `epoch` (R25). */
+  /** Read the keys between `after` and `end` from the backup snapshot that the store took at `epoch` (R25). */
   | {
       readonly kind: "cut";
       readonly epoch: number;
@@ -167,7 +170,7 @@ export type ControlBody =
       /** The checksum of the requester's keys and ballots in the range. If it matches, the reply omits them. */
       readonly sum: number | undefined;
     }
-  /** Release the snapshot that the store took for the cut of `epoch`. */
+  /** Release the backup snapshot that the store took at `epoch`. */
   | { readonly kind: "release"; readonly epoch: number };
 
 /**
@@ -239,7 +242,7 @@ export interface RelayBody {
   readonly request: Uint8Array;
 }
 
-/** The reply to a {@link RelayBody}. */
+/** The response to a {@link RelayBody}. */
 export interface RelayReply {
   readonly kind: "relayed";
   /** The encoded response. Undefined if there is none, which does not prove that the request had no effect. */
@@ -281,8 +284,8 @@ export type AnswerBody =
   /** The format level that the store has recorded, which may be higher than requested. */
   | { readonly kind: "noted"; readonly level: number }
   /**
-   * The store is in the request's epoch. `mayBegin` is true if its node knows that all stores in the cut have adopted
-   * that epoch. `isKept` is true if the store has its snapshot.
+   * The store is in the request's epoch. `mayBegin` is true if its node knows that all stores in the backup snapshot
+   * have adopted that epoch. `isKept` is true if the store has its snapshot.
    */
   | { readonly kind: "met"; readonly mayBegin: boolean; readonly isKept: boolean }
   | { readonly kind: "released" }
@@ -340,15 +343,15 @@ export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuratio
 export interface QuestionKind {
   /** The peer protocol version that introduced it. Release 0.1.0 has version 3. */
   readonly since: number;
-  /** Whether it makes the store write, and so is refused on a full disk. */
+  /** Whether the request makes the store write, and so is rejected on a full disk. */
   readonly isWritten: boolean;
 }
 
 /**
- * Every kind of question. A new question or answer needs five changes; without one, compilation or the codec tests fail.
+ * Every request kind. A new request or response needs five changes; without one, compilation or the codec tests fail.
  *
  * 1. Add a `PeerMessage` field with an unused number to `peer.proto`, and regenerate the protobuf code.
- * 2. Add the kind here or to {@link answerKinds}, with a new protocol version if the current one has been released.
+ * 2. Add the kind here or to {@link responseKinds}, with a new protocol version if the current one has been released.
  * 3. Add its encoder and decoder in `packages/transport-grpc/src/codec`.
  * 4. Handle it in `acceptor/store-requests.ts`, or in `vote.ts` and `acceptor-host.ts` if it changes registers.
  * 5. Add samples, with and without their optional fields, to `testing/sample-frames.ts`.
@@ -378,7 +381,7 @@ export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>>
   relay: { since: 5, isWritten: false },
 };
 
-/** Every kind of answer, and the peer protocol version that introduced it. */
+/** Every response kind, and the peer protocol version that introduced it. */
 export const answerKinds: Readonly<Record<AnswerBody["kind"], number>> = {
   promised: 3,
   accepted: 3,

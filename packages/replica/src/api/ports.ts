@@ -130,7 +130,7 @@ export interface Link {
   readonly store?: StoreId | null | undefined;
 }
 
-/** Handles a received frame. `from` is the link on which to reply. */
+/** Handles a received frame. `from` is the connection on which to respond. */
 export type FrameReceiver = (frame: Frame, from: Link) => void;
 
 /**
@@ -140,8 +140,8 @@ export type FrameReceiver = (frame: Frame, from: Link) => void;
  */
 export interface Transport {
   /**
-   * Returns the link to an address, always the same one for the same address. It connects on first use and reconnects
-   * automatically.
+   * Returns the connection to an address, always the same one for the same address. It connects on first use and
+   * reconnects automatically.
    */
   connect(address: string): Link;
   /**

@@ -6,8 +6,8 @@ import type { StoreId } from "@quorate/synod";
  */
 export interface Relay {
   /**
-   * Whether this node's transactions have conflicted with other nodes on a key since `sinceMs`, by meeting a lock
-   * or losing a ballot, or would meet such a lock now.
+   * Whether this node's transactions have conflicted with other nodes on a key since `sinceMs`, by encountering a lock
+   * or losing a ballot, or would encounter such a lock now.
    */
   isContended(key: string, sinceMs: number): boolean;
   /** The typical latency of a Paxos phase on this node, from which callers derive their timeouts. */
@@ -19,15 +19,18 @@ export interface Relay {
   /** The current coordinator. Undefined if it is this node, or if the cluster's format level is below 4. */
   coordinator(): StoreId | undefined;
   /**
-   * Passes a request to the {@link RelayHandler} of a member, at most once. Resolves with the response, or with
+   * Passes a request to the {@link PeerChannelHandler} of a member, at most once. Resolves with the response, or with
    * undefined if none arrives promptly. The handler may then have run, or may still run at any later time.
    */
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
-  /** Like {@link Relay.send}, but waits until the deadline, and draws no conclusion from a member's silence. */
+  /**
+   * Like {@link PeerChannel.send}, but waits until the deadline, and does not treat a timeout as a failure of the
+   * member.
+   */
   ask?(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
   /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */
   avoid(store: StoreId): void;
 }
 
-/** Serves a request that the member `origin` sent with {@link Relay.send}. The response must fit in a frame. */
+/** Serves a request that the member `origin` sent with {@link PeerChannel.send}. The response must fit in a frame. */
 export type RelayHandler = (request: Uint8Array, origin: StoreId, deadline: number) => Promise<Uint8Array>;

@@ -52,7 +52,10 @@ export interface ReplicaLimits {
   readonly roundMs: number;
   /** The lower bound of the jittered backoff after a conflict. Half the latency of a phase applies if that is longer. */
   readonly backoffMinMs: number;
-  /** The upper bound of the jittered backoff after a conflict. Four phases apply if they take longer. */
+  /**
+   * The upper bound of the jittered backoff after a conflict. Four times the latency of a phase applies if that is
+   * longer.
+   */
   readonly backoffMaxMs: number;
   /**
    * The delay before each of the two steps that garbage-collect a deleted key. A promise without a value is kept a few
@@ -165,13 +168,16 @@ export interface ReplicaStatus {
   readonly stage: Stage;
   /** This node's role in its configuration. Undefined if the store is blank or retired. */
   readonly role?: Role | undefined;
-  /** The members that have not answered this node's heartbeats for the failover timeout. Present only with a witness. */
+  /**
+   * The members that have not responded to this node's heartbeats for the failover timeout. Present only with a
+   * witness.
+   */
   readonly unreachable?: readonly StoreId[] | undefined;
   /** The members, including this one, that last reported a disk too full for new data. Absent if there are none. */
   readonly full?: readonly StoreId[] | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
-  /** The progress of the membership change that this node is coordinating or last heard of, while one is running. */
+  /** The progress of the running membership change, which this node either coordinates or was last notified of. */
   readonly progress: Progress | undefined;
   /** A description of the result of the last membership change that this node coordinated. */
   readonly lastChange?: string | undefined;
@@ -202,7 +208,7 @@ export interface CollectionStatus {
    * scanned, after a start or a bulk delete.
    */
   readonly waiting: number;
-  /** The members that did not answer the last attempt. Nothing is collected until they do. */
+  /** The members that did not respond to the last attempt. Nothing is collected until they do. */
   readonly blockedBy: readonly NodeId[];
   /** The number of tombstones removed from this store since the node started, by any member's collector. */
   readonly collected: number;
@@ -245,7 +251,7 @@ export interface StoredRegister {
   readonly payload?: Uint8Array;
   /** The metadata stored with the payload, if any. */
   readonly tag?: string;
-  /** The transaction that has locked the key, if any, and its primary key `home` (R23). */
+  /** The transaction that has locked the key, if any. `home` is its primary key (R23). */
   readonly hold?: { readonly transaction: string; readonly home: string };
   /**
    * The commit record of a transaction whose primary key this is, with the other keys that it may still have to update.
@@ -353,12 +359,13 @@ export interface Replica {
    * Runs a serializable transaction on `keys`, and resolves with the output of the run of `transform` that committed
    * (R23).
    *
-   * `onHome` is called before the promise resolves, with the new revision and version of the primary (lowest) key, if
-   * they are known. `onKey` is called likewise for every key, with undefined if they are unknown. At format
-   * level 4, that usually happens before the promise resolves; below it, after.
+   * `onPrimary` is called before the promise resolves, with the new revision and version of the primary (lowest) key,
+   * if they are known. `onKey` is called likewise for every key, with undefined if they are unknown. At format level 4,
+   * that usually happens before the promise resolves; below it, after.
    *
-   * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it returns
-   * true, the transaction rejects with OVERLOADED and is not applied, so that the caller can {@link Relay | relay} it.
+   * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it
+   * returns true, the transaction rejects with OVERLOADED and is not applied, so that the caller can forward it over
+   * the {@link PeerChannel}.
    */
   transact<Output>(
     keys: readonly string[],
@@ -370,7 +377,10 @@ export interface Replica {
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: Relay;
-  /** Asks the node at an address, which need not be a member, to describe itself. Undefined if it has not by the deadline. */
+  /**
+   * Requests the identity and stage of the node at an address, which need not be a member. Resolves with undefined if
+   * it does not respond by the deadline.
+   */
   probe?(address: string, deadline: number): Promise<ProbeAnswer | undefined>;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;

@@ -21,6 +21,6 @@ export interface MemberStanding extends Standing {
   readonly node: NodeId;
   /** The member's store id. */
   readonly store: StoreId;
-  /** Whether the member answered the last request. If not, the other fields are from an earlier reply. */
+  /** Whether the member responded to the last request. If not, the other fields are from an earlier response. */
   readonly answers: boolean;
 }

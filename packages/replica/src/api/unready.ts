@@ -8,7 +8,7 @@ const nothing = new Uint8Array(0);
  * available.
  *
  * Meanwhile, later changes of the same key are called with this object as their current content, so that they can be
- * computed together. If such a change does not recognize `Unready`, its decision is discarded.
+ * computed together. If such a change does not recognize `PendingDecision`, its decision is discarded.
  */
 export class Unready<Output = unknown> implements Current {
   readonly kind = "keep";
@@ -29,7 +29,7 @@ export class Unready<Output = unknown> implements Current {
   }
 }
 
-/** Calls the changes that are queued behind an unready one, up to the first that returns a decision. */
+/** Calls the changes that are queued behind a pending one, up to the first that returns a decision. */
 export function askAhead(
   unready: Unready,
   changes: Iterable<((current: Current | undefined) => Decision<unknown>) | undefined>,

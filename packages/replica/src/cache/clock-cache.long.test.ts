@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ClockCache } from "./clock-cache.ts";
 
-describe("a clock cache", () => {
-  it("holds what fits, and forgets what was not used", () => {
+describe("ClockCache", () => {
+  it("evicts the oldest unused entry when it is full", () => {
     const cache = new ClockCache<number>(10);
     for (const [index, key] of ["a", "b", "c", "d", "e"].entries()) cache.set(key, index, 2);
     expect(cache.get("a")).toBe(0);
@@ -10,19 +10,19 @@ describe("a clock cache", () => {
     expect(["a", "b", "c", "d", "e", "f"].filter((key) => cache.has(key))).toEqual(["a", "c", "d", "e", "f"]);
   });
 
-  it("forgets nothing that has just come while it holds older entries that nobody uses", () => {
+  it("evicts older unused entries before newly inserted ones", () => {
     const cache = new ClockCache<number>(100);
     for (let count = 0; count < 1_000; count++) {
       const key = `k${count}`;
       cache.set(key, count, 1);
-      // Every second one is used once.
+      // Every second entry is read once.
       if (count % 2 === 0) cache.get(key);
       const last = Array.from({ length: Math.min(count, 20) }, (_, back) => `k${count - back}`);
       expect(last.filter((each) => !cache.has(each))).toEqual([]);
     }
   });
 
-  it("keeps its weight below the limit, whatever is put in, replaced and taken out", () => {
+  it("stays within its weight limit under random inserts, updates and deletes", () => {
     const cache = new ClockCache<number>(100);
     const weights = new Map<string, number>();
     let state = 7;
@@ -45,17 +45,17 @@ describe("a clock cache", () => {
     expect([...weights.keys()].some((key) => cache.has(key))).toBe(true);
   });
 
-  it("keeps all that it has when its limit falls, until something is put in", () => {
+  it("evicts nothing after its limit is lowered until the next insert", () => {
     const cache = new ClockCache<number>(10);
     for (const key of ["a", "b", "c"]) cache.set(key, 1, 3);
     cache.limit(4);
-    // Whoever saw an entry relies on it until then.
+    // A caller that found an entry relies on it until the next insert.
     expect(["a", "b", "c"].filter((key) => cache.has(key))).toHaveLength(3);
     cache.set("d", 1, 3);
     expect(["a", "b", "c", "d"].filter((key) => cache.has(key))).toHaveLength(1);
   });
 
-  it("does not keep what is heavier than all it may hold", () => {
+  it("does not keep an entry that is heavier than the limit", () => {
     const cache = new ClockCache<number>(10);
     cache.set("a", 1, 11);
     expect(cache.has("a")).toBe(false);
@@ -64,7 +64,7 @@ describe("a clock cache", () => {
     expect(cache.has("b")).toBe(false);
   });
 
-  it("lets go of what was deleted, also while nothing has to be evicted", () => {
+  it("releases the memory of deleted entries even if nothing is evicted", () => {
     const cache = new ClockCache<Uint8Array>(1024 * 1024 * 1024);
     const before = process.memoryUsage().arrayBuffers;
     for (let cycle = 0; cycle < 400_000; cycle++) {

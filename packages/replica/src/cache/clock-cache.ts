@@ -2,7 +2,7 @@ interface Slot<Value> {
   value: Value;
   weight: number;
   used: boolean;
-  /** The turn of the hand in which the entry came. */
+  /** The sweep of the clock hand during which the entry was inserted. */
   readonly turn: number;
 }
 
@@ -10,17 +10,17 @@ interface Slot<Value> {
 const unseenMax = 1024;
 
 /**
- * A map with a limited weight. It evicts entries that were not used for a whole turn of its hand (the second chance, or
- * clock, algorithm), so that a use costs no more than a flag. Dropping an entry must always be safe.
+ * A map with a weight limit. It evicts entries that were not used during a full sweep of its hand (the clock, or
+ * second-chance, algorithm), so that a hit only sets a flag. Evicting an entry must always be safe.
  */
 export class ClockCache<Value> {
   #weightMax: number;
   readonly #slots = new Map<string, Slot<Value>>();
   #weight = 0;
-  /** Kept between evictions: a new iterator would step over all deleted entries at the front again. */
+  /** The iterator is kept between evictions, because a new one would scan all deleted entries at the front again. */
   #hand: Iterator<[string, Slot<Value>]> = this.#slots.entries();
   #turn = 0;
-  /** Deletions since the hand began its turn. */
+  /** The number of deletions since the current sweep began. */
   #unseen = 0;
 
   readonly #onEvicted: ((key: string, value: Value) => void) | undefined;
@@ -80,10 +80,10 @@ export class ClockCache<Value> {
     this.#unseen = 0;
   }
 
-  /** Moves the hand by one entry, and evicts it unless it was used since the last turn. */
+  /** Advances the hand by one entry, and evicts that entry unless it was used since the last sweep. */
   #evict(): void {
     const next = this.#hand.next();
-    // Entries added in this turn come after all older ones, and have had no chance to be used.
+    // Entries added during this sweep come after all older ones, and have had no chance to be used.
     if (next.done === true || next.value[1].turn === this.#turn) return this.#beginTurn();
     const [key, slot] = next.value;
     if (slot.used) slot.used = false;

@@ -1,19 +1,19 @@
-/** There are so many tables, which grow one at a time, so that none of them takes long. */
+/** The index is split into 2^`tablesBits` tables that grow independently, so that no single resize takes long. */
 const tablesBits = 10;
 const slotsMin = 16;
 /** The maximum probe length, which bounds the cost of deliberately colliding keys. */
 const stepsMax = 64;
 
 /**
- * The places of things by a hash of 32 bits, which several may share; a place is a number from 1 to 2^32 - 1. It takes 11 to
- * 22 bytes for each, outside the heap.
+ * An open-addressing hash index from 32-bit hashes to entry addresses. Several entries may share a hash. An address is
+ * a number from 1 to 2^32 - 1. The index uses 11 to 22 bytes per entry, off the heap.
  */
 export class HashIndex {
-  /** For each thing its hash and its place, which is 0 where there is none. */
+  /** Each slot holds a hash and an address. The address of an empty slot is 0. */
   readonly #tables: Uint32Array[] = Array.from({ length: 2 ** tablesBits }, () => new Uint32Array(0));
   readonly #counts = new Uint32Array(2 ** tablesBits);
 
-  /** The place that matches among those with this hash; 0 if none does. */
+  /** Returns the address with this hash that satisfies `matches`, or 0 if there is none. */
   find(hash: number, matches: (place: number) => boolean): number {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     if (slots.length === 0) return 0;
@@ -28,7 +28,7 @@ export class HashIndex {
     return this.#slotOf(hash, place) >= 0;
   }
 
-  /** False if it was not taken. */
+  /** Adds an entry. Returns false if the probe limit was reached and the entry was not added. */
   add(hash: number, place: number): boolean {
     const table = hash >>> (32 - tablesBits);
     const slots = this.#roomy(table);
@@ -41,19 +41,19 @@ export class HashIndex {
     return true;
   }
 
-  /** Something that is there has moved. */
+  /** Updates the address of an existing entry. */
   move(hash: number, from: number, to: number): void {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     slots[this.#slotOf(hash, from) + 1] = to;
   }
 
-  /** Removes something that is there. */
+  /** Removes an existing entry. */
   remove(hash: number, place: number): void {
     const table = hash >>> (32 - tablesBits);
     const slots = this.#tables[table] as Uint32Array;
     const mask = slots.length - 1;
     let free = this.#slotOf(hash, place);
-    // Those behind it that were not at their own slot only because this one was taken move up.
+    // Backward-shift deletion: move up the later entries that were displaced by this one.
     for (let slot = (free + 2) & mask; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
       const home = ((slots[slot] as number) * 2) & mask;
       if (((slot - home) & mask) < ((slot - free) & mask)) continue;
@@ -65,7 +65,7 @@ export class HashIndex {
     this.#counts[table] = (this.#counts[table] as number) - 1;
   }
 
-  /** -1 if it is not there. */
+  /** Returns the slot of an entry, or -1 if it is absent. */
   #slotOf(hash: number, place: number): number {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     const mask = slots.length - 1;
@@ -75,7 +75,7 @@ export class HashIndex {
     return -1;
   }
 
-  /** The table, made larger if less than a quarter of it would be free. */
+  /** Returns the table, after growing it if one more entry would exceed a load factor of 3/4. */
   #roomy(table: number): Uint32Array {
     const slots = this.#tables[table] as Uint32Array;
     if (((this.#counts[table] as number) + 1) * 2 <= slots.length * (3 / 4)) return slots;
@@ -93,7 +93,7 @@ export class HashIndex {
   }
 }
 
-/** A hash of a text, in which every bit depends on every character. */
+/** Hashes a string so that every bit of the result depends on every character. */
 export function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);

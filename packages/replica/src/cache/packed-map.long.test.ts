@@ -4,7 +4,7 @@ import { PackedMap } from "./packed-map.ts";
 const kibibyte = 1024;
 const bytesOf = (length: number, fill: number): Uint8Array => new Uint8Array(length).fill(fill);
 
-/** Numbers that come again with every run. */
+/** Returns a deterministic pseudo-random generator. */
 function draws(): (below: number) => number {
   let state = 11;
   return (below) => {
@@ -13,8 +13,8 @@ function draws(): (below: number) => number {
   };
 }
 
-describe("a packed map", () => {
-  it("keeps what fits, in any script, and nothing else", () => {
+describe("PackedMap", () => {
+  it("stores, overwrites and deletes entries with Latin-1 and non-Latin keys", () => {
     const map = new PackedMap(64 * kibibyte);
     const keys = ["", "a", "ab", "ä", "日本", "e日", "\ud83d\ude00", "x".repeat(300)];
     for (const [index, key] of keys.entries()) map.set(key, bytesOf(index, index));
@@ -28,7 +28,7 @@ describe("a packed map", () => {
   it.each([
     ["a little", 4],
     ["much", 64],
-  ])("never shows anything but what was put in last, with %s memory", (_, kibibytes) => {
+  ])("never returns a stale value, with %s memory", (_, kibibytes) => {
     const map = new PackedMap(kibibytes * kibibyte);
     const model = new Map<string, Uint8Array>();
     const draw = draws();
@@ -50,7 +50,7 @@ describe("a packed map", () => {
     expect(found).toBeGreaterThan(kibibytes === 64 ? 60_000 : 2_000);
   });
 
-  it("holds entries that nobody touches while others come and go, up to four fifths of its memory", () => {
+  it("keeps idle entries while others are added and deleted, if under four fifths of it is live", () => {
     const map = new PackedMap(1024 * kibibyte);
     for (let index = 0; index < 5_000; index++) map.set(`still${index}`, bytesOf(100, 1));
     for (let index = 0; index < 100_000; index++) {
@@ -61,7 +61,7 @@ describe("a packed map", () => {
     expect(held).toHaveLength(5_000);
   });
 
-  it("takes as much memory as its entries need, however often they are written", () => {
+  it("does not grow when the same keys are overwritten repeatedly", () => {
     const value = bytesOf(200, 1);
     const before = process.memoryUsage().arrayBuffers;
     const map = new PackedMap(1024 * 1024 * kibibyte);
@@ -70,7 +70,7 @@ describe("a packed map", () => {
     expect(Array.from({ length: 5_000 }, (_, index) => map.has(`k${index}`)).every(Boolean)).toBe(true);
   });
 
-  it("drops the oldest where there is no room", () => {
+  it("evicts the oldest entries when it is full", () => {
     const map = new PackedMap(1024 * kibibyte);
     for (let index = 0; index < 50_000; index++) map.set(`k${index}`, bytesOf(100, 1));
     const held = Array.from({ length: 50_000 }, (_, index) => map.has(`k${index}`));
@@ -78,7 +78,7 @@ describe("a packed map", () => {
     expect(held.slice(0, 40_000).some(Boolean)).toBe(false);
   });
 
-  it("takes nothing where it has no memory, and nothing that is too large", () => {
+  it("stores nothing with a limit of zero, and drops an oversized entry", () => {
     const [none, small] = [new PackedMap(0), new PackedMap(8 * kibibyte)];
     none.set("a", bytesOf(1, 1));
     small.set("a", bytesOf(1, 1));

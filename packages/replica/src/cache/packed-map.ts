@@ -3,26 +3,29 @@ import { HashIndex, hashOf } from "./hash-index.ts";
 /** The size of a segment, unless the map is small. */
 const segmentBytesMax = 256 * 1024;
 const segmentsMin = 8;
-/** Larger entries are not taken: they would leave the ends of segments empty. */
+/** The maximum entry size, as a fraction of a segment. Larger entries would waste the ends of segments. */
 const entryShare = 1 / 8;
-/** No map takes larger ones. */
+/** The maximum entry size in any map. */
 export const entryBytesMax: number = segmentBytesMax * entryShare;
 /** The fraction of live entries above which the map grows or evicts. A higher value moves entries more often. */
 const liveShare = 4 / 5;
 /** After this many consecutive full segments, the next one is emptied, which bounds the latency of an insert. */
 const fullMax = 16;
-/** Places of entries have 32 bits. */
+/** Entry addresses have 32 bits. */
 const wordsMax = 2 ** 32;
 
-/** An entry is a hash, the bytes of its key and of its value, counted, and then both of them, up to a whole word. */
+/**
+ * An entry consists of three header words (hash, key length, value length), then the key and the value, padded to a
+ * word boundary.
+ */
 const headWords = 3;
-/** Added to the number of a key's bytes if its characters take two each. */
+/** A flag in the key length that marks a key stored with two bytes per character. */
 const wide = 2 ** 31;
 
 interface Segment {
   readonly words: Uint32Array;
   readonly bytes: Uint8Array;
-  /** The first word behind its entries. */
+  /** The index of the first word after the last entry. */
   end: number;
 }
 
@@ -53,7 +56,7 @@ export class PackedMap {
     return this.#find(key) !== 0;
   }
 
-  /** The bytes of a key, until the map is changed. */
+  /** Returns a view of a key's value, which is valid until the map is modified. */
   get(key: string): Uint8Array | undefined {
     const place = this.#find(key);
     if (place === 0) return undefined;
@@ -69,7 +72,7 @@ export class PackedMap {
     this.#drop(this.#segmentOf(place), this.#wordOf(place), place);
   }
 
-  /** Keeps a copy, if it can. */
+  /** Stores a copy of the value. The entry is silently dropped if it is too large or the index rejects it. */
   set(key: string, value: Uint8Array): void {
     this.delete(key);
     const isWide = hasWide(key);
@@ -90,7 +93,7 @@ export class PackedMap {
     this.#liveWords += length;
   }
 
-  /** 0 if it is not there. */
+  /** Returns the address of a key's entry, or 0 if it is absent. */
   #find(key: string): number {
     this.#wanted = key;
     return this.#index.find(hashOf(key), this.#isWanted);
@@ -125,7 +128,7 @@ export class PackedMap {
 
   #grow(): void {
     const buffer = new ArrayBuffer(this.#segmentWords * 4);
-    // No entry is at word 0: in the first segment that would be the place of none.
+    // Word 0 stays unused, because address 0 means "absent".
     this.#segments.push({ words: new Uint32Array(buffer), bytes: new Uint8Array(buffer), end: 1 });
     this.#current = this.#segments.length - 1;
   }
@@ -158,7 +161,7 @@ function keyBytesOf(words: Uint32Array, at: number): number {
   return (words[at + 1] as number) % wide;
 }
 
-/** The words of an entry. */
+/** Returns the size of an entry in words. */
 function lengthOf(words: Uint32Array, at: number): number {
   return headWords + Math.ceil((keyBytesOf(words, at) + (words[at + 2] as number)) / 4);
 }

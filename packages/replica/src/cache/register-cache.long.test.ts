@@ -4,7 +4,7 @@ import { RegisterCache } from "./register-cache.ts";
 
 const ballot = (counter: number) => ({ epoch: 2, counter, proposer: `p${counter % 3}` as ProposerId });
 
-/** The register after so many writes of its key. */
+/** Returns a register as it is after `version` writes. */
 function registerOf(version: number): Register {
   if (version % 9 === 0) return { promised: ballot(version), accepted: zeroBallot, value: undefined };
   return {
@@ -14,8 +14,8 @@ function registerOf(version: number): Register {
   };
 }
 
-describe("registers in memory", () => {
-  it("are those that were written last, wherever they are kept, and are not there after they were removed", () => {
+describe("RegisterCache", () => {
+  it("returns the last written register from either tier, and nothing for a removed one", () => {
     const cache = new RegisterCache(8 * 1024, 32 * 1024);
     const written = new Map<string, Register | undefined>();
     let [state, found] = [5, 0];
@@ -37,11 +37,11 @@ describe("registers in memory", () => {
       written.set(key, next);
       cache.set(key, next);
     }
-    // A tenth of them fits unpacked.
+    // Only a tenth of the registers fit on the heap, so most hits come from the packed tier.
     expect(found).toBeGreaterThan(15_000);
   });
 
-  it("stay as they were shown when others take their place", () => {
+  it("does not modify a returned register when its packed bytes are reused", () => {
     const cache = new RegisterCache(0, 8 * 1024);
     cache.set("a", registerOf(50));
     const shown = cache.get("a");

@@ -4,7 +4,10 @@ import { ClockCache } from "./clock-cache.ts";
 import { PackedMap, entryBytesMax } from "./packed-map.ts";
 import { copyOf } from "../content/slab.ts";
 
-/** Measured memory of a register beside its key and value: objects, a place in a map, an allocation of its own. */
+/**
+ * The measured overhead of a cached register in bytes, excluding its key and value: its objects, map entry and buffer
+ * allocation.
+ */
 const registerBytes = 700;
 
 /**
@@ -13,7 +16,7 @@ const registerBytes = 700;
  */
 export class RegisterCache {
   readonly #registers: ClockCache<Register | undefined>;
-  /** No register is in both. */
+  /** The off-heap tier. A register is never in both tiers. */
   readonly #packed: PackedMap | undefined;
 
   /** Creates a cache with the given size limits on and off the heap, in bytes. */
@@ -62,6 +65,6 @@ function pack({ promised, accepted, value }: Register): Uint8Array {
 function unpack(bytes: Uint8Array): Register {
   const reader = new ByteReader(bytes);
   const [promised, accepted] = [reader.ballot(), reader.ballot()];
-  // The bytes are written over when the next register is packed.
+  // Copy the value, because the packed bytes may be overwritten by the next insert.
   return { promised, accepted, value: reader.number() === 0 ? undefined : copyOf(reader.bytes()) };
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import { encodeText } from "./text.ts";
 
-describe("texts in a record", () => {
+describe("strings in a binary record", () => {
   const lengths = [0, 1, 24, 126, 127, 128, 255, 256, 300];
   const texts = [
     ...lengths.map((length) => "a".repeat(length)),
@@ -15,7 +15,7 @@ describe("texts in a record", () => {
     "\u{10ffff}",
   ];
 
-  it.each(texts)("are their UTF-8 bytes with the length in front: %j", (text) => {
+  it.each(texts)("are encoded as length-prefixed UTF-8: %j", (text) => {
     const record = new ByteWriter().number(7).text(text).number(9).finish();
     expect(record).toEqual(new ByteWriter().number(7).bytes(encodeText(text)).number(9).finish());
     const reader = new ByteReader(record);
@@ -23,22 +23,22 @@ describe("texts in a record", () => {
     reader.end();
   });
 
-  it("are read from a record that is a view of something larger", () => {
+  it("are read correctly from a view of a larger buffer", () => {
     const larger = new Uint8Array([0, 0, ...new ByteWriter().text("one").text("two").finish(), 0xff]);
     const reader = new ByteReader(larger.subarray(2, -1));
     expect([reader.text(), reader.text()]).toEqual(["one", "two"]);
     reader.end();
   });
 
-  it("are refused where the record ends inside them, and where they are not UTF-8", () => {
+  it("are rejected if they are truncated or not valid UTF-8", () => {
     const record = new ByteWriter().text("cut off").finish();
     expect(() => new ByteReader(record.subarray(0, -1)).text()).toThrow("malformed record: unexpected end of data");
     expect(() => new ByteReader(new Uint8Array([1, 0xff])).text()).toThrow();
   });
 });
 
-describe("ids in a record", () => {
-  it("are written once, and afterwards named by their place", () => {
+describe("ids in a binary record", () => {
+  it("are written in full once, and afterwards as a reference", () => {
     const writer = new ByteWriter();
     const ids = ["first", "second", "first", "second", "third", "first"];
     for (const id of ids) writer.id(id);
@@ -51,15 +51,15 @@ describe("ids in a record", () => {
     expect(new ByteReader(writer.id("second").finish()).id()).toBe("second");
   });
 
-  it("are refused where a place is named that no id has yet", () => {
+  it("are rejected if they refer to an undefined id", () => {
     expect(() => new ByteReader(Uint8Array.of(1)).id()).toThrow(
       "malformed record: reference to an id that is not defined yet",
     );
   });
 });
 
-describe("bytes in a record", () => {
-  it("are a view on the record", () => {
+describe("byte arrays in a binary record", () => {
+  it("are returned as a view, not a copy", () => {
     class Shared extends Uint8Array<ArrayBuffer> {
       override slice(): Uint8Array<ArrayBuffer> {
         return this.subarray(1);

@@ -3,7 +3,7 @@ import { copyOf } from "./slab.ts";
 import { decodeText, encodeText } from "./text.ts";
 import { readVarint, varintLength, writeVarint } from "./varint.ts";
 
-/** The length of such a text takes one byte, and if it is ASCII, it is written without an encoder. */
+/** The maximum length of a string whose length prefix is one byte. If it is ASCII, it is written without an encoder. */
 const shortText = 0x7f;
 
 /** The most memory that a writer keeps for the next record. */
@@ -12,7 +12,7 @@ const keptBytesMax = 64 * 1024;
 /** Space for the fields that follow a large payload, so that they do not double the buffer. */
 const spareBytes = 1024;
 
-/** Short ASCII texts that were read last. */
+/** The most recently read short ASCII strings. */
 const recentTexts: string[] = [];
 const recentTextsMax = 8;
 let nextRecent = 0;
@@ -21,13 +21,13 @@ let nextRecent = 0;
 export class ByteWriter {
   #buffer = new Uint8Array(256);
   #length = 0;
-  /** The first `#idsTotal` ids are those of this record; the rest is left over from earlier ones. */
+  /** The first `#idsTotal` ids belong to the current record. The rest are stale entries from earlier records. */
   readonly #ids: string[] = [];
   #idsTotal = 0;
 
   number(value: number): this {
     this.#reserve(8);
-    // Most numbers have one digit.
+    // Most numbers fit in one byte.
     if (value >>> 0 === value && value < 0x80) this.#buffer[this.#length++] = value;
     else this.#length = writeVarint(this.#buffer, value, this.#length);
     return this;
@@ -43,7 +43,7 @@ export class ByteWriter {
 
   text(value: string): this {
     if (value.length > shortText) return this.bytes(encodeText(value));
-    // Ids are short and ASCII: written in place, without an encoder and its copy.
+    // Ids are short and ASCII, so write them in place and avoid the encoder's copy.
     this.#reserve(1 + value.length);
     const start = this.#length;
     this.#buffer[this.#length++] = value.length;
@@ -71,7 +71,7 @@ export class ByteWriter {
     return this.number(epoch).number(counter).id(proposer);
   }
 
-  /** Forgets what was written. */
+  /** Discards the written bytes. */
   reset(): this {
     this.#length = 0;
     this.#idsTotal = 0;
@@ -129,7 +129,7 @@ export class ByteReader {
     return value;
   }
 
-  /** A view of the record's bytes; copy it if anyone may change it. */
+  /** Returns a view of the record's bytes. Copy it if it may be modified. */
   bytes(): Uint8Array {
     const start = this.#skip(this.number());
     return this.#buffer.subarray(start, this.#offset);
@@ -138,7 +138,7 @@ export class ByteReader {
   text(): string {
     const length = this.number();
     const start = this.#skip(length);
-    // The same few ids are read again and again: a known one needs no decoder and no new string.
+    // The same few ids are read repeatedly. Reusing a recent one avoids the decoder and a new string.
     for (const text of recentTexts) if (text.length === length && this.#holds(text, start)) return text;
     const text = decodeText(this.#buffer.subarray(start, this.#offset));
     if (text.length === length && length <= shortText) {
@@ -163,7 +163,7 @@ export class ByteReader {
     return true;
   }
 
-  /** An id, or the place of one that came before in the same record. */
+  /** Reads an id, which may be a reference to an earlier id in the same record. */
   id(): string {
     const place = this.number();
     if (place > 0) {
@@ -183,7 +183,7 @@ export class ByteReader {
     return ballot;
   }
 
-  /** Steps over the first ballot of a record without looking at it. */
+  /** Skips the first ballot of a record without decoding it. */
   skipFirstBallot(): void {
     this.number();
     this.number();

@@ -21,20 +21,20 @@ function turned<Value>(value: Value): Value {
   return Object.fromEntries(entries.map(([name, part]) => [name, turned(part)])) as Value;
 }
 
-describe("a stored configuration", () => {
-  it.each([first, joint, last])("is read as it was written: $configuration.kind@$configuration.epoch", (link) => {
+describe("the configuration codec", () => {
+  it.each([first, joint, last])("round-trips $configuration.kind@$configuration.epoch", (link) => {
     expect(decodeConfiguration(encodeConfiguration(link.configuration))).toEqual(link.configuration);
     expect(decodeLink(encodeLink(link))).toEqual(link);
   });
 
-  it("has the same bytes however it came about, so that an accept of it is known again", () => {
+  it("produces the same bytes for any property order, so that a duplicate accept is recognized", () => {
     const made: readonly Configuration[] = [first, joint, last].map(({ configuration }) => configuration);
     for (const configuration of made) {
       expect(encodeConfiguration(turned(configuration))).toEqual(encodeConfiguration(configuration));
     }
   });
 
-  it("keeps the roles of its members, and is refused with an unknown role", () => {
+  it("preserves member roles, and rejects an unknown role", () => {
     const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
     const growing = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
     const degraded = failOver(leaveJoint(growing, "c3" as ConfigurationId), a.store, "c4" as ConfigurationId);
@@ -43,7 +43,7 @@ describe("a stored configuration", () => {
     expect(() => decodeConfiguration(encodeText(decodeText(bytes).replace("witness", "learner")))).toThrow("role");
   });
 
-  it("is refused if it breaks an invariant", () => {
+  it("rejects a configuration without members", () => {
     const empty = { ...last.configuration, members: [] };
     expect(() => encodeConfiguration(empty)).toThrow("at least one member");
   });

@@ -55,7 +55,7 @@ function configurationFrom(value: unknown): Configuration {
   );
 }
 
-/** The values are checked with the rest of the configuration. */
+/** Copies the lineage fields. Their values are validated with the rest of the configuration. */
 function lineageFrom(since: unknown, joined: unknown): Lineage {
   if (since === undefined && joined === undefined) return {};
   assert(Array.isArray(joined), "joined must be a list of epochs");

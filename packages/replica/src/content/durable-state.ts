@@ -30,7 +30,9 @@ export interface Identity {
   readonly forming: { readonly token: string; readonly list: readonly string[] } | undefined;
   /** The claim of a node that is bootstrapping a cluster with this store, if any. */
   readonly reservation: Reservation | undefined;
-  /** Set by the adoption that retires the store, because the link that left it out may be deleted (T2). */
+  /**
+   * Set by the adoption that retires the store, because the configuration that excluded it may be truncated later (T2).
+   */
   readonly retired?: Retirement;
 }
 
@@ -145,8 +147,8 @@ export function adoptedIn({ chain }: DurableState): Configuration | undefined {
 }
 
 /**
- * Cached by chain, which is immutable: every request checks the stage, nearly every batch creates a new state, and each
- * backup adds a link.
+ * The stage is cached per history, which is immutable. Every request checks the stage, nearly every batch creates a new
+ * state, and each backup lengthens the history.
  */
 const stages = new WeakMap<Chain, { readonly identity: Identity; readonly stage: Stage }>();
 
@@ -164,9 +166,9 @@ function findStage(identity: Identity, chain: Chain): Stage {
   if (configuration === undefined) return { kind: "blank" };
   if (identity.retired !== undefined) return { kind: "retired", removed: identity.retired.removed };
   const names = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
-  // A store that was left out once stays retired, even if a later configuration names it again: its data is out of
-  // date. Links before the first one that names the store are only history that it was given. Releases up to 0.2.0 do
-  // not store the retirement, but never delete a link.
+  // A store that was excluded once stays retired, even if a later configuration includes it again, because its data is
+  // out of date. Entries before the first one that includes the store are only history that it was given. Releases up
+  // to 0.2.0 do not store the retirement, but never delete an entry.
   const joined = chain.findIndex(names);
   if (joined < 0 || !chain.slice(joined).every(names)) {
     // After a jump, the old set of a joint configuration may be the only record that the store was a member (T3).

@@ -27,39 +27,39 @@ const withEntry = (number: number, counter: number): Envelope =>
     },
   );
 
-describe("R17: in, not in, or not to be told", () => {
+describe("R17: detecting whether an in-doubt operation was applied", () => {
   const suspect = { origin, number: 5, birth: ballot(10) };
   const present = (envelope: Envelope) => presenceOf(suspect, envelope);
 
-  it("is in when the origin's entry covers its number, by the ballot of that entry", () => {
+  it("reports it as applied, at the entry's ballot, if its origin's entry has the same or a higher number", () => {
     expect(present(withEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
     expect(present(withEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
   });
 
-  it("is not in when the origin's entry is lower", () => {
+  it("reports it as not applied if its origin's entry has a lower number", () => {
     expect(present(withEntry(4, 12))).toEqual({ kind: "not-in" });
   });
 
-  it("is not in when there is no entry and nothing above its birth was ever forgotten", () => {
+  it("reports it as not applied if it has no entry and none above its lower-bound ballot was evicted", () => {
     expect(present({ ...emptyEnvelope, forgotten: ballot(10) })).toEqual({ kind: "not-in" });
     expect(present({ ...emptyEnvelope, forgotten: zeroBallot })).toEqual({ kind: "not-in" });
   });
 
-  it("cannot be told when an entry above its birth was forgotten", () => {
+  it("reports unknown if an entry above its lower-bound ballot was evicted", () => {
     expect(present({ ...emptyEnvelope, forgotten: ballot(11) })).toEqual({ kind: "unknown" });
   });
 
   it.each([
-    ["the same epoch and a floor at its birth", 1, ballot(10), "not-in"],
-    ["the same epoch and a floor above its birth", 1, ballot(11), "unknown"],
+    ["the same epoch and a floor at the lower bound", 1, ballot(10), "not-in"],
+    ["the same epoch and a floor above the lower bound", 1, ballot(11), "unknown"],
     ["the next epoch and no floor", 2, zeroBallot, "not-in"],
-    ["the next epoch and a floor above its birth", 2, ballot(11), "unknown"],
+    ["the next epoch and a floor above the lower bound", 2, ballot(11), "unknown"],
     ["a later epoch", 3, zeroBallot, "unknown"],
-  ])("for an absent register with %s", (_, epoch, floor, expected) => {
+  ])("decides from the epoch and floor of an absent register: %s", (_, epoch, floor, expected) => {
     expect(presenceOf(suspect, absentEnvelope({ floor, epoch })).kind).toBe(expected);
   });
 
-  it("remembers a bounded number of origins and the highest ballot it forgot, lowest first", () => {
+  it("evicts the origins with the lowest ballots, and records the highest evicted ballot", () => {
     let envelope = emptyEnvelope;
     for (let index = 1; index <= originsMax + 2; index++) {
       envelope = recorded(envelope, { origin: `o${index}` as ProposerId, number: 1, ballot: ballot(index) });
@@ -69,13 +69,13 @@ describe("R17: in, not in, or not to be told", () => {
     expect(envelope.forgotten).toEqual(ballot(2));
   });
 
-  it("refuses to record an origin's operations out of order", () => {
+  it("throws if an origin's operations are recorded out of order", () => {
     expect(() => recorded(withEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(/sequence order/);
   });
 });
 
-describe("the envelope's record", () => {
-  it("survives encoding, tombstones and remembered origins included", () => {
+describe("the envelope codec", () => {
+  it("round-trips values, tombstones and deduplication entries", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, forgotten: ballot(2) };
     const tombstone: Envelope = { ...live, payload: undefined, version: 0 };
     for (const envelope of [live, tombstone, emptyEnvelope]) {
@@ -83,7 +83,7 @@ describe("the envelope's record", () => {
     }
   });
 
-  it("keeps what transactions left on a register, which is no tombstone then (R23)", () => {
+  it("round-trips locks and commit records, and does not treat such a register as a tombstone (R23)", () => {
     const hold = { transaction: "p.7", home: "a", attempt: 2 };
     const payload = Uint8Array.of(1, 2);
     const rest = [
@@ -106,7 +106,7 @@ describe("the envelope's record", () => {
     expect([hasMarks(encodeEnvelope(deleted)), isTombstone(encodeEnvelope(deleted))]).toEqual([false, true]);
   });
 
-  it("keeps a tag with its payload, beside marks or without", () => {
+  it("round-trips a tag, with or without transaction state", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, tag: "a lease" };
     const rest = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
     const marks = { hold: undefined, note: { transaction: "p.6", rest } };
@@ -118,7 +118,7 @@ describe("the envelope's record", () => {
     }
   });
 
-  it("names each process once, however often it comes up", () => {
+  it("encodes a repeated process id only once", () => {
     const process = "a-process-with-a-long-id" as ProposerId;
     const by = (counter: number): Ballot => ({ epoch: 1, counter, proposer: process });
     const written: Envelope = { ...emptyEnvelope, ballot: by(9), version: 1, payload: Uint8Array.of(7) };
@@ -128,14 +128,14 @@ describe("the envelope's record", () => {
     expect(decodeEnvelope(encodeEnvelope(envelope))).toEqual(envelope);
   });
 
-  it("shows its content to those who read no further", () => {
+  it("decodes the content without the deduplication entries", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3 };
     const { entries: _, forgotten: __, ...content } = live;
     expect(decodeContent(encodeEnvelope(live))).toEqual(content);
     expect(() => decodeContent(Uint8Array.of(1, 0, 0))).toThrow("value envelope format must be between 2 and 9, got 1");
   });
 
-  it("is known for a tombstone's by its first bytes", () => {
+  it("recognizes a tombstone from its first bytes", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 300, version: 200 };
     expect(isTombstone(encodeEnvelope(live))).toBe(false);
     expect(isTombstone(encodeEnvelope({ ...live, payload: new Uint8Array() }))).toBe(false);
@@ -146,7 +146,7 @@ describe("the envelope's record", () => {
     }
   });
 
-  it("refuses a truncated or lengthened record", () => {
+  it("rejects a truncated record and one with trailing bytes", () => {
     const bytes = encodeEnvelope(withEntry(5, 12));
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeEnvelope(bytes.slice(0, length))).toThrow();
@@ -154,7 +154,7 @@ describe("the envelope's record", () => {
     expect(() => decodeEnvelope(new Uint8Array([...bytes, 0]))).toThrow();
   });
 
-  it("never shows a tombstone's revision", () => {
+  it("never exposes a tombstone's revision", () => {
     expect(currentOf({ ...withEntry(5, 12), payload: undefined })).toBeUndefined();
   });
 });

@@ -63,19 +63,21 @@ export interface Envelope extends Content {
 export interface Suspect {
   readonly origin: ProposerId;
   readonly number: number;
-  /** Below every round that ever carried the operation. */
+  /** A ballot lower than that of every round that ever carried the operation. */
   readonly birth: Ballot;
 }
 
-/** Whether a value contains a suspect: applied by the round of `ballot`, surely not applied, or impossible to tell. */
+/**
+ * Whether a value includes an in-doubt operation: applied by the round of `ballot`, certainly not applied, or unknown.
+ */
 export type Presence =
   | { readonly kind: "in"; readonly ballot: Ballot }
   | { readonly kind: "not-in" }
   | { readonly kind: "unknown" };
 
 /**
- * The number of origins that a register remembers. More cost bytes in every register; fewer leave more outcomes
- * unknown.
+ * The number of origins that a register records. A higher number costs bytes in every register, and a lower one leaves
+ * more outcomes unknown.
  */
 export const originsMax = 16;
 
@@ -83,8 +85,8 @@ export const originsMax = 16;
 export const formatVersion = 2;
 
 /**
- * The flags that an envelope adds to {@link formatVersion} for its optional parts. Marks and tags require the
- * transactions format level, and stamps require level 4.
+ * The flags that an envelope adds to {@link formatVersion} for its optional parts. Transaction state and tags require
+ * the transactions format level, and stamps require level 4.
  */
 const markedFlag = 1;
 const taggedFlag = 2;
@@ -107,25 +109,31 @@ export const emptyEnvelope: Envelope = {
  *
  * Suppose an operation was applied, and its register was deleted and collected. Two rounds of the same or consecutive
  * epochs share a store, regardless of membership changes. That store accepted the operation and now has no register, so
- * it collected it at a ballot above the operation's, which is above the operation's birth, and its floor shows this.
- * For epochs older than the previous one, no floor need remain. A new register must preserve this information, because
- * a much later retry of the operation may find the register without an entry for it.
+ * it collected it at a ballot above the operation's, which is above the operation's lower-bound ballot, and its floor
+ * shows this. For epochs older than the previous one, no floor need remain. A new register must preserve this
+ * information, because a much later retry of the operation may find the register without an entry for it.
  */
 export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; readonly epoch: number }): Envelope {
   const epochBefore: Ballot = { ...zeroBallot, epoch: epoch - 1 };
   return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };
 }
 
-/** R17's test, on what a quorum of promises found: a register's value, or {@link absentEnvelope}. */
+/**
+ * Determines whether an in-doubt operation was applied (R17). `envelope` is the value that a prepare quorum returned,
+ * or {@link absentEnvelope}.
+ */
 export function presenceOf(suspect: Suspect, envelope: Envelope): Presence {
   const notIn: Presence = { kind: "not-in" };
   const entry = envelope.entries.find(({ origin }) => origin === suspect.origin);
   if (entry !== undefined) return entry.number >= suspect.number ? { kind: "in", ballot: entry.ballot } : notIn;
-  // Had it been applied and evicted, `forgotten` would be above its birth.
+  // If the operation had been applied and its entry evicted, `forgotten` would be above its lower-bound ballot.
   return compareBallots(envelope.forgotten, suspect.birth) <= 0 ? notIn : { kind: "unknown" };
 }
 
-/** Remembers that an origin's operation was applied; if there are too many, forgets the entry of the lowest ballot. */
+/**
+ * Records that an origin's operation was applied. If there are too many origins, evicts the entry with the lowest
+ * ballot.
+ */
 export function recorded(envelope: Envelope, entry: Entry): Envelope {
   const entries: Entry[] = [];
   for (const each of envelope.entries) {
@@ -172,7 +180,7 @@ class Seen implements Current {
   }
 }
 
-/** The printable revision: it grows strictly over the life of the key, deletion included. */
+/** Formats the revision. It increases strictly over the lifetime of the key, even across deletions. */
 export function revisionOf({ ballot, index }: Position): string {
   return `${formatBallot(ballot)}.${index}`;
 }
@@ -183,7 +191,7 @@ const writer = new ByteWriter();
 /** Encodes an envelope as the value of a register. */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
   const { payload, tag, stamp, entries, forgotten, marks } = envelope;
-  // The reset also drops what is left of an envelope whose encoding threw.
+  // The reset also discards the partial output of an earlier encoding that threw.
   writer.reset();
   writer.number(formatOf(envelope)).ballot(envelope.ballot).number(envelope.index);
   writer.number(envelope.version).number(payload === undefined ? 0 : 1);
@@ -217,7 +225,7 @@ export function hasMarks(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], markedFlag);
 }
 
-/** Whether a tag is with the payload of the register with these bytes. */
+/** Returns whether an encoded envelope has a tag. */
 export function hasTag(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], taggedFlag);
 }
@@ -231,7 +239,7 @@ export function isTombstone(bytes: Uint8Array): boolean {
     const reader = new ByteReader(bytes);
     const format = reader.number();
     if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;
-    // Reads no further than needed: stores ask this about every value written.
+    // Read no further than needed, because the store calls this for every value written.
     reader.skipFirstBallot();
     reader.number(); // the index
     reader.number(); // the version
@@ -258,9 +266,9 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
   return marks === undefined ? envelope : { ...envelope, marks };
 }
 
-/** Decodes only the content and the marks, and not the entries between them. */
+/** Decodes the content and the transaction state. The deduplication entries are skipped where possible. */
 export function decodeContent(bytes: Uint8Array): Content {
-  // Marks are behind all the rest.
+  // The transaction state is at the end of the envelope.
   return hasMarks(bytes) ? decodeEnvelope(bytes) : readContent(new ByteReader(bytes));
 }
 

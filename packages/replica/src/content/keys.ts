@@ -24,7 +24,7 @@ export function isReserved(key: string): boolean {
 /** Throws unless the key is valid for a client. */
 export function checkKey(key: string, keyBytesMax: number): void {
   const refuse = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
-  // Encoded as UTF-8, it would have the same bytes as another key.
+  // A key with an unpaired surrogate would have the same UTF-8 bytes as another key.
   if (!key.isWellFormed())
     throw refuse(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
   // A code unit takes at most three bytes, and most keys are short.

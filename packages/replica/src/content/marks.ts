@@ -32,7 +32,7 @@ export interface Write {
   readonly assigned?: (Position & { readonly version: number }) | undefined;
 }
 
-/** The place of an operation in a register's history. The position of a write is its revision. */
+/** The position of an operation in a register's history. The position of a write is its revision. */
 export interface Position {
   /** The ballot of the operation's round. */
   readonly ballot: Ballot;
@@ -59,7 +59,7 @@ export interface Marks {
   readonly note: Note | undefined;
 }
 
-/** Undefined for none, which a register without marks has. */
+/** Builds the transaction state, or returns undefined if there is neither a lock nor a commit record. */
 export function marksOf(hold: Hold | undefined, note: Note | undefined): Marks | undefined {
   return hold === undefined && note === undefined ? undefined : { hold, note };
 }
@@ -90,7 +90,7 @@ function finishOf(write: Write | undefined): (typeof finishes)[number] {
   return write.tag === undefined ? "write" : "write with a tag";
 }
 
-/** Payloads are views on what is read. */
+/** Decodes the transaction state. Payloads are views of the reader's buffer. */
 export function readMarks(reader: ByteReader): Marks {
   const hold =
     reader.number() === 0 ? undefined : { transaction: reader.text(), home: reader.text(), attempt: reader.number() };

@@ -3,12 +3,12 @@ import { describe, expect, it } from "vitest";
 import { compareKeys } from "./keys.ts";
 import { keyAfter, textBefore, withPrefix } from "./ranges.ts";
 
-/** Characters around every edge that a key can have. */
+/** Characters at the boundaries of the code point ranges that a key can contain. */
 const edges = ["\u0000", "\u0001", "a", "b", "\ud7ff", "\ue000", "\uffff", "\u{10000}", "\u{10ffff}"];
 const key = fc.array(fc.constantFrom(...edges), { minLength: 1, maxLength: 4 }).map((points) => points.join(""));
 
-describe("a range of keys", () => {
-  it("by a prefix has every key that begins with it, and no other", () => {
+describe("key ranges", () => {
+  it("withPrefix covers exactly the keys that start with the prefix", () => {
     fc.assert(
       fc.property(key, key, (prefix, other) => {
         const { from, end } = withPrefix(prefix);
@@ -19,7 +19,7 @@ describe("a range of keys", () => {
     );
   });
 
-  it("goes on behind a key without a gap, and is looked for from below its beginning", () => {
+  it("keyAfter returns the immediate successor of a key, and textBefore a well-formed lower string", () => {
     fc.assert(
       fc.property(key, key, (one, other) => {
         expect(compareKeys(textBefore(one), one)).toBeLessThan(0);

@@ -19,7 +19,7 @@ export function keyAfter(key: string): string {
   return `${key}\u0000`;
 }
 
-/** A string just below this key, so that a listing that starts after it includes the key. */
+/** Returns a string just below this key, so that a listing that starts after it includes the key. */
 export function textBefore(key: string): string {
   const points = Array.from(key);
   const [point, before] = [points.at(-1)?.codePointAt(0), points.slice(0, -1).join("")];

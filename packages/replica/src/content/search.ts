@@ -1,6 +1,6 @@
 /**
- * Binary search: returns the first index below `places` for which `isPast` is true, or `places` if there is none.
- * `isPast` must also be true for all later indexes.
+ * Binary search: returns the first index below `length` for which `predicate` is true, or `length` if there is none.
+ * `predicate` must also be true for all later indexes.
  */
 export function firstPlace(places: number, isPast: (place: number) => boolean): number {
   let [low, high] = [0, places];

@@ -1,9 +1,9 @@
 /**
- * The size of a slab, from which small byte arrays are cut. Engines give every byte array but the smallest an
- * allocation of its own, outside their heap, which costs more than everything else done with a value of a hundred
- * bytes.
+ * The size of a slab, from which small byte arrays are allocated. JavaScript engines give all but the smallest byte
+ * arrays their own off-heap allocation, which costs more than all other processing of a 100-byte value.
  *
- * A piece keeps its whole slab alive. Slabs are small, and values written together are mostly dropped together.
+ * One array keeps its entire slab alive. Slabs are small, and values that are written together are usually dropped
+ * together.
  */
 const slabBytes = 2048;
 
@@ -45,8 +45,8 @@ export function copyBriefly(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * A copy for a caller. Callers can reach the whole buffer of an array, so this one holds only copies that were given to
- * callers.
+ * Returns a copy to hand to a caller. A caller can access an array's entire buffer, so this slab contains only copies
+ * that were handed to callers.
  */
 export function copyFor(bytes: Uint8Array): Uint8Array {
   return given.copyOf(bytes);

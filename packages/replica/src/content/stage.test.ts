@@ -26,29 +26,34 @@ const joint = enterJoint(alone, [member("a"), member("b")], id("2"));
 const both = leaveJoint(joint, id("3"));
 const aborted = abortJoint(joint, id("4"));
 
-describe("R12: where in its life a store is", () => {
+describe("R12: a store's lifecycle stage", () => {
   it.each([
     ["blank without any configuration", "b", chainOf(), { kind: "blank" }],
-    ["joining while only the new set names it", "b", chainOf(joint), { kind: "joining" }],
-    ["a member of the old set while joint", "a", chainOf(alone, joint), { kind: "member" }],
-    ["a member once committed", "b", chainOf(joint, both), { kind: "member" }],
-    ["retired, never having served, after an abort", "b", chainOf(joint, aborted), { kind: "retired", removed: false }],
+    ["joining while only the new member set includes it", "b", chainOf(joint), { kind: "joining" }],
+    ["member while it is in the old set of a joint configuration", "a", chainOf(alone, joint), { kind: "member" }],
+    ["member once its addition is committed", "b", chainOf(joint, both), { kind: "member" }],
+    [
+      "retired, but not removed, after its addition is aborted",
+      "b",
+      chainOf(joint, aborted),
+      { kind: "retired", removed: false },
+    ],
   ] as const)("is %s", (_, name, chain, expected) => {
     expect(stage(name, chain)).toEqual(expected);
   });
 
-  it("is retired as a removed member when a later configuration leaves it out", () => {
+  it("is retired and removed once a later configuration excludes it", () => {
     const leaving = enterJoint(both, [member("a")], id("5"));
     const without = leaveJoint(leaving, id("6"));
     expect(stage("b", chainOf(joint, both, leaving, without))).toEqual({ kind: "retired", removed: true });
   });
 
-  it("stays retired even if a configuration after the one that left it out names its store again", () => {
+  it("stays retired even if a later configuration includes the store again", () => {
     const again = enterJoint(aborted, [member("a"), member("b")], id("7"));
     expect(stage("b", chainOf(joint, aborted, again))).toEqual({ kind: "retired", removed: false });
   });
 
-  it("is found once for a chain, which is long after years of backups, and again for another identity", () => {
+  it("is cached per configuration history, and recomputed if the identity changes", () => {
     let looks = 0;
     const links = chainOf(joint, both).map((link) => ({
       ...link,

@@ -1,7 +1,7 @@
 import type { Ballot } from "@quorate/synod";
 import { Hash } from "./digest.ts";
 
-/** Sums stay below it, so that any two of them can be added exactly. */
+/** Checksums stay below this value, so that any two can be added without losing precision. */
 const modulus = 2 ** 52;
 
 /** The checksum of an empty range. It is not 0, which the wire format would omit. */

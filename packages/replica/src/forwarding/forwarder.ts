@@ -42,9 +42,9 @@ export interface ForwarderOptions {
   readonly exchange: Exchange;
   readonly inForce: ConfigurationInForce;
   readonly peers: Peers;
-  /** Whether this node forwards anything. */
+  /** Whether forwarding is enabled on this node. */
   readonly isOn: boolean;
-  /** The promise of this node's own store for a key, if it is above the accepted ballot and in memory. */
+  /** Returns the local store's promise for a key, if it is above the accepted ballot and the register is cached. */
   readonly promisedOf: (key: string) => Ballot | undefined;
   readonly clock: Clock;
   /** The size limit for the commands of one batch. */
@@ -74,10 +74,10 @@ interface Wait {
 /** The maximum number of attempts kept per batch. Each comes from another duplicate. */
 const attemptsMax = 8;
 
-/** If a timer is later than this, the process stalled, and messages may be waiting unread. */
+/** If a timer fires later than this, the process has stalled, and received messages may still be unread. */
 const stallMs = 5;
 
-/** The most keys whose streaks are counted. */
+/** The maximum number of keys whose streaks are tracked. */
 const streaksMax = 4096;
 
 /**
@@ -91,7 +91,7 @@ export class Forwarder {
   readonly #sharing: Sharing;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
-  /** For each owner, the size of the commands that it has not answered yet. */
+  /** For each owner, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
   #looksAtMs: number = Number.POSITIVE_INFINITY;
   #cancelLook: () => void = () => {};
@@ -105,13 +105,13 @@ export class Forwarder {
     this.#sharing = new Sharing(options.self.store, options.peers, options.clock);
   }
 
-  /** The preferred proposer of a queue's key; undefined if this node should propose by itself. */
+  /** Returns the preferred proposer of a queue's key, or undefined if this node should propose itself. */
   ownerOf({ key, rival, isLeft }: KeyQueue): Owner | undefined {
     const { self, peers, promisedOf, inForce, isOn } = this.#options;
     if (!isOn) return undefined;
     const known = promisedOf(key);
-    // A competing ballot alone may be just a promise floor. An operation born below the floor could not be proven
-    // unapplied on an absent register.
+    // A competing ballot alone may be just a promise floor. An operation whose lower-bound ballot is below the floor
+    // could not be proven unapplied on an absent register.
     if (known === undefined) return undefined;
     const promised = rival === undefined ? known : maxBallot(known, rival);
     if (promised.proposer === self.process) return undefined;
@@ -138,7 +138,7 @@ export class Forwarder {
     );
   }
 
-  /** The operations of a queue that can be forwarded to this owner. */
+  /** Selects the operations of a queue that can be forwarded to this owner. */
   parcelOf({ operations }: KeyQueue, { promised }: Owner): Parcel {
     return parcelOf(operations, promised, this.#options.batchBytesMax);
   }
@@ -185,7 +185,7 @@ export class Forwarder {
     this.#sharing.note(isAlone);
   }
 
-  /** Ends every wait. */
+  /** Ends all pending waits with a timeout. */
   stop(): void {
     this.#replyBarrier.stop();
     this.#cancelLook();
@@ -208,7 +208,7 @@ export class Forwarder {
         return forwarded.end({ kind: "chosen", answers });
       }
       default:
-        // Declined, or refused by a build that does not know forwarding.
+        // The batch was declined, or rejected by a release that does not support forwarding.
         this.#streaks.delete(key);
         if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, false);
         return forwarded.end({ kind: "declined" });
@@ -233,7 +233,7 @@ export class Forwarder {
     }
   }
 
-  /** Returns the owner's new total. */
+  /** Adjusts the pending bytes of an owner, and returns the new total. */
   #addPending(owner: StoreId, bytes: number): number {
     const total = (this.#pendingBytes.get(owner) ?? 0) + bytes;
     if (total === 0) this.#pendingBytes.delete(owner);
@@ -259,8 +259,8 @@ export class Forwarder {
   #look(): void {
     const { clock, peers, exchange } = this.#options;
     const nowMs = clock.now();
-    // This process itself hung: messages that arrived meanwhile are read first. Only once in a row, since it may hang
-    // all the time.
+    // If this process stalled, first read the messages that arrived in the meantime. Postpone only once in a row,
+    // because the process may stall constantly.
     const isStalled = nowMs - this.#looksAtMs > stallMs && !this.#hasHeardOut;
     let nextMs = Number.POSITIVE_INFINITY;
     this.#looksAtMs = nextMs;
@@ -307,12 +307,12 @@ export class Forwarder {
   }
 }
 
-/** Replaces the `end` of a wait that is over, so that a Set's old tables do not keep the errand alive. */
+/** Replaces the `end` callback of a finished wait, so that a Set's old tables do not keep the batch alive. */
 function over(): void {}
 
 /**
- * The answers of operations that were applied at this ballot; undefined if none is known, or if that of a change is
- * missing.
+ * Returns the results of operations that were applied at this ballot. Returns undefined if none is known, or if the
+ * result of a change is missing.
  */
 function answersAt(
   { operations, attempts }: OpenForward,
@@ -324,11 +324,11 @@ function answersAt(
       told?.[index] ?? doubt?.attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.answer,
   );
   const isKnown = operations.every(({ kind }, index) => kind === "read" || answers[index] !== undefined);
-  // Without any answer, a batch of reads would be forwarded again and again.
+  // Without at least one result, a batch of reads would be forwarded indefinitely.
   return isKnown && answers.some((answer) => answer !== undefined) ? answers : undefined;
 }
 
-/** The answers to operations as their callers want them; undefined if any is no answer to what was asked. */
+/** Decodes the results of forwarded operations. Returns undefined if any result is invalid for its operation. */
 function readAnswers(
   operations: readonly Operation[],
   { answers }: Extract<ForwardReply, { readonly kind: "attempted" }>,
@@ -344,35 +344,35 @@ function readAnswers(
   }
 }
 
-/** Operations that travel together. */
+/** Operations that are forwarded in one request. */
 export interface Parcel {
   readonly operations: readonly Operation[];
-  /** One for each operation; undefined for a read. */
+  /** The encoded command of each operation, or undefined for a read. */
   readonly commands: readonly (Uint8Array | undefined)[];
   /** The total size of the commands. */
   readonly bytes: number;
-  /** Below every round that ever carried or will carry one of them (R17). */
+  /** A ballot lower than that of every round that has carried or will carry one of the operations (R17). */
   readonly birth: Ballot;
 }
 
 /**
- * The operations at the front of a queue that can travel in one batch to the node with the promise `promised`, with at
- * most `bytesMax` of commands. None if the first cannot.
+ * Selects the operations at the front of a queue that can be forwarded in one batch to the holder of `promised`, with
+ * at most `bytesMax` of commands. The batch is empty if the first operation cannot be forwarded.
  */
 function parcelOf(operations: readonly Operation[], promised: Ballot, bytesMax: number): Parcel {
   const [first] = operations;
   const isInDoubt = first !== undefined && isDoubted(first);
-  // The owner's next round has at least the ballot `promised`, so a birth just below it is low enough.
+  // The owner's next round has at least the ballot `promised`, so a lower bound just below it is low enough.
   const birth = isInDoubt ? birthOf(operations) : ballotBefore(promised);
   const taken: Operation[] = [];
   const commands: (Uint8Array | undefined)[] = [];
-  // Every node declines operations whose birth is of another epoch (R2).
+  // Every node declines operations whose lower-bound ballot is from another epoch (R2).
   if (birth.epoch !== promised.epoch) return { operations: taken, commands, bytes: 0, birth };
   let bytes = 0;
   for (const operation of operations) {
     const { travel } = operation;
     if (travel === undefined || taken.length === batchMax) break;
-    // Operations in doubt travel without new ones: a batch is applied as a whole or not at all.
+    // In-doubt operations are not forwarded together with new ones, because a batch is applied entirely or not at all.
     if (isDoubted(operation) !== isInDoubt || !mayHaveBirth(operation, birth)) break;
     const command = travel.encode();
     const length = command?.length ?? 0;
@@ -385,8 +385,8 @@ function parcelOf(operations: readonly Operation[], promised: Ballot, bytesMax: 
 }
 
 /**
- * The birth that operations in doubt can share. Operations that were forwarded before keep theirs, because copies of
- * them may still arrive; otherwise it is the lowest.
+ * Returns a lower-bound ballot that the in-doubt operations can share. Operations that were forwarded before keep
+ * theirs, because duplicates of them may still arrive. Otherwise the lowest is used.
  */
 function birthOf(doubted: readonly Operation[]): Ballot {
   const births = doubted.flatMap(({ doubt }) => (doubt === undefined ? [] : [doubt.birth]));
@@ -395,8 +395,8 @@ function birthOf(doubted: readonly Operation[]): Ballot {
 }
 
 /**
- * Whether an operation may be given this birth: it has to be below all its rounds, and the same as before if the
- * operation was forwarded.
+ * Whether an operation may use this lower-bound ballot. It must be below all of the operation's rounds, and unchanged
+ * if the operation was forwarded before.
  */
 function mayHaveBirth({ doubt }: Operation, birth: Ballot): boolean {
   if (doubt === undefined) return true;

@@ -13,14 +13,14 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-/** A ballot of b's that is above another's. */
+/** Returns a ballot of b that is higher than the given one. */
 const above = (ballot: Ballot, by = 5): Ballot => ({
   ...ballot,
   counter: ballot.counter + by,
   proposer: processOf(node.b),
 });
 
-/** This node's own store accepts a round of b's and promises b the next. */
+/** Makes the local store accept a round of b, and promise b the next one. */
 async function acceptedOfB(ballot: Ballot, link = node.last): Promise<void> {
   const value = encodeEnvelope(written("x", 25));
   node.ask(node.b, link, { kind: "accept", key: "k", ballot, value, next: above(ballot, 1) });
@@ -28,14 +28,14 @@ async function acceptedOfB(ballot: Ballot, link = node.last): Promise<void> {
 }
 
 /**
- * The kinds of questions that b and c get in a row while the clock stands still. Everything forwarded is declined, and
- * prepares are answered with `answer`.
+ * Returns the kinds of the requests that b and c receive without the clock advancing. Forwarded operations are
+ * declined, and the callback supplies the responses to prepares.
  */
 async function askedInVain(
   answer: (prepare: Ballot) => AnswerBody | Promise<AnswerBody>,
 ): Promise<readonly QuestionBody["kind"][]> {
   const kinds: QuestionBody["kind"][] = [];
-  // A node that never rests would go on for ever.
+  // Bound the loop, because a node without backoff would retry indefinitely.
   while (kinds.length < 20) {
     const asked = await node.take("forward", "prepare", "accept");
     const [first] = asked;
@@ -48,8 +48,8 @@ async function askedInVain(
   return kinds;
 }
 
-describe("Forwarding: a node whose rounds come to nothing while another holds the promise", () => {
-  it("rests after each of them where what waits cannot travel", async () => {
+describe("forwarding: a node whose rounds fail while another node holds the promise", () => {
+  it("backs off after each round if its operation cannot be forwarded", async () => {
     node.replica.change("k", append("a"), node.clock.now() + 10_000).catch(() => undefined);
     for (let round = 1; round <= 5; round++) {
       const kinds = await askedInVain((prepare) => ({ kind: "conflict", highest: above(prepare) }));
@@ -58,7 +58,7 @@ describe("Forwarding: a node whose rounds come to nothing while another holds th
     }
   });
 
-  it("rests after each of them where what waits could travel, but nobody votes", async () => {
+  it("backs off after each round if forwarding is declined and no member votes", async () => {
     node.started("a");
     for (let round = 1; round <= 5; round++) {
       const kinds = await askedInVain(async (prepare) => {
@@ -66,12 +66,12 @@ describe("Forwarding: a node whose rounds come to nothing while another holds th
         return { kind: "refused", why: "not-voting", detail: "a test" };
       });
       expect(kinds).toEqual(["forward", "prepare"]);
-      // The longest rest of a refusal, which is shorter than the patience with b.
+      // This is the longest backoff after a rejection, and is shorter than the forwarding timeout for b.
       await node.clock.advance(4 * testLimits.backoffMinMs);
     }
   });
 
-  it("keeps what is in doubt since an earlier epoch, which everybody would decline", async () => {
+  it("does not forward an operation that has been in doubt since an earlier epoch", async () => {
     node.started("a");
     const [sent] = await node.take("forward");
     const { joint, last } = changeTo(node.last, [node.self, node.b]);

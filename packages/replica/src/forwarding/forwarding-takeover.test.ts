@@ -13,19 +13,19 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-/** The numbers that an accept remembers of the node that forwarded something. */
+/** Returns the operation numbers that an accept's value records for the forwarding node. */
 function recordedOf(accept: Sent | undefined, { frame }: Sent): readonly number[] {
   const { entries } = proposalIn(accept).envelope;
   return entries.flatMap(({ origin, number }) => (origin === frame.from.process ? [number] : []));
 }
 
-/** What a register remembers of the first operation that was sent there. */
+/** Returns the deduplication entry of the first forwarded operation, as applied by b at counter 20. */
 function entryAt20({ frame }: Sent): Envelope["entries"][number] {
   return { origin: frame.from.process, number: 1, ballot: node.ballotOfB(20) };
 }
 
-describe("Forwarding: a takeover", () => {
-  it("begins at once when the owner declines, and applies what is not in, once", async () => {
+describe("forwarding: taking a key over from its owner", () => {
+  it("starts immediately if the owner declines, and applies the operation exactly once", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, { kind: "declined" });
@@ -38,7 +38,7 @@ describe("Forwarding: a takeover", () => {
     expect(change.result()).toMatchObject({ output: "xa" });
   });
 
-  it("begins soon when the owner is silent, and nothing goes there before it answers what it is asked since", async () => {
+  it("starts after 30 ms if the owner does not respond, and stops further forwarding to that owner", async () => {
     node.started("a");
     await node.forwarded();
     await node.clock.advance(29);
@@ -56,7 +56,7 @@ describe("Forwarding: a takeover", () => {
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
-  it("records the number of what changes nothing now, so that a late copy finds itself covered", async () => {
+  it("records the number of an operation that changes nothing, so that a delayed duplicate is ignored", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, { kind: "declined" });
@@ -69,7 +69,7 @@ describe("Forwarding: a takeover", () => {
     expect(change.result()).toMatchObject({ output: "closed" });
   });
 
-  it("records it where there is no register, too", async () => {
+  it("records the operation's number even if the register is absent", async () => {
     const close = { encode: () => new Uint8Array([1]), decode: () => "nothing" };
     const change = node.replica.change(
       "k",
@@ -78,7 +78,7 @@ describe("Forwarding: a takeover", () => {
       close,
     );
     const sent = await node.forwarded();
-    // Only this node's own store accepted something, which was never chosen, and it is not of the quorum.
+    // Only the local store accepted a value, which was never chosen, and that store is not in the quorum.
     const letGo = node.store.hold("write");
     await node.reply(sent, { kind: "declined" });
     await node.promise();
@@ -89,7 +89,7 @@ describe("Forwarding: a takeover", () => {
     letGo();
   });
 
-  it("answers what was told before the owner died, where that turns out to be in, and applies nothing again", async () => {
+  it("returns the result that the owner reported before it failed, without applying the operation again", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, attempted(node.ballotOfB(20), "told"));
@@ -102,7 +102,7 @@ describe("Forwarding: a takeover", () => {
     expect(change.result()).toMatchObject({ output: "told" });
   });
 
-  it("learns what the owner tells late", async () => {
+  it("uses a result that the owner reports after the timeout", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.clock.advance(130);
@@ -113,7 +113,7 @@ describe("Forwarding: a takeover", () => {
     expect(change.result()).toMatchObject({ output: "late" });
   });
 
-  it("hears the owner out where a store tells first that it is in", async () => {
+  it("waits for the owner's result if a promise first shows that the operation was applied", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.clock.advance(130);
@@ -129,32 +129,35 @@ describe("Forwarding: a takeover", () => {
   });
 
   it.each([
-    ["has nothing more to say", (read: Sent | undefined) => node.reply(read, { kind: "declined" })],
-    ["is silent", () => node.clock.advance(4 * 130)],
-  ])("says unknown where it is in by an attempt that nobody told of, once its owner %s", async (_, awaitedBallot) => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
-    await node.reply(sent, { kind: "declined" });
-    const found = { ...written("xa", 25), entries: [entryAt20(sent)] };
-    await node.promise(found);
-    await node.clock.advance(4 * testLimits.backoffMinMs);
-    const asked = await node.take("forward", "prepare");
-    expect(asked.map(({ question }) => question.body.kind)).toEqual(["forward"]);
-    expect(change.result()).toBe("pending");
-    await awaitedBallot(asked[0]);
-    await node.clock.advance(4 * testLimits.backoffMinMs);
-    await node.promise(found);
-    expect(change.result()).toMatchObject({ outcome: "unknown" });
-  });
+    ["has no more results to send", (read: Sent | undefined) => node.reply(read, { kind: "declined" })],
+    ["does not respond", () => node.clock.advance(4 * 130)],
+  ])(
+    "reports an unknown outcome for an operation applied by an unreported attempt if the owner %s",
+    async (_, awaitedBallot) => {
+      const change = node.started("a");
+      const sent = await node.forwarded();
+      await node.reply(sent, { kind: "declined" });
+      const found = { ...written("xa", 25), entries: [entryAt20(sent)] };
+      await node.promise(found);
+      await node.clock.advance(4 * testLimits.backoffMinMs);
+      const asked = await node.take("forward", "prepare");
+      expect(asked.map(({ question }) => question.body.kind)).toEqual(["forward"]);
+      expect(change.result()).toBe("pending");
+      await awaitedBallot(asked[0]);
+      await node.clock.advance(4 * testLimits.backoffMinMs);
+      await node.promise(found);
+      expect(change.result()).toMatchObject({ outcome: "unknown" });
+    },
+  );
 
-  it("follows the word that a ballot is chosen of which no attempt was told", async () => {
+  it("starts if the owner reports a chosen ballot without having reported its attempt", async () => {
     const change = node.started("a");
     await node.reply(await node.forwarded(), chosen(node.ballotOfB(20)));
     expect(change.result()).toBe("pending");
     expect(await node.take("prepare")).toHaveLength(2);
   });
 
-  it("reads by itself what the owner read and did not tell, instead of asking it again", async () => {
+  it("repeats a read locally if the owner did not report its result", async () => {
     let read: unknown = "pending";
     node.replica.read("k", node.clock.now() + 10_000).then(
       (current) => (read = current),
@@ -173,7 +176,7 @@ describe("Forwarding: a takeover", () => {
     expect(read).toMatchObject({ payload: encodeText("x") });
   });
 
-  it("that loses to a rival is forwarded there with the same number and birth", async () => {
+  it("forwards the operation with the same number and lower bound after losing to a competing proposer", async () => {
     const change = node.started("a");
     const first = await node.forwarded();
     await node.reply(first, { kind: "declined" });
@@ -187,8 +190,8 @@ describe("Forwarding: a takeover", () => {
   });
 });
 
-describe("Forwarding: a key whose owner answers", () => {
-  /** How many operations go there before this node takes the key over; 100 if it does not. */
+describe("forwarding: a key whose owner responds", () => {
+  /** Returns how many operations are forwarded before this node takes the key over, or 100 if it never does. */
   async function forwardedWhile(isAlone: (count: number) => boolean): Promise<number> {
     for (let count = 0; count < 100; count++) {
       node.started("a");
@@ -200,22 +203,22 @@ describe("Forwarding: a key whose owner answers", () => {
     return 100;
   }
 
-  it("is taken over after three operations that nobody else's came between", async () => {
+  it("is taken over after three consecutive operations without another writer", async () => {
     expect(await forwardedWhile(() => true)).toBe(3);
   });
 
-  it("is taken over by the node that gathers them, once it is clear that both write the same keys", async () => {
+  it("is taken over by the preferred proposer once both nodes evidently write the same keys", async () => {
     expect(node.replica.status().store < node.b.store).toBe(true);
     expect(await forwardedWhile((count) => count % 2 === 0)).toBe(16);
   });
 
-  it("is left alone by a node that seldom writes what others write", async () => {
+  it("is not taken over if other nodes write it between all forwarded operations", async () => {
     expect(await forwardedWhile(() => false)).toBe(100);
   });
 });
 
-describe("Forwarding: an operation in doubt of this node's own", () => {
-  it("goes to the rival that it lost to, born below its own attempts, and is answered by them if they were in", async () => {
+describe("forwarding: a local operation that is in doubt", () => {
+  it("is forwarded to the winning proposer, and resolves with its local result if its own round was chosen", async () => {
     const prepare = { kind: "prepare", key: "k", ballot: rival(30) } as const;
     node.ask(node.c, node.last, prepare);
     await node.clock.settle();

@@ -10,10 +10,10 @@ import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** The process of a peer that the test plays. */
+/** Returns the process id of a scripted peer. */
 export const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as ProposerId;
 
-/** Appends a letter, unless the text is closed by a full stop: then it changes nothing and says so. */
+/** Appends a letter. If the text ends with a full stop, it changes nothing and outputs "closed". */
 const appendOpen =
   (letter: string): Change<string> =>
   (current) =>
@@ -21,13 +21,13 @@ const appendOpen =
       ? { kind: "keep", output: "closed" }
       : append(letter)(current);
 
-/** The command of {@link appendOpen}. */
+/** The command that encodes {@link appendUnlessClosed}. */
 const appendCommand = (letter: string): Command<string> => ({
   encode: () => encodeText(letter),
   decode: decodeText,
 });
 
-/** Makes the changes of such commands; undefined for the empty letter. */
+/** Decodes append commands into changes. Returns undefined for an empty command. */
 const commands: Commands = (bytes) => {
   if (bytes.length === 0) return undefined;
   const change = appendOpen(decodeText(bytes));
@@ -37,33 +37,36 @@ const commands: Commands = (bytes) => {
   };
 };
 
-/** A change under way; `result()` is "pending" until it is answered. */
+/** A change in progress. `result()` returns "pending" until it settles. */
 export interface Started {
   result(): Applied<string> | OperationError | "pending";
 }
 
 export interface Forwarding extends ScriptedMember {
-  /** How many commands this node made changes of. */
+  /** Returns how many commands this node has decoded. */
   readonly made: () => number;
   /** A ballot of b's process. */
   readonly ballotOfB: (counter: number) => Ballot;
-  /** Starts the change that appends a letter, with its command, to "k" if no other key is named. */
+  /** Starts a forwardable change that appends a letter. The key defaults to "k". */
   readonly started: (letter: string, timeoutMs?: number, key?: string) => Started;
-  /** The only batch that this node forwarded since this was asked last. */
+  /** Returns the batch that this node forwarded since the last call. */
   readonly forwarded: () => Promise<Sent>;
-  /** Lets b reply to a forwarded batch. */
+  /** Sends b's reply to a forwarded batch. */
   readonly reply: (sent: Sent | undefined, reply: ForwardReply) => Promise<void>;
-  /** Lets b ask this node's own store for a promise. */
+  /** Sends a prepare from b to the local store. */
   readonly prepare: (key: string, counter: number) => Promise<void>;
-  /** Lets b forward operations on the key "k". */
+  /** Forwards operations on the key "k" from b to this node. */
   readonly forward: (body?: Partial<ForwardBody>) => Promise<void>;
-  /** Lets b or c, whoever was asked, answer. */
+  /** Responds to a request as its recipient, b or c. */
   readonly say: (sent: Sent | undefined, body: AnswerBody) => void;
-  /** Answers the prepares of b and c. */
+  /** Responds to the pending prepares with promises from b and c. */
   readonly promise: (envelope?: Envelope, floor?: Ballot) => Promise<void>;
 }
 
-/** A member to which b is known, and near; its own store has b's round of "k", and promised b the next at counter 20. */
+/**
+ * Starts a member that knows b as a nearby peer. Its store has accepted b's round on "k", and promised b the next one
+ * at counter 20.
+ */
 export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Promise<Forwarding> {
   let made = 0;
   const node = await startScriptedMember(limits, undefined, (bytes) => {
@@ -122,7 +125,7 @@ export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Prom
   };
 }
 
-/** The reply that tells of an attempt with these outputs. */
+/** Builds the reply that reports an attempt with these outputs. */
 export function attempted(ballot: Ballot, ...outputs: readonly string[]): ForwardReply {
   return {
     kind: "attempted",
@@ -139,14 +142,14 @@ export function chosen(ballot: Ballot, alone = false): ForwardReply {
   return { kind: "chosen", ballot, alone };
 }
 
-/** The replies to forwarded operations among these answers. */
+/** Filters the responses down to the replies to forwarded operations. */
 export function repliesIn(answers: readonly AnswerBody[]): readonly ForwardReply[] {
   return answers.filter(
     (body): body is ForwardReply => body.kind === "attempted" || body.kind === "chosen" || body.kind === "declined",
   );
 }
 
-/** What was forwarded; throws if nothing was. */
+/** Returns the body of a forward request, and throws for any other request. */
 export function forwardedIn(sent: Sent | undefined): ForwardBody {
   if (sent?.question.body.kind !== "forward") throw new Error("nothing was forwarded");
   return sent.question.body;

@@ -12,7 +12,8 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 /**
- * b and c hold only a floor for the key "new": they promise and accept, and b declines operations that are forwarded.
+ * Responds as b and c, which have only a floor for the key "new". They promise and accept, and b declines forwarded
+ * operations.
  */
 async function answerOfNew(floor: Ballot): Promise<void> {
   for (let step = 1; step <= 3; step++) {
@@ -25,8 +26,8 @@ async function answerOfNew(floor: Ballot): Promise<void> {
   await node.clock.settle();
 }
 
-describe("Forwarding: what waits for a key that another node holds the promise of", () => {
-  it("goes there, all in one batch, with numbers and a birth below that promise", async () => {
+describe("operations on a key whose promise another node holds", () => {
+  it("are forwarded in one batch, with sequence numbers and a lower bound below that promise", async () => {
     node.started("a");
     node.started("b");
     const sent = await node.take("prepare", "accept", "forward");
@@ -40,7 +41,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     ]);
   });
 
-  it("is answered with what was attempted, once that ballot is chosen and no sooner", async () => {
+  it("resolve with the attempt's result only after its ballot is chosen", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, attempted(node.ballotOfB(20), "xa"));
@@ -50,7 +51,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(await node.take("prepare", "forward")).toEqual([]);
   });
 
-  it("is answered with the attempt of the ballot that is chosen, whatever another copy did", async () => {
+  it("resolve with the result of the chosen attempt, not that of a duplicate", async () => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, attempted(node.ballotOfB(20), "first"));
@@ -59,7 +60,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(change.result()).toMatchObject({ output: "first" });
   });
 
-  it("lets nothing newer run before it is answered, and then forwards that", async () => {
+  it("block later operations until they resolve, after which those are forwarded", async () => {
     node.started("a");
     const sent = await node.forwarded();
     node.started("b");
@@ -70,7 +71,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(forwardedIn(await node.forwarded()).operations.map(({ number }) => number)).toEqual([2]);
   });
 
-  it("stays here after three times in which nobody else used the key", async () => {
+  it("run locally after three consecutive batches without another writer", async () => {
     for (let time = 1; time <= 3; time++) {
       node.started("a");
       const sent = await node.forwarded();
@@ -82,13 +83,13 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
-  it("stays here without a command", async () => {
+  it("run locally if they have no command", async () => {
     node.replica.change("k", () => ({ kind: "keep", output: 1 }), node.clock.now() + 10_000).catch(() => undefined);
     const kinds = (await node.take("prepare", "forward")).map(({ question }) => question.body.kind);
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
-  it("stays here where nothing was accepted yet: promises come and go, and then nothing told whether it was applied", async () => {
+  it("run locally if the key has only a promise, since their outcome could not be determined later", async () => {
     await node.prepare("new", 21);
     await node.prepare("elsewhere", 40);
     const change = node.started("a", 10_000, "new");
@@ -96,7 +97,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(change.result()).toMatchObject({ output: "a" });
   });
 
-  it("stays here where the rival is no more than the floor of a store", async () => {
+  it("run locally if the competing ballot is only a store's floor", async () => {
     const change = node.started("a", 10_000, "new");
     for (const sent of await node.take("prepare")) node.say(sent, { kind: "conflict", highest: node.ballotOfB(50) });
     await node.clock.advance(testLimits.backoffMaxMs);
@@ -104,7 +105,7 @@ describe("Forwarding: what waits for a key that another node holds the promise o
     expect(change.result()).toMatchObject({ output: "a" });
   });
 
-  it("is unknown, not not-applied, when its time is over", async () => {
+  it("fail with an unknown outcome if their deadline passes after forwarding", async () => {
     const change = node.started("a", 25);
     await node.forwarded();
     await node.clock.advance(50);

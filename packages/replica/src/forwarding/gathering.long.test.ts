@@ -4,15 +4,16 @@ import { increment, incrementCommand, incrementCommands } from "../test-support/
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { withWays } from "../test-support/ways.test-support.ts";
 
-// Real nodes in virtual time, which write the same keys. The one with the first store gathers them.
+// Runs real nodes that write the same keys, in virtual time. The node with the lowest store id becomes the preferred
+// proposer.
 
 let random = seededRandom(0);
 const draw = (below: number): number => random.uint32() % below;
 
 let cluster: VirtualCluster;
-/** In the order of their stores. */
+/** The nodes, ordered by store id. */
 let nodes: readonly TestNode[];
-/** How long a frame takes from one to another, by their places in that order. */
+/** The one-way latency between two nodes, by their indexes in `nodes`. */
 let oneWayMs: (from: number, to: number) => number;
 afterEach(() => cluster.close());
 
@@ -32,7 +33,9 @@ async function start(count: number, seed = 1): Promise<void> {
   nodes = cluster.nodes.toSorted((a, b) => (a.replica.status().store < b.replica.status().store ? -1 : 1));
 }
 
-/** Has so many clients at each node increment keys for a while. Returns the median times that each node took. */
+/**
+ * Runs the given number of clients on each node, which increment keys for `forMs`. Returns each node's median latency.
+ */
 async function load(clients: readonly number[], forMs: number, keyOf: () => string, restMs: number): Promise<number[]> {
   const endMs = cluster.now() + forMs;
   const counted = new Map<string, number>();
@@ -59,8 +62,8 @@ const shared = (): string => `k${draw(50)}`;
 const countOf = (isMeant: (event: TestNode["events"][number]) => boolean): number =>
   nodes.reduce((sum, { events }) => sum + events.filter(isMeant).length, 0);
 
-describe("the node that gathers shared keys", { timeout: 60_000 }, () => {
-  it("holds nobody up who reaches it while it reaches no quorum", async () => {
+describe("the preferred proposer of shared keys", { timeout: 60_000 }, () => {
+  it("does not delay a node that can reach it while it cannot reach a quorum", async () => {
     await start(5);
     await load([1, 1, 1, 1, 1], 1_000, shared, 4);
     oneWayMs = (from, to) => (Math.min(from, to) === 0 && Math.max(from, to) < 4 ? Number.POSITIVE_INFINITY : 0.25);
@@ -68,7 +71,7 @@ describe("the node that gathers shared keys", { timeout: 60_000 }, () => {
     expect(medians[4]).toBeLessThan(10);
   });
 
-  it("gets nothing back as soon as it answers if it is silent again and again", async () => {
+  it("is avoided for longer if it repeatedly stops responding", async () => {
     await start(3);
     await load([2, 2, 2], 700, shared, 3);
     const beganAt = cluster.now();
@@ -78,7 +81,7 @@ describe("the node that gathers shared keys", { timeout: 60_000 }, () => {
     expect(countOf((event) => event.kind === "forwarded" && event.end === "late")).toBeLessThan(30);
   });
 
-  it("is not fought over where nodes are at different distances", async () => {
+  it("is agreed on without ballot conflicts by nodes in different zones", async () => {
     await start(7, 8);
     const zones = [0, 2, 0, 2, 1, 1, 1];
     const waysMs = [
@@ -93,7 +96,7 @@ describe("the node that gathers shared keys", { timeout: 60_000 }, () => {
     expect(countOf(({ kind }) => kind === "conflict")).toBeLessThan(10);
   });
 
-  it("does not slow the others down for longer than 20 seconds once it is slow", async () => {
+  it("is abandoned within 20 seconds once it becomes slow", async () => {
     await start(3);
     await load([2, 2, 2], 700, shared, 3);
     oneWayMs = (from, to) => (Math.min(from, to) === 0 ? 12 : 0.25);

@@ -4,17 +4,17 @@ import { isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./
 /** Round trips between three regions, in milliseconds. */
 const [ab, ac, bc] = [21.8, 169, 189.2];
 
-describe("where a key's operations are applied", () => {
+describe("the decision to forward", () => {
   const decide = (owner: number, others: readonly number[], own: number, forwarded?: number) =>
     isWorthForwarding({ owner, forwarded, own, others });
 
-  it("is the owner in a local network", () => {
+  it("treats an owner on the local network as near", () => {
     expect(isNear(1)).toBe(true);
     expect(isNear(9)).toBe(true);
     expect(isNear(ab)).toBe(false);
   });
 
-  it("is here in a wide area, where this node has a quorum nearer than the owner has", () => {
+  it("runs locally if two round trips to a nearby quorum are faster than forwarding", () => {
     // The two near regions take a key over from each other, and from the far one.
     expect(decide(ab, [ab, ac], ab)).toBe(false);
     expect(decide(ab, [ab, bc], ab)).toBe(false);
@@ -22,23 +22,23 @@ describe("where a key's operations are applied", () => {
     expect(decide(bc, [ab, bc], ab)).toBe(false);
   });
 
-  it("is the owner for a far region, which spares a round trip by it", () => {
+  it("forwards from a distant region if that saves a round trip", () => {
     expect(decide(ac, [ac, bc], ac)).toBe(true);
     expect(decide(ac, [ac, bc], ac, ac + ab)).toBe(true);
     expect(decide(ac, [ac, bc], ac, 2 * ac)).toBe(false);
   });
 
-  it("does not take nodes at one distance for neighbours of each other", () => {
+  it("does not assume that equally distant nodes are close to each other", () => {
     expect(decide(100, [100, 100], 100)).toBe(false);
   });
 });
 
-describe("the distance of a quorum", () => {
+describe("quorumDistance", () => {
   const distances = new Map(Object.entries({ self: 0, b: 2, c: 30, d: 5, e: Number.POSITIVE_INFINITY }));
   const of = (...groups: readonly (readonly string[])[]) =>
     quorumDistance(groups, (store) => distances.get(store) ?? Number.NaN);
 
-  it("is that of the last one it takes, in each of its groups", () => {
+  it("returns the distance of the farthest member needed for a majority of every group", () => {
     expect(of(["self"])).toBe(0);
     expect(of(["self", "b", "c"])).toBe(2);
     expect(of(["self", "b", "c", "d", "e"])).toBe(5);
@@ -55,7 +55,7 @@ describe("the forwarding timeout", () => {
     expect(forwardTimeoutsOf(30, 1).silentMs).toBe(80);
   });
 
-  it("never ends before an answer can be there", () => {
+  it("always exceeds the expected response time of a distant or slow owner", () => {
     expect(forwardTimeoutsOf(undefined, 200).silentMs).toBeGreaterThanOrEqual(300);
     expect(forwardTimeoutsOf(210, 200).silentMs).toBeLessThan(500);
     expect(forwardTimeoutsOf(60, 1).silentMs).toBe(120);

@@ -1,50 +1,53 @@
 import { majority } from "@quorate/synod";
 
 /**
- * Round trips by which a node decides whether to forward an operation, and how long to wait. They are in milliseconds,
- * and the least that were measured: they show how far nodes are, not how busy they are, so that a busy cluster does not
- * begin to duel.
+ * The round-trip times, in milliseconds, from which a node decides whether to forward an operation and how long to
+ * wait. They are the minimum measured values, so they reflect distance rather than load. Otherwise the proposers of a
+ * busy cluster would start to duel.
  */
 export interface Distances {
-  /** From asking the owner to its answer. */
+  /** The round-trip time to the owner. */
   readonly owner: number;
   /** The latency from forwarding until the owner reports the operations as chosen. Undefined if it never has. */
   readonly forwarded: number | undefined;
-  /** From asking the nearest quorum to its answers. */
+  /** The round-trip time to the nearest quorum. */
   readonly own: number;
-  /** From asking each other member to its answer, the owner included; infinity for those that never answered. */
+  /** The round-trip time to each other member, including the owner. It is infinite for members that never responded. */
   readonly others: readonly number[];
 }
 
-/** Within this distance a node is near: forwarding there costs less than a duel. */
+/** The round-trip time up to which a node counts as near. Forwarding to it costs less than duelling with it. */
 const nearMs = 10;
 
 /** The minimum timeout for an unresponsive owner, and the maximum for a nearby one. */
 const timeoutMsMin = 30;
 const timeoutMsMax = 80;
 
-/** How many times longer to wait for an owner that sends other messages, but no answer to this one. */
+/** The factor by which the timeout grows for an owner that sends other messages, but no response to this request. */
 const aliveFactor = 4;
 
 /** The assumed rate at which an owner receives, replicates and syncs a large batch: 10 MB/s. */
 const bytesPerMs = 10_000;
 
-/** The limit on that allowance, which also delays the takeover from a dead owner. */
+/** The maximum time allowed for that transfer, which also delays the takeover from a dead owner. */
 const transferMsMax = 200;
 
-/** Whether an owner is so near that everything goes there. */
+/** Whether an owner is near enough that forwarding is always worthwhile. */
 export function isNear(owner: number): boolean {
   return owner <= nearMs;
 }
 
-/** Whether forwarding to an owner that is not near beats two round trips to the nearest quorum: the first of a node that has no promise. */
+/**
+ * Whether forwarding to a distant owner is faster than the two round trips to the nearest quorum that a node without a
+ * promise needs.
+ */
 export function isWorthForwarding({ owner, forwarded, own, others }: Distances): boolean {
   // The distance between the owner and another member is at least the difference of their distances from here.
   const nearest = others.reduce((least, other) => Math.min(least, Math.abs(other - owner) || owner), owner);
   return (forwarded ?? owner + nearest) < 2 * own;
 }
 
-/** From asking a quorum to the answers of its nearest, where each group of it needs its majority. */
+/** Returns the round-trip time to the nearest quorum, which needs a majority of each group. */
 export function quorumDistance<Store>(
   groups: readonly (readonly Store[])[],
   distanceOf: (store: Store) => number,

@@ -12,8 +12,8 @@ export interface RelayReceiverOptions {
 }
 
 /**
- * Passes each relayed request to the handler at most once, although the network may duplicate frames. Otherwise a
- * transaction whose comparison failed could succeed later, after its client was told that it had no effect (R16).
+ * Passes each peer channel request to the handler at most once, although the network may duplicate frames. Otherwise a
+ * transaction whose comparison failed could succeed later, after its client was informed that it had no effect (R16).
  */
 export class RelayReceiver {
   readonly #options: RelayReceiverOptions;
@@ -32,7 +32,7 @@ export class RelayReceiver {
     const { process, inForce, clock, handler } = this.#options;
     const answer = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
     const isFromMember = cluster === inForce.context().cluster && inForce.memberOf(from.store) !== undefined;
-    // An earlier process of this node may have served a request that names it.
+    // A request addressed to an earlier process of this node may already have been served by that process.
     const isNew = body.process === process && body.sequence > (this.#highest.get(from.process) ?? 0);
     if (handler === undefined || !isFromMember || !isNew) return answer(undefined);
     this.#highest.set(from.process, body.sequence);

@@ -30,13 +30,13 @@ async function timeOut() {
 }
 
 describe("a coordinator whose request timed out before the failure timeout", () => {
-  it("is considered failed if it stays silent", async () => {
+  it("is considered failed if it remains unresponsive", async () => {
     const { clock, store, seen } = await timeOut();
     await clock.advance(1_000);
     expect(seen.gone).toEqual([store]);
   });
 
-  it("is not considered failed if it answers a probe", async () => {
+  it("is not considered failed if it responds to a probe", async () => {
     const { clock, seen } = await timeOut();
     seen.heardAtMs = clock.now();
     await clock.advance(1_000);

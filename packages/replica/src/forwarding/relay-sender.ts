@@ -26,7 +26,7 @@ interface Wait {
   readonly end: (response: Uint8Array | undefined) => void;
 }
 
-/** The first format level at which every member can serve relayed requests. */
+/** The first format level at which every member can serve peer channel requests. */
 const relayLevel = 4;
 
 /**
@@ -44,19 +44,19 @@ const responsePhases = 40;
 /** A coordinator reports that a request has timed out within this many phases. */
 const reportPhases = 4;
 
-/** How long a member that declined is not the coordinator. */
+/** How long a member that declined a request is not chosen as the coordinator. */
 const avoidMs = 1_000;
 
 /** All waits share one timer with this period. */
 const checkMs = 20;
 
-/** The sending side of {@link Relay}. The coordinator is the responsive voter with the lowest store id. */
+/** The sending side of {@link PeerChannel}. The coordinator is the responsive voter with the lowest store id. */
 export class RelaySender implements Relay {
   readonly #options: RelaySenderOptions;
   readonly #waiting = new Set<Wait>();
   /**
-   * The coordinators that were silent when a request timed out, and since when. They are still probed, or requests with
-   * short timeouts would never detect a failure.
+   * The coordinators that were unresponsive when a request timed out, and since when. They are still probed, because
+   * requests with short timeouts would otherwise never detect a failure.
    */
   readonly #silentSinceMs = new Map<StoreId, number>();
   readonly #avoidedUntilMs = new Map<StoreId, number>();
@@ -154,12 +154,12 @@ export class RelaySender implements Relay {
     this.#avoidedUntilMs.set(store, this.#options.clock.now() + avoidMs);
   }
 
-  /** Sends no further requests. */
+  /** Stops sending new requests. */
   close(): void {
     this.#isClosed = true;
   }
 
-  /** Also ends every wait. */
+  /** Closes the sender, and resolves all pending requests without a response. */
   stop(): void {
     this.close();
     this.#cancelCheck?.();
@@ -179,7 +179,8 @@ export class RelaySender implements Relay {
     const dueMs = clock.now() + checkMs;
     this.#cancelCheck = clock.after(checkMs, () => {
       this.#cancelCheck = undefined;
-      // If this process stalled, responses may be waiting unread. Judging by the due time gives them one more period.
+      // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
+      // gives them one more period.
       this.#expire(dueMs);
       this.#checkLater();
     });
@@ -196,7 +197,7 @@ export class RelaySender implements Relay {
       if ((peers.heardAtMs(store) ?? sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
       else classify(store, sinceMs);
     }
-    // The oldest request comes first, so a silent coordinator loses all its requests at once.
+    // The oldest request comes first, so all requests to an unresponsive coordinator fail together.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
       const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
       classify(store, silentSinceMs);
@@ -208,7 +209,7 @@ export class RelaySender implements Relay {
       this.#silentSinceMs.delete(store);
       peers.gone(store, exchange.lastAttempt);
     }
-    // A healthy coordinator sends nothing while a request waits there, so ask it for a sign of life.
+    // A healthy coordinator sends nothing while it processes a request, so probe it for liveness.
     for (const store of quiet) {
       const member = inForce.configuration && memberWith(inForce.configuration, store);
       if (member !== undefined) exchange.tell(member, inForce.context(), { kind: "probe" });

@@ -21,8 +21,8 @@ interface Waiter {
 
 /**
  * Waits for results that another node has already sent. A node that applies a forwarded operation sends the result
- * before its accepts, but the stores' replies may still be read first if its link is slow. The link is ordered, so the
- * reply to a new request arrives after everything sent earlier.
+ * before its accepts, but the stores' replies may still arrive first if its connection is slow. The connection is
+ * ordered, so the reply to a new request arrives after everything sent earlier.
  */
 export class ReplyBarrier {
   readonly #options: ReplyBarrierOptions;
@@ -55,7 +55,7 @@ export class ReplyBarrier {
       };
       this.#waiting.add(waiter);
       const cancel = clock.after(longestMs, waiter.end);
-      // Any reply will do, even a refusal. The request is a read, so applying it is harmless.
+      // Any reply suffices, even a rejection. The request is a read, so applying it is harmless.
       const body = { kind: "forward", key, birth: ballot, operations: [{ number: 0, command: undefined }] } as const;
       const forget = exchange.forward(member, inForce.context(), body, waiter.end);
     });

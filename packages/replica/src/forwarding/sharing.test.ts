@@ -5,7 +5,7 @@ import { growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Sharing } from "./sharing.ts";
 
-// Their stores are in the order of their names.
+// The store ids sort in the same order as the names.
 const [a, b, c] = ["a", "b", "c"].map((name) => memberOf(name)) as [Member, Member, Member];
 const { configuration } = growthTo([a, b, c]).last;
 
@@ -18,7 +18,10 @@ beforeEach(() => {
   gone = new Set();
 });
 
-/** After so many changes of this member, of which every so many-eth followed one of another node. */
+/**
+ * Returns a detector that has recorded `count` local changes, of which one in `every` followed a change by another
+ * node.
+ */
 function after(count: number, every: number, self = b): Sharing {
   const peers = { distanceOf: (store: StoreId) => distances.get(store), isGone: (store: StoreId) => gone.has(store) };
   const sharing = new Sharing(self.store, peers, clock);
@@ -30,13 +33,13 @@ const gathererOf = (sharing: Sharing, owner: Member): string | undefined =>
   sharing.gathererFor(owner, configuration)?.node;
 
 describe("keys that several nodes write", () => {
-  it("are shared where two nodes write them equally often, and not where one does nine tenths", () => {
+  it("count as shared if half of the changes follow another node's, but not if a fifth do", () => {
     expect(after(300, 2).isShared).toBe(true);
     expect(after(300, 5).isShared).toBe(false);
     expect(after(10, 1).isShared).toBe(false);
   });
 
-  it("are gathered by the first of the nodes that are close to each other", () => {
+  it("move to the nearby responsive node with the lowest store id", () => {
     expect([gathererOf(after(300, 2), c), gathererOf(after(300, 2), a)]).toEqual(["a", undefined]);
     expect(gathererOf(after(300, 2, a), b)).toBe("a");
     distances.set(a.store, 8);
@@ -46,13 +49,13 @@ describe("keys that several nodes write", () => {
     expect(gathererOf(after(300, 2), c)).toBe("b");
   });
 
-  it("stay where they are if nobody else writes them, or if their owner is far away", () => {
+  it("stay with their owner if they are rarely contended or the owner is distant", () => {
     expect(gathererOf(after(300, 5), c)).toBeUndefined();
     distances.set(c.store, 8);
     expect(gathererOf(after(300, 2), c)).toBeUndefined();
   });
 
-  it("are not gathered by a node that seldom writes them", () => {
+  it("are not taken over by a node that rarely writes them", () => {
     expect([after(300, 2).mayGather(3), after(300, 1).mayGather(3), after(300, 5).mayGather(3)]).toEqual([
       true,
       false,
@@ -61,7 +64,7 @@ describe("keys that several nodes write", () => {
     expect(gathererOf(after(300, 1, a), b)).toBeUndefined();
   });
 
-  it("are left where they are for a second by whoever was declined three times", async () => {
+  it("are not offered for one second to a node that declined three times in a row", async () => {
     const sharing = after(300, 2, c);
     const declined = (): void => sharing.answered(a.store, false);
     declined();
@@ -78,7 +81,7 @@ describe("keys that several nodes write", () => {
     expect(gathererOf(sharing, b)).toBeUndefined();
   });
 
-  it("stay where they are for longer when one node has some operations in a row", () => {
+  it("need a longer streak of local operations before they are taken from a nearby owner", () => {
     expect(after(300, 5).streakMax(c.store)).toBe(3);
     expect(after(300, 1).streakMax(c.store)).toBe(12);
     distances.set(c.store, 8);

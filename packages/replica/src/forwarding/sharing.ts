@@ -3,32 +3,33 @@ import type { StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { Peers } from "../rounds/peers.ts";
 
-/** Within this distance it does not matter to clients which of two nodes applies their operations. */
+/** The round-trip time up to which it makes no difference to clients which of two nodes applies their operations. */
 const closeMs = 2;
 
-/** After this many operations of its own in a row, a node takes a key over that only it uses. */
+/** A node takes over a key after this many consecutive operations without another writer. */
 const streakMax = 3;
 
 /** If several nodes write the same keys, one of them rarely has this many consecutive operations by chance. */
 const sharedStreakMax = 12;
 
-/** Keys are shared where more than this part of the changes follow one of another node. */
+/** Keys count as shared if more than this fraction of the local changes follow a change by another node. */
 const sharedPart = 1 / 3;
-/** The weight of a change in that part, and how many it takes to judge. */
+/** The weight of one sample in the moving average of that fraction, and the minimum number of samples. */
 const weight = 1 / 256;
 const notedMin = 16;
 /** A node that makes less than this fraction of an equal share of the writes leaves shared keys to other nodes. */
 const fairShare = 2 / 3;
 
-/** A node that declined to gather this often in a row is not asked to for so long. */
+/** A node that declines to take over keys `declinedMax` times in a row is not chosen as owner for `declinedMs`. */
 const declinedMax = 3;
 const declinedMs = 1_000;
-/** Nor one that was silent, for so long. */
+/** How long a node that timed out is not chosen as owner. */
 const lateMs = 10_000;
 
 /**
- * Whether the nodes write the same keys. Then one of them gathers these keys, and the others forward to it: what comes from
- * everywhere travels and is synced in few large frames and batches then, which costs half as much.
+ * Detects whether several nodes write the same keys. If so, one preferred proposer takes over these keys, and the
+ * others forward to it. Writes from all nodes are then sent and synced in a few large frames and batches, which halves
+ * their cost.
  */
 export class Sharing {
   readonly #self: StoreId;
@@ -44,9 +45,10 @@ export class Sharing {
     this.#clock = clock;
   }
 
-  /** A change of this node followed another one of it, or one of another node. */
+  /** Records a local change. `isAlone` is true if the previous change of the key also came from this node. */
   note(isAlone: boolean): void {
-    // The first ones count alike: the part should not pass through all values on its way.
+    // The first samples are weighted equally, so that the average starts near its true value instead of rising from
+    // zero.
     this.#part += ((isAlone ? 0 : 1) - this.#part) * Math.max(weight, 1 / ++this.#noted);
   }
 
@@ -63,8 +65,8 @@ export class Sharing {
   }
 
   /**
-   * The member that should gather what is shared with an owner, this node included: of those that are close to each other
-   * always the same one. Undefined if the key stays where it is.
+   * Returns the preferred proposer for a key shared with `owner`, which may be this node. Nodes that are close to each
+   * other all choose the same one. Returns undefined if the key should stay with its owner.
    */
   gathererFor(owner: Member, configuration: Configuration): Member | undefined {
     if (!this.isShared || !this.#isClose(owner.store)) return undefined;
@@ -76,7 +78,7 @@ export class Sharing {
     return first === owner ? undefined : first;
   }
 
-  /** After this many operations of its own in a row, a node takes a key over from this owner. */
+  /** Returns the number of consecutive local operations after which this node takes a key over from `owner`. */
   streakMax(owner: StoreId): number {
     return this.isShared && this.#isClose(owner) ? sharedStreakMax : streakMax;
   }
@@ -90,7 +92,9 @@ export class Sharing {
     this.#declined.set(store, { times, untilMs });
   }
 
-  /** Records that a member timed out. It is not chosen as an owner for a while, even if it answers other requests. */
+  /**
+   * Records that a member timed out. It is not chosen as an owner for a while, even if it responds to other requests.
+   */
   wasLate(store: StoreId): void {
     this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + lateMs });
   }

@@ -9,7 +9,7 @@ export class SortedKeys {
   /** No run is empty, and every key of a run is below those of the next. */
   readonly #runs: string[][] = [];
 
-  /** The key must be absent. */
+  /** Inserts a key, which must be absent. */
   add(key: string): void {
     const index = Math.max(0, this.#runIndex(key));
     const run = this.#runs[index];
@@ -21,7 +21,7 @@ export class SortedKeys {
     if (run.length > runMax) this.#runs.splice(index + 1, 0, run.splice(runMax / 2));
   }
 
-  /** The key must be present. */
+  /** Removes a key, which must be present. */
   remove(key: string): void {
     const index = this.#runIndex(key);
     const run = this.#runs[index];
@@ -30,7 +30,10 @@ export class SortedKeys {
     if (run.length === 0) this.#runs.splice(index, 1);
   }
 
-  /** The keys above `after`, in order; all of them for undefined. The set must not change meanwhile. */
+  /**
+   * Yields the keys above `after` in order, or all keys if it is undefined. The set must not change during the
+   * iteration.
+   */
   *above(after: string | undefined): Generator<string> {
     let index = after === undefined ? 0 : Math.max(0, this.#runIndex(after));
     let at = after === undefined ? 0 : firstAbove(this.#runs[index] ?? [], after);
@@ -40,13 +43,13 @@ export class SortedKeys {
     }
   }
 
-  /** The last run that begins at or below the key; -1 when all begin above it. */
+  /** Returns the index of the last run that starts at or below the key, or -1 if there is none. */
   #runIndex(key: string): number {
     return firstPlace(this.#runs.length, (place) => compareKeys(this.#runs[place]?.[0] as string, key) > 0) - 1;
   }
 }
 
-/** The index of the first key of a run above the given one. */
+/** Returns the index of the first key in a run that is above the given key. */
 function firstAbove(run: readonly string[], key: string): number {
   return firstPlace(run.length, (place) => compareKeys(run[place] as string, key) > 0);
 }

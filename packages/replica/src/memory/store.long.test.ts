@@ -16,7 +16,7 @@ describe("a memory store", () => {
     };
   });
 
-  it("rejects once another store took its disk over, like a process that was killed", async () => {
+  it("rejects calls once another store has opened its disk, like a killed process", async () => {
     const disk = createMemoryDisk();
     const killed = createMemoryStore(disk);
     await killed.open();
@@ -28,7 +28,7 @@ describe("a memory store", () => {
     expect(await restarted.write(batch)).toBe(2);
   });
 
-  it("clones a disk into one that changes by itself", async () => {
+  it("clones a disk into an independent copy", async () => {
     const disk = createMemoryDisk();
     const store = createMemoryStore(disk);
     await store.open();
@@ -40,7 +40,7 @@ describe("a memory store", () => {
     expect(await store.get(["key"])).toEqual([register]);
   });
 
-  it("lists single pages of many keys without ordering them all again", async () => {
+  it("lists pages of 100,000 keys without sorting them on every call", async () => {
     const store = createMemoryStore(createMemoryDisk());
     await store.open();
     const count = 100_000;
@@ -59,7 +59,7 @@ describe("a memory store", () => {
       last = page.last;
     }
     expect(listed).toBe(count);
-    // A thousand sorts of the whole would take minutes of the processor, however busy it is with others.
+    // Sorting all keys a thousand times would take minutes of CPU time, which does not depend on the machine's load.
     const { user, system } = process.cpuUsage(before);
     expect((user + system) / 1e6).toBeLessThan(8);
   });

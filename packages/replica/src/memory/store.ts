@@ -41,7 +41,7 @@ class Disk implements MemoryDisk {
 
   clone(): MemoryDisk {
     const copy = new Disk();
-    // Registers and bytes on a disk are never changed in place, so that disks may share them.
+    // Stored registers and bytes are never modified in place, so disks can share them.
     for (const [key, register] of this.registers) copy.set(key, register);
     for (const [name, value] of this.meta) copy.meta.set(name, value);
     copy.sequence = this.sequence;
@@ -119,7 +119,7 @@ class MemoryStore implements AcceptorStore {
   }
 
   snapshot(): StoreSnapshot {
-    // Opened on a private disk, so that no other store can take it over.
+    // The snapshot is a store on a private copy of the disk, so that no other store can take it over.
     const store = new MemoryStore(this.#use().clone() as Disk);
     const opened = store.open();
     return {

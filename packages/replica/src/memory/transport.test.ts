@@ -30,7 +30,7 @@ transportSuite({ describe, it }, async (): Promise<TransportBed> => {
 });
 
 describe("the in-memory network", () => {
-  /** Two peers on a network whose deferred tasks run when the test says so. */
+  /** Opens two peers on a network whose deferred tasks run only when the test calls `settle`. */
   function openPair() {
     const tasks: (() => void)[] = [];
     const network = createMemoryNetwork({ clock: { defer: (task) => tasks.push(task) } });
@@ -50,13 +50,13 @@ describe("the in-memory network", () => {
     return { network, a: open("a"), b: open("b"), settle };
   }
 
-  it("delivers nothing within the sender's own task", () => {
+  it("delivers frames in a deferred task", () => {
     const { a, settle } = openPair();
     a.connect("b").send(frameWith([], 0));
     expect(settle()).toEqual(["b received 0"]);
   });
 
-  it("loses frames between peers that are cut from each other, both ways, until it is healed", () => {
+  it("drops frames in both directions during a partition, until it is healed", () => {
     const { network, a, b, settle } = openPair();
     network.cut("a", "b");
     a.connect("b").send(frameWith([], 1));
@@ -67,7 +67,7 @@ describe("the in-memory network", () => {
     expect(settle()).toEqual(["b received 1", "a received 2"]);
   });
 
-  it("loses what the filter drops, and shows the filter where a frame comes from and goes to", () => {
+  it("passes each frame's source and destination to the filter, and drops what the filter rejects", () => {
     const { network, a, settle } = openPair();
     const seen: string[] = [];
     network.filter((frame, from, to) => {
@@ -82,7 +82,7 @@ describe("the in-memory network", () => {
     expect(settle()).toEqual(["b received 1", "a received 2"]);
   });
 
-  it("has nodes of an earlier release, who drop frames with messages that are younger", () => {
+  it("simulates an older release by dropping frames with messages from a newer protocol", () => {
     const { network, a, settle } = openPair();
     const received: number[] = [];
     network.transport("old", { protocol: 3 }).listen(({ durable }) => received.push(durable));
@@ -100,7 +100,7 @@ describe("the in-memory network", () => {
     expect(received).toEqual([5]);
   });
 
-  it("loses what is under way to a disconnected peer and what it sends, but not what it sent before", () => {
+  it("drops frames to and from a disconnected peer, but delivers those it sent earlier", () => {
     const { network, a, b, settle } = openPair();
     a.connect("b").send(frameWith([], 1));
     b.connect("a").send(frameWith([], 3));
@@ -109,14 +109,14 @@ describe("the in-memory network", () => {
     expect(settle()).toEqual(["a received 3"]);
   });
 
-  it("never brings an answer to the successor of the peer that asked", () => {
+  it("never delivers a response to a later peer at the requester's address", () => {
     const { network, a, settle } = openPair();
     const successor = network.transport("b");
     const waysBack: Link[] = [];
     successor.listen((_, from) => waysBack.push(from));
     a.connect("b").send(frameWith([], 1));
     settle();
-    network.transport("a").listen(() => expect.unreachable("an answer to the stopped peer reached its successor"));
+    network.transport("a").listen(() => expect.unreachable("a response to the stopped peer reached its successor"));
     expect(waysBack).toHaveLength(1);
     for (const wayBack of waysBack) wayBack.send(frameWith([], 4));
     expect(settle()).toEqual([]);

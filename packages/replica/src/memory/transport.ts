@@ -70,7 +70,7 @@ class Network implements MemoryNetwork {
     this.#peers.delete(address);
   }
 
-  /** The protocol version of the peer currently at an address. */
+  /** Returns the protocol version of the peer that is currently at an address. */
   protocolAt(address: string): number | undefined {
     return this.#peers.get(address)?.protocol;
   }
@@ -151,7 +151,7 @@ class Peer implements Transport {
     this.#receive?.(frame, this.#wayBackTo(from));
   }
 
-  /** The reply link is bound to the sending peer, not to a later peer at the same address. */
+  /** Returns the reply connection, which is bound to the sending peer and not to a later peer at the same address. */
   #wayBackTo(peer: Peer): Link {
     const known = this.#waysBack.get(peer);
     if (known !== undefined) return known;
@@ -170,9 +170,9 @@ function wayBetween(from: string, to: string): string {
   return JSON.stringify([from, to]);
 }
 
-/** A deep copy of plain data and bytes. */
+/** Returns a deep copy of plain data and bytes. */
 function copyOf<Value>(value: Value): Value {
-  // Not `slice`, which shares memory for a Node.js Buffer.
+  // Avoid `slice`, which shares memory for a Node.js Buffer.
   if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
   if (Array.isArray(value)) return value.map((item: unknown) => copyOf(item)) as Value;
   if (typeof value !== "object" || value === null) return value;

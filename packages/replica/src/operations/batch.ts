@@ -25,21 +25,21 @@ export interface Batch {
 export interface BatchOperation {
   /** The operation number that the origin assigned, or 0 for a read. */
   readonly number: number;
-  /** Undefined for a read. */
+  /** The change to apply, or undefined for a read. */
   readonly change: Change<Bounded<Uint8Array>> | undefined;
 }
 
 /** The result of a batch, if its round is chosen. */
 export type BatchStep =
   | { readonly kind: "applied"; readonly batch: Batch; readonly answers: readonly ForwardedAnswer[] }
-  /** The whole batch was already applied at `ballot`. That attempt's results were sent to the origin (R17). */
+  /** The entire batch was already applied at `ballot`. That attempt's results were sent to the origin (R17). */
   | { readonly kind: "covered"; readonly batch: Batch; readonly ballot: Ballot }
   | { readonly kind: "declined"; readonly batch: Batch };
 
 export interface BatchesResult {
   /** The register's content after the batches. */
   readonly envelope: Envelope;
-  /** One for each batch, in order, up to the first batch with a change that is not ready. */
+  /** The result of each batch, in order, up to the first batch with a pending change. */
   readonly steps: readonly BatchStep[];
   readonly unready: { readonly change: Unready; readonly following: readonly BatchOperation[] } | undefined;
 }
@@ -83,8 +83,8 @@ export function applyBatches(batches: readonly Batch[], input: BatchesInput): Ba
 }
 
 /**
- * Selects the batches for a round: those whose birth ballot is below `ballot` (R17), up to `batchMax` operations but at
- * least one batch.
+ * Selects the batches for a round: those whose lower-bound ballot is below `ballot` (R17), up to `batchMax` operations
+ * but at least one batch.
  */
 export function batchesFor(ballot: Ballot, batches: readonly Batch[]): readonly Batch[] {
   const taken: Batch[] = [];
@@ -98,7 +98,7 @@ export function batchesFor(ballot: Ballot, batches: readonly Batch[]): readonly 
   return taken;
 }
 
-/** Whether only this origin changed the register in the last round that the register remembers. */
+/** Whether only this origin changed the register in the last round that the register records. */
 export function isOwnWork({ origin }: Pick<Batch, "origin">, found: Envelope | undefined): boolean {
   const entries = found?.entries ?? [];
   const newest = entries.reduce((highest, { ballot }) => maxBallot(highest, ballot), zeroBallot);

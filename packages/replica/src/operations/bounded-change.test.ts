@@ -29,7 +29,7 @@ const answerOf = ({ steps }: ReturnType<typeof run>): Applied<number> => {
 const bounds = { payloadBytesMax: max, hasRoom: () => true, mayTag: () => true };
 const fresh: Pending = { change: boundChange(double, bounds), doubt: undefined };
 
-/** Bytes of which a slice is a view, as those of a Buffer are. */
+/** A byte array whose `slice` returns a view, like a Node.js Buffer. */
 class Shared extends Uint8Array<ArrayBuffer> {
   override slice(): Uint8Array<ArrayBuffer> {
     return this;
@@ -37,11 +37,11 @@ class Shared extends Uint8Array<ArrayBuffer> {
 }
 
 describe("a bounded change", () => {
-  it("writes what fits", () => {
+  it("writes a value within the size limit", () => {
     expect(answerOf(run(fresh, holding(2, 1), 5))).toMatchObject({ output: 4 });
   });
 
-  it("keeps what is there where more would be written, and says how much and what the limit is", () => {
+  it("keeps the old value if the new one is too large, and reports the size and the limit", () => {
     const result = run(fresh, holding(3, 1), 5);
     expect(result.changed).toBe(false);
     expect(() => answerOf(result)).toThrow(/at most 4 bytes, got 6/);
@@ -57,7 +57,7 @@ describe("a bounded change", () => {
     expect(() => answerOf(result)).toThrow(message);
   });
 
-  it("keeps what is there where it throws", () => {
+  it("keeps the old value if the change throws", () => {
     const broken: Pending = {
       change: boundChange(() => {
         throw new Error("broken");
@@ -69,7 +69,7 @@ describe("a bounded change", () => {
     expect(() => answerOf(result)).toThrow(/nothing was changed: broken/);
   });
 
-  it("copies what it is shown: the round after it goes on from these very bytes (R15)", () => {
+  it("passes a copy of the payload, so that the change cannot corrupt the cached value (R15)", () => {
     const spoiling: Change<undefined> = (current) => {
       current?.payload.fill(9);
       return { kind: "keep", output: undefined };
@@ -80,11 +80,12 @@ describe("a bounded change", () => {
     }
   });
 
-  it("answers for the attempt that was applied, not for a later one that would have been too large (R16)", () => {
+  it("returns the result of the applied attempt, not that of a later one that was too large (R16)", () => {
     // The first attempt fits, and its outcome is unknown.
     const first = run(fresh, holding(2, 1), 5);
     const doubtOf = ({ steps }: ReturnType<typeof run>) => (steps[0]?.kind === "answer" ? steps[0].doubt : undefined);
-    // The second attempt finds a rival's value, for which the result is too large, and is lost as well.
+    // The second attempt finds a competing proposer's value, for which the result is too large. It is not chosen
+    // either.
     const second = run({ ...fresh, doubt: doubtOf(first) }, holding(3, 8), 9, first.lastNumber);
     expect(() => answerOf(second)).toThrow(/at most 4 bytes/);
     // The third attempt finds that the first was chosen after all.

@@ -3,7 +3,8 @@ import { OperationError } from "../api/error.ts";
 import { Unready } from "../api/unready.ts";
 
 /**
- * The output of a bounded change. A failure is an output too, so that it counts only if the attempt that made it does.
+ * The output of a bounded change. A failure is also an output, so that it takes effect only if the attempt that
+ * produced it is chosen.
  */
 export type Bounded<Output> =
   | { readonly kind: "output"; readonly output: Output }
@@ -15,15 +16,15 @@ export type Bounded<Output> =
 /** The limits of a change. */
 export interface Bounds {
   readonly payloadBytesMax: number;
-  /** A lower limit for some keys. */
+  /** Returns a lower size limit for some keys. */
   readonly payloadBytesMaxOf?: ((key: string) => number) | undefined;
   /** Whether a quorum has disk space for the write. */
   readonly hasRoom: () => boolean;
-  /** Whether all members read what has a tag beside the payload (R26). */
+  /** Whether all members can read a payload with a tag (R26). */
   readonly mayTag: () => boolean;
 }
 
-/** The size limit of a key's value. */
+/** Returns the size limit of a key's value. */
 export function valueLimitOf({ payloadBytesMax, payloadBytesMaxOf }: Bounds, key: string): number {
   return Math.min(payloadBytesMax, payloadBytesMaxOf?.(key) ?? payloadBytesMax);
 }
@@ -57,7 +58,7 @@ export function boundChange<Output>(
   };
 }
 
-/** Callers may run without type checks, and anything that is not a write or a keep would delete the key. */
+/** Validates a decision. Callers may run without type checks, and any unknown kind would delete the key. */
 function checkDecision(decision: Decision<unknown>): void {
   const { kind } = decision;
   if (kind === "keep" || kind === "delete") return;
@@ -75,7 +76,7 @@ export function checkPayload(payload: unknown): void {
   throw new OperationError("INVALID_ARGUMENT", "not-applied", `payload must be a Uint8Array, got ${typeof payload}`);
 }
 
-/** The content as the caller sees it. The payload is copied only when it is read: many changes never look at it. */
+/** The content that the caller sees. The payload is copied on first access, because many changes never read it. */
 class Shown implements Current {
   readonly #current: Current;
   #payload: Uint8Array | undefined;
@@ -97,7 +98,7 @@ class Shown implements Current {
   }
 
   get payload(): Uint8Array {
-    // An array with its own buffer: callers may use the whole buffer.
+    // Copy into an array with its own buffer, because callers may use the entire buffer.
     this.#payload ??= new Uint8Array(this.#current.payload);
     return this.#payload;
   }
@@ -106,7 +107,7 @@ class Shown implements Current {
 export const outdatedDetail =
   "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
 
-/** The answer for the caller; throws an {@link OperationError} if the change failed or exceeded a limit. */
+/** Unwraps the result for the caller. Throws an {@link OperationError} if the change failed or exceeded a limit. */
 export function unbounded<Output>(applied: Applied<Bounded<Output>>, payloadBytesMax: number): Applied<Output> {
   const { output } = applied;
   switch (output.kind) {

@@ -19,7 +19,7 @@ const increment: Change<string> = (current) => {
   return { kind: "write", payload: encodeText(next), output: next };
 };
 
-/** The same change, made by a slow remote process for one content at a time. */
+/** Returns an increment that a slow worker process computes, for one content at a time. */
 function slowly(tookMs: number): Change<string> {
   let madeFor: string | undefined;
   return (current) => {
@@ -42,7 +42,7 @@ const commandsThatTake =
     };
   };
 
-/** A network on which frames take some time, as rounds do. */
+/** Wraps a transport so that every frame takes 2 ms. */
 function distant(transport: Transport, clock: Clock): Transport {
   time = clock;
   const links = new Map<string, Link>();
@@ -65,7 +65,7 @@ async function start(tookMs: number): Promise<readonly [TestNode, TestNode]> {
   return [a, b];
 }
 
-it("lets a change of another node in, though its own come faster than that can be made", async () => {
+it("an owner that is busy with its own changes does not starve a slow forwarded change", async () => {
   const [a, b] = await start(1);
   await b.replica.read("k", cluster.now() + 5_000);
   let isOver = false;
@@ -90,14 +90,14 @@ it("lets a change of another node in, though its own come faster than that can b
   expect(b.events.some((event) => event.kind === "forwarded" && event.end === "chosen")).toBe(true);
 });
 
-it("begins anew after a long wait, though another one beside it was sent away meanwhile", async () => {
+it("a slow change restarts its round after a long wait, even if a forwarded change was declined meanwhile", async () => {
   const [a, b] = await start(9_000);
   await b.replica.read("k", cluster.now() + 5_000);
   await cluster.remove(a, "k");
   const slow = cluster.change(a, "k", slowly(9_000), 40_000);
   await rest(5);
   const hasty = b.replica.change("k", slowly(9_000), cluster.now() + 45, command).catch(() => "given up");
-  // The deleted key is collected by then, and with it the promise that the round would have gone on from.
+  // By then the deleted key has been collected, together with the promise that the round would have used.
   await expect(slow).resolves.toMatchObject({ output: "1" });
   await hasty;
 });

@@ -13,8 +13,8 @@ export interface Ground {
 }
 
 /**
- * The effect of one round if it is chosen: the local operations, then the forwarded batches, up to the first change
- * that is not ready.
+ * The effect of one round if it is chosen: the local operations, then the forwarded batches, up to the first pending
+ * change.
  */
 export interface Chain {
   readonly operations: readonly Operation[];
@@ -25,7 +25,7 @@ export interface Chain {
   readonly unready: Unready | undefined;
 }
 
-/** Applies operations and batches to a round's starting state. Pure. */
+/** Applies local operations and forwarded batches to a round's base state. It has no side effects. */
 export function chainOf(
   ground: Ground,
   work: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] },
@@ -60,12 +60,12 @@ function* changesOf(operations: Batch["operations"]) {
   for (const { change } of operations) yield change;
 }
 
-/** Whether the first change is not ready, so that the round would do nothing. */
+/** Whether the first change is pending, so that the round would do nothing. */
 export function isBlocked({ own, batches, unready }: Chain): boolean {
   return unready !== undefined && own.steps.length === 0 && batches.length === 0;
 }
 
-/** Whether the chain needs an accept phase. Abandoned operations and declined batches do not. */
+/** Whether the batch needs an accept phase. Abandoned operations and declined forwarded batches do not. */
 export function needsRound({ own, batches }: Chain): boolean {
   return own.steps.some(({ kind }) => kind === "answer") || batches.some(({ kind }) => kind !== "declined");
 }

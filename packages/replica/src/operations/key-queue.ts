@@ -22,7 +22,7 @@ export interface Operation {
   readonly intervention: WaitingIntervention<unknown> | undefined;
   /** Receives the tentative output each time an accept phase carries the operation. */
   readonly onProposed: ((output: unknown) => void) | undefined;
-  /** Undefined for an operation that cannot be forwarded. */
+  /** The forwarding codec, or undefined if the operation cannot be forwarded. */
   readonly travel: Travel | undefined;
   readonly deadline: number;
   readonly startedAt: number;
@@ -45,11 +45,11 @@ export interface KeyQueue {
   batches: Batch[];
   /** Whether forwarded operations are outstanding. Newer operations must wait for them (R17). */
   isForwarding: boolean;
-  /** Whether the node that should gather this key declined it, so that the key stays with its current owner. */
+  /** Whether the preferred proposer declined this key, so that the key stays with its current owner. */
   isLeft: boolean;
-  /** Whether a change that is not ready blocks the queue, so that forwarded batches are declined. */
+  /** Whether a pending change blocks the queue, so that forwarded batches are declined. */
   isHeldUp: boolean;
-  /** Whether a change has been unready before, which enables speculative execution of later ones. */
+  /** Whether a change has been pending before, which enables speculative execution of later ones. */
   isSlow: boolean;
   /** The competing ballot that preempted this node's last round. */
   rival: Ballot | undefined;
@@ -116,7 +116,7 @@ export function givenUp(operation: Operation, why: string): OperationError {
     : new OperationError("NO_QUORUM", "not-applied", `${why}; it is safe to try again`);
 }
 
-/** Whether anything waits for a round. */
+/** Whether any operation or batch is waiting for a round. */
 export function hasWork({ operations, batches }: KeyQueue): boolean {
   return operations.length > 0 || batches.length > 0;
 }
@@ -140,7 +140,7 @@ export function withdraw(queue: KeyQueue, isOver: (operation: Operation) => bool
   return withdrawn;
 }
 
-/** Removes the operations of a round from the queue. Nearly always they are the first ones. */
+/** Removes the operations of a round from the queue. They are nearly always at its front. */
 export function withdrawAll(queue: KeyQueue, operations: readonly Operation[]): void {
   if (operations.every((operation, index) => queue.operations[index] === operation)) {
     queue.operations = queue.operations.slice(operations.length);

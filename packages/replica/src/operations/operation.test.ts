@@ -18,8 +18,8 @@ const run = (operations: readonly Pending[], envelope: Envelope | undefined, cou
 const text = ({ payload }: Envelope) => new TextDecoder().decode(payload);
 const doubtOf = (step: { kind: string; doubt?: Doubt } | undefined): Doubt => step?.doubt;
 
-describe("chaining", () => {
-  it("applies waiting operations in order, each on the result of the one before, with growing revisions", () => {
+describe("applyOperations", () => {
+  it("applies each operation to the result of the previous one, with increasing revisions", () => {
     const { envelope, steps } = run([fresh("a"), fresh("b"), fresh("c")], undefined, 4);
     expect(text(envelope)).toBe("abc");
     expect(envelope.version).toBe(3);
@@ -30,14 +30,14 @@ describe("chaining", () => {
     ]);
   });
 
-  it("changes nothing for an operation that keeps, and gives it no number", () => {
+  it("leaves the register unchanged for a no-op, and assigns it no operation number", () => {
     const keep: Pending = { change: (current) => ({ kind: "keep", output: current?.version }), doubt: undefined };
     const { envelope, steps, changed, lastNumber } = run([keep], emptyEnvelope, 4);
     expect({ changed, lastNumber, envelope }).toEqual({ changed: false, lastNumber: 0, envelope: emptyEnvelope });
     expect(doubtOf(steps[0])).toBeUndefined();
   });
 
-  it("starts versions again after a delete", () => {
+  it("restarts the version at 1 after a delete", () => {
     const remove: Pending = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
     const { envelope, steps } = run([fresh("a"), remove, fresh("b")], undefined, 4);
     expect(text(envelope)).toBe("b");
@@ -49,26 +49,26 @@ describe("R17: a retry never applies an operation twice", () => {
   const first = run([fresh("a")], undefined, 4);
   const retried = (doubt: Doubt): Pending => ({ change: append("a"), doubt });
 
-  it("answers with the result of the attempt that was applied, and applies nothing again", () => {
+  it("returns the result of the attempt that was applied, without applying the operation again", () => {
     const again = run([retried(doubtOf(first.steps[0])), fresh("b")], first.envelope, 9, first.lastNumber);
     expect(text(again.envelope)).toBe("ab");
     expect(again.steps[0]).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
-  it("keeps its birth through every attempt: what was forgotten since may be the first one, adopted by another round", () => {
+  it("keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt", () => {
     const [second] = run([retried(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
     const evicted: Envelope = { ...emptyEnvelope, payload: first.envelope.payload, forgotten: ballot(4) };
     const [third] = run([retried(doubtOf(second))], evicted, 20, first.lastNumber).steps;
     expect(third).toEqual({ kind: "unknown" });
   });
 
-  it("applies it when the value shows that it is not in, under the same number", () => {
+  it("applies the operation under its original number if the value shows that it was not applied", () => {
     const again = run([retried(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
     expect(text(again.envelope)).toBe("a");
     expect(again.envelope.entries).toEqual([{ origin, number: 1, ballot: ballot(9) }]);
   });
 
-  it("answers with the earlier result when a later round, itself in doubt, turns out to be the chosen one", () => {
+  it("returns the original results if a retry that was itself in doubt turns out to be chosen", () => {
     const second = run([retried(doubtOf(first.steps[0])), fresh("b")], first.envelope, 9, first.lastNumber);
     const operations = second.steps.map((step, index) => ({ change: append("ab"[index] ?? ""), doubt: doubtOf(step) }));
     const third = run(operations, second.envelope, 12, second.lastNumber);
@@ -76,7 +76,7 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(third.steps.map((step) => step.kind === "answer" && step.answer.output)).toEqual(["a", "ab"]);
   });
 
-  it("answers with the result of the first attempt where that one was applied, though a later one had another result", () => {
+  it("returns the result of the applied first attempt, even if a later attempt had another result", () => {
     const others: Envelope = { ...emptyEnvelope, payload: new TextEncoder().encode("x"), version: 1 };
     const [second] = run([retried(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
     expect(second).toMatchObject({ kind: "answer", answer: { output: "xa" } });
@@ -84,13 +84,13 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(third).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
-  it("is unknown when the round that applied it is not one of this process's attempts", () => {
+  it("reports unknown if the round that applied the operation is not among its attempts", () => {
     const doubt: Doubt = { number: 1, birth: ballot(3), attempts: [], hasTravelled: false };
     const appliedAt = first.envelope.ballot;
     expect(run([retried(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
   });
 
-  it("is unknown on an absent register two epochs later, and changes nothing", () => {
+  it("reports unknown and changes nothing if the register is absent two epochs later", () => {
     const later = applyChain([retried(doubtOf(first.steps[0]))], {
       envelope: undefined,
       floor: zeroBallot,
@@ -101,8 +101,9 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(later).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
-  it("is unknown where the register was created after its memory was collected, and changes nothing", () => {
-    // Applied at 4, deleted, collected at 6, and created again by someone who found nothing but floors.
+  it("reports unknown and changes nothing if the register was collected and recreated since", () => {
+    // The operation was applied at ballot 4. The key was deleted, collected at 6, and recreated by a proposer that
+    // found only floors.
     const created = applyChain([fresh("new")], {
       envelope: undefined,
       floor: ballot(6),
@@ -114,7 +115,7 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(again).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
-  it("is applied where the register was created after it was born, for all that was collected before", () => {
+  it("applies the operation to a new register if the collection floor is below its lower-bound ballot", () => {
     const created = applyChain([fresh("new")], {
       envelope: undefined,
       floor: ballot(2),
@@ -127,9 +128,9 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it.each([
-    ["of the next epoch, whose floors say so", 2, "applied"],
-    ["of a later epoch, whose floors need not", 3, "unknown"],
-  ])("of a register that was created anew by stores %s", (_, epoch, expected) => {
+    ["applies the operation to a register created in the next epoch, whose floors prove it absent", 2, "applied"],
+    ["reports unknown for a register created two epochs later, whose floors prove nothing", 3, "unknown"],
+  ])("%s", (_, epoch, expected) => {
     const created = applyChain([fresh("new")], {
       envelope: undefined,
       floor: zeroBallot,
@@ -147,13 +148,13 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(again.steps[0]?.kind === "unknown" ? "unknown" : "applied").toBe(expected);
   });
 
-  it("remembers that a doubted operation kept this time, should a later number of the same round cover it", () => {
+  it("returns the no-op result of a retry that a later operation number of the same round covers", () => {
     const once: Change<string> = (current) =>
       current === undefined
         ? { kind: "write", payload: new Uint8Array([1]), output: "made" }
         : { kind: "keep", output: "there" };
     const made = run([{ change: once, doubt: undefined }], undefined, 4);
-    // The first attempt was lost, someone else created the key, and the retry only looks.
+    // The first attempt was lost, another node created the key, and the retry is a no-op.
     const other: Envelope = { ...emptyEnvelope, ballot: ballot(6), payload: new Uint8Array([2]), version: 1 };
     const kept = run([{ change: once, doubt: doubtOf(made.steps[0]) }, fresh("b")], other, 8, made.lastNumber);
     const third = run([{ change: once, doubt: doubtOf(kept.steps[0]) }], kept.envelope, 11, kept.lastNumber);

@@ -30,16 +30,18 @@ export type Doubt =
 /** A transaction's operation on one register. Unlike a change, it can read and write locks and commit records (R23). */
 export type Intervention<Output> = (envelope: Envelope, position: Position) => Marking<Output> | Kept<Output>;
 
-/** An {@link Intervention} that can also delay its round. */
+/** A {@link TransactionStep} that can also delay its round. */
 export type WaitingIntervention<Output> = (
   envelope: Envelope,
   position: Position,
 ) => Marking<Output> | Kept<Output> | TransactionUnready;
 
-/** The placeholder of a {@link WaitingIntervention}. Its wait is reported as a transaction's, not as machine code. */
+/**
+ * The placeholder of a {@link WaitingTransactionStep}. Its wait is reported as a transaction's, not as machine code.
+ */
 export class TransactionUnready extends Unready {}
 
-/** The result of an {@link Intervention} that modifies the register. */
+/** The result of a {@link TransactionStep} that modifies the register. */
 export interface Marking<Output> {
   readonly kind: "mark";
   /** The register's new lock and commit record, or undefined for neither. */
@@ -50,7 +52,7 @@ export interface Marking<Output> {
   readonly output: Output;
 }
 
-/** The result of an {@link Intervention} that leaves the register unchanged. */
+/** The result of a {@link TransactionStep} that leaves the register unchanged. */
 interface Kept<Output> {
   readonly kind: "keep";
   /** The value returned to the caller. */
@@ -66,7 +68,7 @@ export class HeldBy {
   }
 }
 
-/** An operation that waits to be applied by {@link applyChain}. */
+/** An operation that waits to be applied by {@link applyOperations}. */
 export interface Pending {
   /** The change to apply. */
   readonly change: Change<unknown>;
@@ -85,21 +87,21 @@ export type Step =
    */
   | { readonly kind: "unknown"; readonly appliedAt?: Ballot };
 
-/** The result of {@link applyChain}. */
+/** The result of {@link applyOperations}. */
 export interface ChainResult {
   /** The register's value after the operations. */
   readonly envelope: Envelope;
   /** Whether the register's content or its duplicate-detection state changed. */
   readonly changed: boolean;
-  /** The result of each operation, in order, up to the first change that is not ready. */
+  /** The result of each operation, in order, up to the first pending change. */
   readonly steps: readonly Step[];
-  /** The placeholder of the first change that is not ready, if any. */
+  /** The placeholder of the first pending change, if any. */
   readonly unready: Unready | undefined;
   /** The highest operation number assigned. */
   readonly lastNumber: number;
 }
 
-/** The state of the round in which {@link applyChain} runs. */
+/** The state of the round in which {@link applyOperations} runs. */
 export interface ChainInput {
   /** The value that the prepare phase found, or undefined if the register is absent. */
   readonly envelope: Envelope | undefined;

@@ -16,17 +16,17 @@ async function clusterOf(settings: { readonly firstLevel?: number }) {
   return { cluster, n1, tag };
 }
 
-it("a watch tells the tag that a payload has", async () => {
+it("a watch event includes the payload's tag", async () => {
   const { cluster, n1, tag } = await clusterOf({});
   await tag();
   const watch = n1.replica.watch({ from: "a", end: "b", keysOnly: false, after: undefined });
   let told: Awaited<ReturnType<typeof watch.next>>;
   void watch.next().then((events) => (told = events));
-  await cluster.until("the key is told", () => told !== undefined);
+  await cluster.until("the watch delivers the key", () => told !== undefined);
   expect(told?.find(({ kind }) => kind === "put")).toMatchObject({ current: { tag: "T" } });
 });
 
-it("R26: nothing is tagged as long as a member of an earlier release may have to read it", async () => {
+it("R26: a tagged write is rejected at a format level that older releases must be able to read", async () => {
   const { tag } = await clusterOf({ firstLevel: 1 });
   await expect(tag()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
 });

@@ -6,7 +6,7 @@ import { Unready } from "../api/unready.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 let cluster: VirtualCluster;
-/** What each round asked of the changes, in the order of asking: the content, or "ahead" for one not there yet. */
+/** The calls of the changes, in order. Each records the content it saw, or "ahead" for a placeholder. */
 let asked: string[];
 
 beforeEach(async () => {
@@ -20,7 +20,7 @@ const shown = (current: Current | undefined): string => {
   return current === undefined ? "" : decodeText(current.payload);
 };
 
-/** Appends a letter like a slow remote process, which takes `tookMs` for each new content. */
+/** Appends a letter like a slow worker process, which takes `tookMs` for each new content. */
 function slowly(letter: string, tookMs = 20): Change<string> {
   const decide = append(letter);
   let made: { readonly before: string; readonly decision: ReturnType<typeof decide> } | undefined;
@@ -32,7 +32,7 @@ function slowly(letter: string, tookMs = 20): Change<string> {
     const ready = new Promise<void>((resolve) => {
       const end = cluster.now() + tookMs;
       void cluster
-        .until("its time to be over", () => cluster.now() >= end)
+        .until("the computation time has elapsed", () => cluster.now() >= end)
         .then(() => {
           made = { before, decision: decide(copy) };
           resolve();
@@ -42,8 +42,8 @@ function slowly(letter: string, tookMs = 20): Change<string> {
   };
 }
 
-describe("a change that is not ready", () => {
-  it("is applied once it is, in its turn, and those behind it are asked ahead", async () => {
+describe("a change whose decision is pending", () => {
+  it("is applied in order once it is ready, and the changes behind it are called in advance", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     const answers = await Promise.all(["x", "y", "z"].map((letter) => cluster.change(a, "k", slowly(letter))));
@@ -55,7 +55,7 @@ describe("a change that is not ready", () => {
     expect(asked.slice(0, 4)).toEqual(["x on ", "y on ahead", "z on ahead", "x on "]);
   });
 
-  it("is asked while the round before it travels, on what that round leaves", async () => {
+  it("runs speculatively on the value of the round in flight", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     const decide = slowly("x");
@@ -63,7 +63,7 @@ describe("a change that is not ready", () => {
     const first = cluster.change(a, "k", (current) => {
       const decision = decide(current);
       if (!(decision instanceof Unready)) {
-        // The accepts leave in this very turn.
+        // The accepts are sent in this same tick.
         others ??= Promise.resolve().then(() =>
           Promise.all(["y", "z"].map((letter) => cluster.change(a, "k", slowly(letter)))),
         );
@@ -76,7 +76,7 @@ describe("a change that is not ready", () => {
     expect(asked.slice(0, 5)).toEqual(["x on ", "x on ", "y on x", "z on ahead", "x is answered"]);
   });
 
-  it("holds up its own key and no other", async () => {
+  it("blocks only its own key", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     const slow = cluster.change(a, "slow", slowly("x", 2_000));
@@ -86,7 +86,7 @@ describe("a change that is not ready", () => {
     await expect(slow).resolves.toMatchObject({ output: "x" });
   });
 
-  it("is made anew where another node was faster, and nothing is lost or applied twice", async () => {
+  it("is recomputed after a conflict with another node, and applied exactly once", async () => {
     const letters = ["p", "q", "r", "s", "t", "u"];
     const changes = letters.map((letter, index) => {
       const node = cluster.nodes[index % 3];
@@ -101,7 +101,7 @@ describe("a change that is not ready", () => {
     for (const { output, version } of answers) expect(text?.slice(0, version)).toBe(output);
   });
 
-  it("ends with its time limit, not applied, and later ones go on", async () => {
+  it("fails as not applied at its deadline, and does not block later changes", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     const never = cluster.change(a, "k", slowly("x", 3_000), 100);
@@ -109,7 +109,7 @@ describe("a change that is not ready", () => {
     await expect(cluster.change(a, "k", append("y"), 10_000)).resolves.toMatchObject({ output: "y" });
   });
 
-  it("is applied however long it takes, though what promised its round was collected meanwhile", async () => {
+  it("is applied after a long wait, even if its round's promise was collected meanwhile", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     await expect(cluster.change(a, "k", slowly("x", 60_000), 120_000)).resolves.toMatchObject({ output: "x" });

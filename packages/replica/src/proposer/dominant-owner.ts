@@ -6,8 +6,8 @@ import type { Clock } from "../api/ports.ts";
 const windowMs = 250;
 
 /**
- * The fewest rounds per window that an owner must have run. A node with a lighter load keeps its clients: forwarding
- * costs it little, and hides a failure of the owner from them.
+ * The minimum number of rounds per window that an owner must have run. A node with a lighter load keeps its clients,
+ * because forwarding costs it little and hides a failure of the owner from them.
  */
 const roundsMin = 16;
 

@@ -23,7 +23,7 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 describe("R17: an operation in doubt", () => {
-  /** A round that carries "a" and gets no quorum; resolves with what it proposed. */
+  /** Makes the round that carries "a" fail with conflicts, and resolves with the value it proposed. */
   async function lost(change: Started): Promise<Envelope> {
     await node.promise(promised());
     const [toB, toC] = await node.take("accept");
@@ -33,7 +33,7 @@ describe("R17: an operation in doubt", () => {
     return proposalIn(toB).envelope;
   }
 
-  it("is answered by the attempt that turns out to be in, and not applied again", async () => {
+  it("resolves with the result of the attempt that was applied, and is not applied again", async () => {
     const change = node.started("a");
     const attempt = await lost(change);
     await node.promise(promised(attempt));
@@ -44,7 +44,7 @@ describe("R17: an operation in doubt", () => {
     expect(change.result()).toMatchObject({ output: "a", version: 1 });
   });
 
-  it("is applied again, once, where it is surely not in", async () => {
+  it("is retried exactly once if it was certainly not applied", async () => {
     const change = node.started("a");
     await lost(change);
     await node.promise(promised(written("x", 60)));
@@ -55,7 +55,7 @@ describe("R17: an operation in doubt", () => {
     expect(change.result()).toMatchObject({ output: "xa", version: 2 });
   });
 
-  it("is answered unknown, at once and without another accept, where nobody can tell", async () => {
+  it("fails with an unknown outcome, without another accept, if its entry may have been evicted", async () => {
     const change = node.started("a");
     await lost(change);
     const forgotten: Envelope = { ...written("x", 60), forgotten: rival(55) };
@@ -64,7 +64,7 @@ describe("R17: an operation in doubt", () => {
     expect(change.result()).toMatchObject({ outcome: "unknown" });
   });
 
-  it("goes before everything newer", async () => {
+  it("is applied before all newer operations", async () => {
     const change = node.started("a");
     const newer = node.started("b");
     await lost(change);
@@ -75,7 +75,7 @@ describe("R17: an operation in doubt", () => {
     expect(newer.result()).toBe("pending");
   });
 
-  it("goes before one that changed nothing so far, though that one is older", async () => {
+  it("is applied before an older operation that has only been a no-op so far", async () => {
     const follow: Change<string> = (current) =>
       current === undefined ? { kind: "keep", output: "nothing" } : append("f")(current);
     const follower = node.replica.change("k", follow, node.clock.now() + 10_000);
@@ -88,7 +88,7 @@ describe("R17: an operation in doubt", () => {
     expect(await follower).toMatchObject({ output: "xaf" });
   });
 
-  it("is unknown where an entry of its own ballot may have been forgotten", async () => {
+  it("has an unknown outcome if entries up to its own ballot may have been evicted", async () => {
     const change = node.started("a");
     const attempt = await lost(change);
     await node.promise(promised({ ...written("x", 60), forgotten: attempt.ballot }));
@@ -96,11 +96,11 @@ describe("R17: an operation in doubt", () => {
     expect(change.result()).toMatchObject({ outcome: "unknown" });
   });
 
-  it("was born below every ballot that carried it", async () => {
+  it("has a lower-bound ballot below that of its first attempt", async () => {
     const change = node.started("a");
     const attempt = await lost(change);
     const birth = ballotBefore(attempt.ballot);
-    // An entry forgotten at the birth itself cannot be this operation's.
+    // An entry that was evicted at the lower bound itself cannot belong to this operation.
     await node.promise(promised({ ...written("x", 60), forgotten: birth }));
     expect(proposalIn((await node.take("accept"))[0]).text).toBe("xa");
   });

@@ -30,7 +30,7 @@ const append =
 
 type Fate = "applied" | "not-applied" | "unknown";
 
-/** Appends uniquely tagged entries through random nodes until told to stop; remembers what became of each. */
+/** Appends unique tags through random nodes until it is stopped, and records the outcome of each append. */
 function startAppending(nodes: () => readonly TestNode[], random: { uint32(): number }) {
   const fates = new Map<string, Fate>();
   let running = true;
@@ -56,7 +56,7 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
   };
 }
 
-/** Acknowledged tags are in exactly once, unknown ones at most once, others never. */
+/** Asserts that acknowledged tags appear exactly once, unknown ones at most once, and the others never. */
 function expectFates(text: string, fates: ReadonlyMap<string, Fate>): void {
   const counts = new Map<string, number>();
   for (const tag of text.split(";").slice(0, -1)) counts.set(tag, (counts.get(tag) ?? 0) + 1);
@@ -67,14 +67,14 @@ function expectFates(text: string, fates: ReadonlyMap<string, Fate>): void {
   expect(wrong).toEqual([]);
 }
 
-describe("a bad network", () => {
+describe("a cluster on a lossy network", () => {
   it("applies every acknowledged operation exactly once and every unknown one at most once", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const random = seededRandom(seed);
     cluster.network.filter(() => (random.uint32() % 100 < 20 ? "drop" : "deliver"));
     const load = startAppending(() => cluster.nodes, random);
     await until(
-      "enough was applied",
+      "enough operations were applied",
       () => [...load.fates.values()].filter((fate) => fate === "applied").length > 60,
       30_000,
     );
@@ -83,7 +83,7 @@ describe("a bad network", () => {
     expectFates((await get(cluster.node("a"), "log")) ?? "", load.fates);
   });
 
-  it("keeps exactly-once through crashes of nodes and changes of membership", async () => {
+  it("applies operations exactly once despite node crashes and membership changes", async () => {
     cluster = await startTestCluster(["a", "b", "c", "d", "e"], seed);
     const random = seededRandom(seed);
     const [a, b, c, d, e] = cluster.nodes as [TestNode, TestNode, TestNode, TestNode, TestNode];
@@ -103,8 +103,8 @@ describe("a bad network", () => {
   });
 });
 
-describe("R10: the new set cannot be reached", () => {
-  it("aborts by itself within the limit, and writes go on", async () => {
+describe("R10: a membership change whose new members cannot join", () => {
+  it("is aborted automatically within its timeout if they become unreachable, and writes resume", async () => {
     const names: string[] = [];
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
@@ -119,9 +119,9 @@ describe("R10: the new set cannot be reached", () => {
     cut = true;
     const change = reconfigure(late, [late, d, e, f]).catch((error: unknown) => error);
     const joint = () => b.replica.status().configuration?.kind === "joint";
-    await until("the joint configuration is in force", joint);
+    await until("the joint configuration is adopted", joint);
     await until(
-      "writes go on",
+      "writes resume",
       async () => {
         const written = await b.replica.change("k", append("after"), soon(200)).catch(() => undefined);
         return written !== undefined;
@@ -133,7 +133,7 @@ describe("R10: the new set cannot be reached", () => {
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED", outcome: "not-applied" });
   });
 
-  it("refuses a node of another cluster as such", async () => {
+  it("is rejected with CLUSTER_ID_MISMATCH if a new node belongs to another cluster", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const stranger = await cluster.add("stranger");
@@ -142,7 +142,7 @@ describe("R10: the new set cannot be reached", () => {
     await expect(reconfigure(a, [a, b, c, stranger])).rejects.toMatchObject(refusal);
   });
 
-  it("refuses before anything changes when a newcomer does not answer, naming it", async () => {
+  it("is rejected without changing the epoch if a new node does not respond", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const gone = await cluster.add("gone");
@@ -155,8 +155,8 @@ describe("R10: the new set cannot be reached", () => {
   });
 });
 
-describe("changes that are asked for at a bad moment", () => {
-  it("refuses a second one while one runs, with its target", async () => {
+describe("concurrent membership changes", () => {
+  it("rejects a second change while one is running, and reports the running change's target", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
@@ -168,32 +168,32 @@ describe("changes that are asked for at a bad moment", () => {
     await first;
   });
 
-  it("waits for one that only waits for a dead member to adopt it, instead of refusing", async () => {
+  it("queues a change behind one that only waits for a dead member to adopt it", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     c.crash();
     const first = reconfigure(a, [a, b, c, d]);
-    await until("the newcomer is a member", () => d.replica.status().stage.kind === "member");
+    await until("the new node is a member", () => d.replica.status().stage.kind === "member");
     await reconfigure(a, [a, b, d]);
     await first;
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 7 });
   });
 
-  it("refuses one that waited for another when the node closes meanwhile", async () => {
+  it("rejects a queued change if the node is closed while it waits", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     c.crash();
     const first = reconfigure(a, [a, b, c, d]).catch((error: unknown) => error);
-    await until("the newcomer is a member", () => d.replica.status().stage.kind === "member");
+    await until("the new node is a member", () => d.replica.status().stage.kind === "member");
     const second = reconfigure(a, [a, b, d]).catch((error: unknown) => error);
     await a.replica.close();
     expect(await first).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
     expect(await second).toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
   });
 
-  it("aborts on request and can do the change again with the reformatted newcomer", async () => {
+  it("aborts a change on request, and can repeat it after the new node is reformatted", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     let hold = true;
@@ -210,11 +210,11 @@ describe("changes that are asked for at a bad moment", () => {
     const change = reconfigure(slow, [a, b, c, slow, d]).catch((error: unknown) => error);
     await held;
     const link = a.replica.abort(soon(20_000));
-    await until("the abort is in force", () => a.replica.status().configuration?.kind === "stable");
+    await until("the abort is adopted", () => a.replica.status().configuration?.kind === "stable");
     hold = false;
     expect((await link).configuration).toMatchObject({ kind: "stable" });
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED" });
-    await until("the newcomer knows", () => d.replica.status().stage.kind === "retired");
+    await until("the new node is retired", () => d.replica.status().stage.kind === "retired");
     expect(d.replica.status().stage).toEqual({ kind: "retired", removed: false });
     await d.replica.reformat();
     await reconfigure(b, [a, b, c, slow, d]);

@@ -71,7 +71,7 @@ interface Proposed {
 /** The maximum number of operations in one round. The rest wait for the next. */
 const chainMax = 1024;
 
-/** How long forwarded batches may wait for a change that is not ready. Their origins would time out soon after. */
+/** How long forwarded batches may wait for a pending change. Their origins would time out soon after. */
 const heldUpMs = 30;
 
 const chosen: Promise<RoundEnd> = Promise.resolve("chosen");
@@ -96,7 +96,9 @@ export class KeyRounds {
     return promised === undefined ? this.#find(queue, electorate) : this.#continue(queue, electorate, promised);
   }
 
-  /** Obtains a promise and the register's value, by recall or by a prepare phase, then continues the round. */
+  /**
+   * Obtains a promise and the register's value, from the local store or by a prepare phase, then continues the round.
+   */
   async #find(queue: KeyQueue, electorate: Electorate): Promise<RoundEnd> {
     const recalled = await this.#recall(queue, electorate);
     if (recalled !== undefined) return this.#continue(queue, electorate, recalled);
@@ -167,14 +169,14 @@ export class KeyRounds {
   }
 
   /**
-   * Waits until a change is ready, and resolves with true if that took less than `heldUpMs`. After that time, any
+   * Waits until a change is ready, and resolves with true if that took less than `blockedMsMax`. After that time, any
    * waiting forwarded batches are declined, which ends the wait.
    */
   #madeReady(queue: KeyQueue, unready: Unready): Promise<boolean> {
     const { clock, settlement, delays } = this.#options;
     const step = unready instanceof TransactionUnready ? "transaction" : "machine";
     const startedAt = clock.now();
-    // Not `queue.isHeldUp`: another wait for the same change may have reset that by then.
+    // A local flag is needed, because another wait for the same change may already have reset `queue.isBlocked`.
     let isLate = false;
     return new Promise((resolve) => {
       const cancel = clock.after(heldUpMs, () => {
@@ -233,7 +235,7 @@ export class KeyRounds {
     return "refused";
   }
 
-  /** Runs the accept phase. Like `#continue`, it is not `async`. */
+  /** Runs the accept phase. Like `#continueRound`, it is not `async`. */
   #propose(queue: KeyQueue, electorate: Electorate, ground: Ground, chain: Chain): Promise<RoundEnd> {
     const { ballots, rounds } = this.#options;
     const { ballot } = ground;
@@ -345,7 +347,8 @@ export class KeyRounds {
 }
 
 /**
- * The starting point of a round that skips the prepare phase. The register exists, so the promise floor is irrelevant.
+ * Returns the base state of a round that skips the prepare phase. The register exists, so the promise floor is
+ * irrelevant.
  */
 function groundOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): Ground {
   return { ballot, envelope: decodeEnvelope(value), floor: zeroBallot };

@@ -16,7 +16,7 @@ const promiseBytes = 600;
 
 /**
  * One unsettled key is tracked per this many bytes of cache. On overflow the set is cleared, and no earlier promise is
- * recalled.
+ * recovered.
  */
 const bytesPerUnsettled = 2048;
 /** The number of unsettled keys that even a small cache can track. */
@@ -26,8 +26,8 @@ const bytesPerFew = 128;
 /**
  * Caches the promises that let a round skip the prepare phase. Dropping a promise is always safe.
  *
- * An evicted promise can be recalled from the local store if its key is *settled*: this process's last round on the key
- * was chosen with its next ballot promised, and the local store has both the value and the promise.
+ * An evicted promise can be recovered from the local store if its key is *settled*: this process's last round on the
+ * key was chosen with its next ballot promised, and the local store has both the value and the promise.
  */
 export class PromiseCache {
   readonly #self: ProposerId;
@@ -40,7 +40,7 @@ export class PromiseCache {
    */
   readonly #unsettled = new ChurnMap<string, Ballot | undefined>();
   readonly #unsettledMax: number;
-  /** Promises up to this counter are never recalled, because it is no longer known whether their keys were settled. */
+  /** Promises up to this counter are never recovered, because it is no longer known whether their keys were settled. */
   #forgottenCounter = 0;
 
   constructor(bytesMax: number, ballots: Pick<Ballots, "counter" | "proposer">) {
@@ -65,7 +65,7 @@ export class PromiseCache {
     return this.#promises.get(key) !== undefined;
   }
 
-  /** Whether the promise for the key's next round can be recalled from this node's store. */
+  /** Whether the promise for the key's next round can be recovered from the local store. */
   isSettled(key: string): boolean {
     return !this.#unsettled.has(key);
   }
@@ -73,7 +73,7 @@ export class PromiseCache {
   /**
    * Recovers the promise from a settled key's register. Its ballot was piggybacked on the accept that wrote the value,
    * and promised by the quorum that chose it. Returns undefined after a competing proposer or an epoch change (R2). The
-   * key becomes unsettled, so that no promise is recalled twice (R15).
+   * key becomes unsettled, so that no promise is recovered twice (R15).
    */
   recall(
     key: string,
@@ -111,7 +111,7 @@ export class PromiseCache {
     if (known !== undefined && compareBallots(known.ballot, ballot) < 0) this.#promises.delete(key);
   }
 
-  /** Caches a promise. `isHere` is true if the local store also has it on disk. */
+  /** Caches a promise. `isOnDisk` is true if the local store also has it on disk. */
   put(key: string, promise: CachedPromise, isHere: boolean): void {
     const bytes = promiseBytes + 2 * key.length + promise.value.length;
     this.#promises.set(key, promise, bytes);

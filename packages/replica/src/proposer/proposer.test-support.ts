@@ -7,7 +7,7 @@ import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** A ballot of someone else's. */
+/** Returns a ballot of a competing proposer. */
 export const rival = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
 
 export const promised = (envelope?: Envelope, floor: Ballot = zeroBallot): AnswerBody => ({
@@ -21,7 +21,7 @@ export const accepted = (nextPromised = true): AnswerBody => ({ kind: "accepted"
 
 export const conflict = (counter: number): AnswerBody => ({ kind: "conflict", highest: rival(counter) });
 
-/** A text that a rival wrote. */
+/** Returns an envelope with a text that a competing proposer wrote. */
 export const written = (text: string, counter: number): Envelope => ({
   ...emptyEnvelope,
   ballot: rival(counter),
@@ -38,7 +38,7 @@ export const append =
 
 export type Result = Applied<string> | OperationError | "pending";
 
-/** A change under way; `result()` is "pending" until it is answered. */
+/** A change in progress. `result()` returns "pending" until it settles. */
 export interface Started {
   result(): Result;
 }
@@ -50,7 +50,7 @@ export interface Proposal {
   readonly envelope: Envelope;
 }
 
-/** What an accept proposes; throws if this is none. */
+/** Decodes the proposal of an accept request, and throws for any other request. */
 export function proposalIn(sent: Sent | undefined): Proposal {
   if (sent?.question.body.kind !== "accept") throw new Error("no accept was sent");
   const { ballot, next = zeroBallot, value } = sent.question.body;
@@ -63,9 +63,9 @@ export function proposalIn(sent: Sent | undefined): Proposal {
 export interface Driven extends ScriptedMember {
   /** Starts the change that appends a letter. */
   readonly started: (letter: string, timeoutMs?: number) => Started;
-  /** Writes a letter with a prepare, with the help of b alone; resolves with what was proposed. */
+  /** Writes a letter in a full round that only b accepts, and resolves with the proposal. */
   readonly write: (letter: string) => Promise<Proposal>;
-  /** Takes the prepares of the next round and answers them all. */
+  /** Takes the prepares of the next round and responds to all of them. */
   readonly promise: (body: AnswerBody) => Promise<void>;
 }
 

@@ -20,8 +20,8 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-describe("a busy rival", () => {
-  it("is outrun by a proposer that sees its ballots late", async () => {
+describe("a proposer that competes with a busy one", () => {
+  it("wins by skipping ballot counters, although it sees the competitor's ballots late", async () => {
     const change = node.started("a");
     let highest = 100;
     for (let attempt = 0; attempt < 6 && change.result() === "pending"; attempt++) {
@@ -29,7 +29,7 @@ describe("a busy rival", () => {
       const prepares = await node.take("prepare");
       const { body } = prepares[0]?.question ?? {};
       if (body?.kind !== "prepare") throw new Error(`attempt ${attempt} prepared nothing`);
-      // Between two attempts the rival has drawn forty more.
+      // The competitor generates forty more ballots between two attempts.
       highest += 40;
       for (const sent of prepares) node.answer(sent, body.ballot.counter > highest ? promised() : conflict(highest));
       for (const sent of await node.take("accept")) node.answer(sent, accepted());
@@ -39,8 +39,8 @@ describe("a busy rival", () => {
   });
 });
 
-describe("one round trip", () => {
-  it("prepares nothing for the next write once a quorum promised with the last one", async () => {
+describe("piggybacked promises", () => {
+  it("skips the prepare phase if a quorum promised the next ballot with the last accept", async () => {
     const first = await node.write("a");
     const change = node.started("b");
     const sent = await node.take("prepare", "accept");
@@ -51,7 +51,7 @@ describe("one round trip", () => {
     expect(change.result()).toMatchObject({ output: "ab", version: 2 });
   });
 
-  it("prepares again when a quorum accepted but did not promise", async () => {
+  it("prepares again if a quorum accepted but did not promise the next ballot", async () => {
     void node.started("a");
     await node.promise(promised());
     for (const sent of await node.take("accept")) node.answer(sent, accepted(false));
@@ -59,7 +59,7 @@ describe("one round trip", () => {
     expect((await node.take("prepare", "accept")).map(({ question }) => question.body.kind)).toContain("prepare");
   });
 
-  it("prepares again in another configuration (R1)", async () => {
+  it("prepares again after a configuration change (R1)", async () => {
     await node.write("a");
     const { joint, last } = changeTo(node.last, [node.self, node.b]);
     node.ask(node.b, last, { kind: "adopt", links: [joint, last] });
@@ -69,7 +69,7 @@ describe("one round trip", () => {
     expect(sent.map(({ question, frame }) => [question.body.kind, frame.epoch])).toEqual([["prepare", 5]]);
   });
 
-  it("uses a promise once: after a round without a quorum it prepares again, higher (R15)", async () => {
+  it("prepares a higher ballot after a round that used the promise timed out (R15)", async () => {
     await node.write("a");
     void node.started("b");
     const [lost] = await node.take("accept");
@@ -81,8 +81,8 @@ describe("one round trip", () => {
   });
 });
 
-describe("chaining", () => {
-  it("takes everything that waits for a key into one round, in order", async () => {
+describe("batching operations on one key", () => {
+  it("applies all queued operations in one round, in order", async () => {
     const changes = ["a", "b", "c", "d", "e", "f"].map((letter) => node.started(letter));
     await node.promise(promised());
     const [toB] = await node.take("accept");
@@ -92,7 +92,7 @@ describe("chaining", () => {
     expect(changes.map((change) => (change.result() as Applied<string>).version)).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
-  it("takes what arrives during a round into the next one, and answers neither early", async () => {
+  it("defers operations that arrive during a round to the next one, and resolves none early", async () => {
     const first = node.started("a");
     await node.promise(promised());
     const [round] = await node.take("accept");
@@ -107,15 +107,15 @@ describe("chaining", () => {
   });
 });
 
-describe("R16: outcomes", () => {
-  it("not applied, when no accept was ever sent", async () => {
+describe("R16: operation outcomes", () => {
+  it("reports not-applied if no accept was sent before the deadline", async () => {
     const change = node.started("a", 2_000);
     await node.clock.advance(2_100);
     expect(change.result()).toMatchObject({ outcome: "not-applied", reason: "NO_QUORUM" });
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("not applied, and never carried afterwards, when the time is over before the promises come", async () => {
+  it("reports not-applied and sends no accept if the promises arrive after the deadline", async () => {
     const change = node.started("a", 200);
     const [toB] = await node.take("prepare");
     await node.clock.advance(250);
@@ -124,7 +124,7 @@ describe("R16: outcomes", () => {
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("unknown, though every member refused the accept: a copy may arrive later", async () => {
+  it("reports unknown even if every member rejected the accept, because a duplicate may arrive later", async () => {
     const change = node.started("a", 400);
     await node.promise(promised());
     for (const sent of await node.take("accept")) node.answer(sent, conflict(50));
@@ -132,7 +132,7 @@ describe("R16: outcomes", () => {
     expect(change.result()).toMatchObject({ outcome: "unknown", reason: "OUTCOME_UNKNOWN" });
   });
 
-  it("unknown operations are never carried again", async () => {
+  it("never retries an operation after reporting its outcome as unknown", async () => {
     const given = node.started("a", 100);
     await node.promise(promised());
     await node.take("accept");
@@ -148,7 +148,7 @@ describe("R16: outcomes", () => {
     expect(later.result()).toMatchObject({ output: "xb" });
   });
 
-  it("a failed compare waits for its round's quorum too", async () => {
+  it("resolves a failed comparison only after a quorum has accepted its round", async () => {
     const kept = node.replica.change("k", () => ({ kind: "keep", output: "no" }), node.clock.now() + 10_000);
     let answered = false;
     void kept.then(() => (answered = true));
@@ -160,7 +160,7 @@ describe("R16: outcomes", () => {
     expect(await kept).toMatchObject({ output: "no", version: 1 });
   });
 
-  it("what arrives after the promises were asked for is not answered by them, should they show nothing", async () => {
+  it("does not report a key as absent from promises that were requested before the operation arrived", async () => {
     const look: Change<string> = (current) => ({ kind: "keep", output: current === undefined ? "nothing" : "there" });
     const early = node.replica.change("k", look, node.clock.now() + 10_000);
     const [toB] = await node.take("prepare");
@@ -176,18 +176,18 @@ describe("R16: outcomes", () => {
     expect(await late).toMatchObject({ output: "nothing" });
   });
 
-  it("stopped between promise and accept: not applied, and no accept leaves", async () => {
+  it("reports not-applied and sends no accept if the node stops after the promises", async () => {
     const change = node.started("a");
     const [toB] = await node.take("prepare");
     node.answer(toB, promised());
-    // Closed in the same tick, before the proposer runs again.
+    // Close the replica in the same tick, before the proposer runs again.
     void node.replica.close();
     await node.clock.settle();
     expect(change.result()).toMatchObject({ outcome: "not-applied", reason: "NO_QUORUM" });
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("stopped after the accept: unknown", async () => {
+  it("reports unknown if the node stops after sending the accept", async () => {
     const change = node.started("a");
     await node.promise(promised());
     await node.take("accept");
@@ -197,8 +197,8 @@ describe("R16: outcomes", () => {
   });
 });
 
-describe("bounds", () => {
-  it("refuses what is too much as OVERLOADED, not applied, and takes more when there is room", async () => {
+describe("proposer limits and failures", () => {
+  it("rejects operations beyond the limit with OVERLOADED, and admits more once the queue drains", async () => {
     const changes = Array.from({ length: 300 }, () => node.started("a"));
     const refused = node.started("b");
     await node.clock.settle();
@@ -214,7 +214,7 @@ describe("bounds", () => {
     expect(later.result()).toBe("pending");
   });
 
-  it("lets a change that throws cost no other operation of the key", async () => {
+  it("does not fail other operations on the key if a change throws", async () => {
     const broken = node.replica
       .change(
         "k",
@@ -232,7 +232,7 @@ describe("bounds", () => {
     expect(change.result()).toMatchObject({ output: "a" });
   });
 
-  it("answers INTERNAL for a register it cannot read, and goes on", async () => {
+  it("fails with INTERNAL on an undecodable register, and serves later operations", async () => {
     const change = node.started("a");
     const [toB] = await node.take("prepare");
     node.answer(toB, { kind: "promised", accepted: rival(9), value: Uint8Array.of(255), floor: zeroBallot });

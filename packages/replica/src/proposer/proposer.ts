@@ -67,7 +67,7 @@ interface Transfer {
   readonly parcel: Parcel;
 }
 
-/** The results of one forwarded batch may fill at most 1/`answersShare` of a frame. */
+/** The results of one forwarded batch may fill at most 1/`resultsShare` of a frame. */
 const answersShare = 2;
 
 /** The interval at which deadlines are checked. */
@@ -112,7 +112,7 @@ export class Proposer {
     return this.#settlement.pending;
   }
 
-  /** Applies a change at most once; see `Replica.change`. With `travel`, it may be forwarded to another node. */
+  /** Applies a change at most once; see `Replica.change`. With a `codec`, it may be forwarded to another node. */
   change<Output>(
     key: string,
     change: Change<Output>,
@@ -156,8 +156,8 @@ export class Proposer {
 
   /**
    * Runs an identity round, which changes nothing and returns the chosen value. The caller limits concurrency: reads
-   * have their own limit, and clients must not starve a catch-up. With `isThorough`, it also finds a value that only
-   * one member holds.
+   * have their own limit, and clients must not starve a catch-up. With `needsAllMembers`, it also finds a value that
+   * only one member holds.
    */
   identity(key: string, deadline: number, isThorough = false): Promise<Applied<Current | HeldBy | undefined>> {
     return this.#submit("read", key, keep, { deadline, isThorough });
@@ -170,7 +170,7 @@ export class Proposer {
 
   /**
    * Returns whether `size` forwarded operations may join the key's next round. They may not if this node is overloaded,
-   * or if it neither holds that round's promise nor gathers keys.
+   * or if it neither holds that round's promise nor takes over shared keys.
    */
   mayJoin(key: string, size: number): boolean {
     const total = this.#settlement.all + size;
@@ -181,7 +181,7 @@ export class Proposer {
       : !queue.isForwarding && !queue.isHeldUp;
   }
 
-  /** Whether the promise for the key's next round is cached, or can be recalled from the local store. */
+  /** Whether the promise for the key's next round is cached, or can be recovered from the local store. */
   #holds(key: string): boolean {
     const { promises, host, ballots } = this.#options;
     return promises.has(key) || (promises.isSettled(key) && host.promisedOf(key)?.proposer === ballots.proposer);
@@ -213,7 +213,8 @@ export class Proposer {
     try {
       return await task(arrival);
     } finally {
-      // Dropped after the task has drawn its ballots, so that none of them is recalled as a promise (R15).
+      // Drop the promise after the task has generated its ballots, so that none of them is recovered as a promise
+      // (R15).
       this.#options.promises.drop(key);
       queue.onArrival = undefined;
       this.#start(queue);
@@ -342,8 +343,7 @@ export class Proposer {
     const { forwarder, clock, observe, delays } = this.#options;
     const { operations, birth } = parcel;
     const startedAt = clock.now();
-    // Drop the local promise: any later round that carries the operations needs a ballot above their birth ballot
-    // (R17).
+    // Drop the local promise: any later round that carries the operations needs a ballot above their lower bound (R17).
     this.#options.promises.drop(queue.key);
     for (const operation of operations) {
       operation.rounds++;

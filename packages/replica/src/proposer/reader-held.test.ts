@@ -6,7 +6,7 @@ import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Reader } from "./reader.ts";
 
-it("counts a read once that waits for a transaction, with all its time, and tells a client alone that it was slow", async () => {
+it("a read that waits for a lock is counted once with its full duration, and reported as slow only for a client", async () => {
   const clock = createManualClock();
   const ballot = { epoch: 1, counter: 1, proposer: "p" as ProposerId };
   const content = { ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(7) };

@@ -43,7 +43,7 @@ async function store(envelope: Envelope, link = node.last): Promise<void> {
   await node.clock.settle();
 }
 
-/** Answers the identity round that has to follow. */
+/** Responds to the prepares and accepts of the expected identity round. */
 async function settleByRound(envelope: Envelope): Promise<void> {
   for (const sent of await node.take("prepare")) {
     if ("key" in sent.question.body && sent.question.body.key === "k") node.answer(sent, promised(envelope));
@@ -53,8 +53,8 @@ async function settleByRound(envelope: Envelope): Promise<void> {
   for (const sent of accepts) node.answer(sent, { kind: "accepted", nextPromised: true });
 }
 
-describe("R8: a read is settled without writing", () => {
-  it("when a quorum reports one accepted ballot of this epoch", async () => {
+describe("R8: a quorum read without a write", () => {
+  it("returns the value if a quorum reports the same accepted ballot from the current epoch", async () => {
     const value = holding(7, ballotAt(20));
     await store(value);
     const result = read();
@@ -65,7 +65,7 @@ describe("R8: a read is settled without writing", () => {
     expect(await node.take("prepare", "accept")).toEqual([]);
   });
 
-  it("when a quorum reports absence", async () => {
+  it("returns undefined if a quorum reports the key as absent", async () => {
     const result = read();
     const [toB] = await node.take("read");
     node.answer(toB, observed());
@@ -74,7 +74,7 @@ describe("R8: a read is settled without writing", () => {
     expect(node.replica.status().registers).toBe(1);
   });
 
-  it("as missing, when the value is a tombstone", async () => {
+  it("returns undefined if a quorum confirms a tombstone", async () => {
     const tombstone: Envelope = { ...holding(7, ballotAt(20)), payload: undefined, version: 0 };
     await store(tombstone);
     const result = read();
@@ -84,8 +84,8 @@ describe("R8: a read is settled without writing", () => {
   });
 });
 
-describe("R8: a read needs an identity round", () => {
-  it("when the value is of an older epoch: it may have been copied without ever being chosen", async () => {
+describe("R8: a read that falls back to an identity round", () => {
+  it("runs the round for a value from an older epoch, which may have been copied but never chosen", async () => {
     const older = holding(7, ballotAt(20, 1));
     const result = read();
     for (const sent of await node.take("read")) node.answer(sent, observed(older));
@@ -93,7 +93,7 @@ describe("R8: a read needs an identity round", () => {
     expect(await result).toMatchObject({ payload: Uint8Array.of(7), version: 1 });
   });
 
-  it("when the stores disagree", async () => {
+  it("runs the round if the stores report different ballots", async () => {
     const [newer, older] = [holding(8, ballotAt(30)), holding(7, ballotAt(20))];
     await store(older);
     const result = read();
@@ -103,7 +103,7 @@ describe("R8: a read needs an identity round", () => {
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
 
-  it("when one store has a value and the other has none", async () => {
+  it("runs the round if one store has a value and the other has none", async () => {
     const value = holding(8, ballotAt(30));
     const result = read();
     const [toB] = await node.take("read");
@@ -112,7 +112,7 @@ describe("R8: a read needs an identity round", () => {
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
 
-  it("and hands out bytes of the caller's own: changing them changes no later round", async () => {
+  it("returns a copy of the payload, so that modifying it does not affect later rounds", async () => {
     const value = holding(7, ballotAt(20, 1));
     const result = read();
     for (const sent of await node.take("read")) node.answer(sent, observed(value));
@@ -125,8 +125,8 @@ describe("R8: a read needs an identity round", () => {
   });
 });
 
-describe("bounds", () => {
-  it("leave room for the rounds of reads, however many changes wait", async () => {
+describe("the limit on pending operations", () => {
+  it("does not block the identity round of a read when changes have reached it", async () => {
     const waiting = Array.from({ length: 3 }, () =>
       node.replica.change("other", () => ({ kind: "keep", output: 1 }), 100).catch((error: unknown) => error),
     );
@@ -140,14 +140,14 @@ describe("bounds", () => {
   });
 });
 
-describe("a read ends", () => {
-  it("by its deadline, though a round may take longer", async () => {
+describe("a read that cannot complete", () => {
+  it("fails at its deadline, even if that is shorter than the round timeout", async () => {
     const failed = read(50).catch((error: unknown) => error);
     await node.clock.advance(80);
     expect(await failed).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
   });
 
-  it("when the node is closed, whether it asks or runs a round", async () => {
+  it("fails as not applied when the node is closed", async () => {
     const asking = read().catch((error: unknown) => error);
     await node.take("read");
     void node.replica.close();
@@ -155,7 +155,7 @@ describe("a read ends", () => {
     expect(await asking).toMatchObject({ outcome: "not-applied" });
   });
 
-  it("with INTERNAL, when what a quorum holds cannot be read", async () => {
+  it("fails with INTERNAL if the quorum's value cannot be decoded", async () => {
     const [accepted, value] = [ballotAt(20), Uint8Array.of(255)];
     node.ask(node.b, node.last, { kind: "accept", key: "k", ballot: accepted, value, next: undefined });
     const failed = read().catch((error: unknown) => error);
@@ -166,7 +166,7 @@ describe("a read ends", () => {
     expect(error).toMatchObject({ reason: "INTERNAL", outcome: "not-applied" });
   });
 
-  it("at once with OVERLOADED, when too many wait", async () => {
+  it("fails immediately with OVERLOADED if too many reads are pending", async () => {
     const waiting = Array.from({ length: 3 }, () => read(100).catch((error: unknown) => error));
     await expect(read()).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
     expect(node.replica.status().pendingOperations).toBe(3);

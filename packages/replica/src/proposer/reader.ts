@@ -31,7 +31,7 @@ export interface ReaderOptions {
 /** How many times a timed-out quorum read is repeated before falling back to an identity round. */
 const askingsMax = 8;
 
-/** Linearizable reads: one round trip where a quorum agrees, an identity round where it does not (R8). */
+/** Serves linearizable reads, in one round trip if a quorum agrees and with an identity round otherwise (R8). */
 export class Reader {
   readonly #options: ReaderOptions;
   #pending = 0;
@@ -46,8 +46,8 @@ export class Reader {
   }
 
   /**
-   * See `Replica.read`. Pass `delays` only for a client's read, not for one that is part of another operation. `behind`
-   * may supply the content of a locked key, so that the read need not wait for the lock.
+   * See `Replica.read`. Pass `delays` only for a client's read, not for one that is part of another operation.
+   * `readBehindLock` may supply the content of a locked key, so that the read need not wait for the lock.
    */
   async read(
     key: string,
@@ -87,7 +87,7 @@ export class Reader {
       observe({ kind: "operation", operation: "read", outcome: "applied", rounds: 1, durationMs });
       return current;
     }
-    // The stores differ, or the value is of an older epoch: only a round can tell what is chosen (R8).
+    // The stores differ, or the value is from an older epoch, so only a round can determine what is chosen (R8).
     const { output } = await proposer.read(key, deadline);
     return output instanceof HeldBy ? output : copied(output);
   }
@@ -123,7 +123,7 @@ function shown(content: Content): Current | HeldBy | undefined {
 
 /** Copies the payload, because the acceptor or the proposer may still use the original bytes. */
 function copied(current: Current | undefined): Current | undefined {
-  // Not a spread, which would lose the getters of a register's content.
+  // Copy each property, because a spread would lose the getters of a register's content.
   return (
     current && {
       payload: copyFor(current.payload),

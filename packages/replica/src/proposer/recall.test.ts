@@ -15,7 +15,7 @@ import {
   written,
 } from "./proposer.test-support.ts";
 
-// R15: how the next round of a key begins if its promise did not fit into the cache.
+// Tests how a key's next round starts if its promise was evicted from the cache (R15).
 
 let node: Driven;
 beforeEach(async () => {
@@ -23,13 +23,13 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-/** The kinds of questions that the next round begins with. */
+/** Returns the kinds of the requests with which the next round starts. */
 async function begun(): Promise<readonly string[]> {
   return (await node.take("prepare", "accept")).map(({ question }) => question.body.kind);
 }
 
-describe("a promise that was forgotten", () => {
-  it("is recalled from the own store, which promised it with the value", async () => {
+describe("a promise that was evicted from the cache", () => {
+  it("is recovered from the local store, which skips the prepare phase", async () => {
     const first = await node.write("a");
     const change = node.started("b");
     const accepts = await node.take("prepare", "accept");
@@ -40,7 +40,7 @@ describe("a promise that was forgotten", () => {
     expect(change.result()).toMatchObject({ output: "ab", version: 2 });
   });
 
-  it("is recalled from disk where memory has forgotten that too", async () => {
+  it("is recovered from disk if the register was also evicted", async () => {
     await node.replica.close();
     node = await startDriven({ cachedPromisesBytesMax: 0, cachedRegistersBytesMax: 4096 });
     const first = await node.write("a");
@@ -55,7 +55,7 @@ describe("a promise that was forgotten", () => {
     expect(proposalIn(accepts[0])).toMatchObject({ ballot: first.next, text: "ab" });
   });
 
-  it("is recalled once: what it cannot carry is carried by a round above it", async () => {
+  it("is recovered only once, so operations with a higher lower bound need a new prepare", async () => {
     const other = await startForwarding({ cachedPromisesBytesMax: 0 });
     void other.started("a", 10_000, "mine");
     await other.promise();
@@ -68,7 +68,7 @@ describe("a promise that was forgotten", () => {
     await other.replica.close();
   });
 
-  it("is not recalled once the own store promised a rival", async () => {
+  it("is not recovered after the local store has promised a competing proposer", async () => {
     const { next } = await node.write("a");
     node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: rival(next.counter + 1) });
     await node.clock.settle();
@@ -76,14 +76,14 @@ describe("a promise that was forgotten", () => {
     expect(await begun()).toEqual(["prepare", "prepare"]);
   });
 
-  it("is not recalled after a round that was lost, whose value the own store holds all the same", async () => {
+  it("is not recovered after a lost round, although the local store accepted that round's value", async () => {
     await node.write("a");
     const change = node.started("b");
     for (const sent of await node.take("accept")) node.answer(sent, conflict(50));
     await node.clock.advance(testLimits.backoffMaxMs);
     const prepares = await node.take("prepare", "accept");
     expect(prepares.map(({ question }) => question.body.kind)).toEqual(["prepare", "prepare"]);
-    // Only this node's store holds the lost value, and a rival has gone on without it.
+    // Only the local store has the lost value, and a competing proposer has continued without it.
     for (const sent of prepares) node.answer(sent, promised(written("x", 90)));
     const again = await node.take("accept");
     for (const sent of again) node.answer(sent, accepted());
@@ -92,7 +92,7 @@ describe("a promise that was forgotten", () => {
     expect(change.result()).toMatchObject({ output: "xb" });
   });
 
-  it("is not recalled where others chose the last value and the own store still holds the one before", async () => {
+  it("is not recovered if the local store has not yet written the last chosen value", async () => {
     await node.write("a");
     const letGo = node.store.hold("write");
     const change = node.started("b");
@@ -105,7 +105,7 @@ describe("a promise that was forgotten", () => {
   });
 });
 
-describe("what is known of too many keys", () => {
+describe("PromiseCache.recover", () => {
   const self = "self" as ProposerId;
   const ballot = (counter: number) => ({ epoch: 3, counter, proposer: self });
   const held = (counter: number): Register => ({
@@ -114,9 +114,9 @@ describe("what is known of too many keys", () => {
     value: new Uint8Array([1]),
   });
 
-  it("is forgotten, and with it every promise of that time, but not what has just begun", () => {
+  it("recovers no earlier promise after the set of unsettled keys overflows, but does recover later ones", () => {
     const ballots = { proposer: self, counter: 20 };
-    // The cache has room for one unsettled key.
+    // The cache can track one unsettled key.
     const promises = new PromiseCache(128, ballots);
     promises.drop("a");
     promises.drop("b");
@@ -126,7 +126,7 @@ describe("what is known of too many keys", () => {
     expect(promises.recall("a", held(21), 3)).toMatchObject({ ballot: ballot(21) });
   });
 
-  it("is used once", () => {
+  it("returns each promise only once", () => {
     const promises = new PromiseCache(2048, { proposer: self, counter: 10 });
     expect(promises.recall("a", held(10), 3)).toMatchObject({ ballot: ballot(10) });
     expect(promises.recall("a", held(10), 3)).toBeUndefined();
@@ -134,7 +134,7 @@ describe("what is known of too many keys", () => {
     expect(promises.recall("a", held(12), 3)).toMatchObject({ ballot: ballot(12) });
   });
 
-  it("is recalled where the own store promised it later than the others, when the cache had dropped it", () => {
+  it("recovers an evicted promise once the local store has written it, even after the quorum", () => {
     const promises = new PromiseCache(2048, { proposer: self, counter: 10 });
     const value = new Uint8Array(2000);
     promises.put("a", { configuration: "c" as ConfigurationId, ballot: ballot(12), value }, false);
@@ -147,7 +147,7 @@ describe("what is known of too many keys", () => {
     expect(promises.recall("a", held(12), 3)).toMatchObject({ ballot: ballot(12) });
   });
 
-  it("is nothing without a value of this process's own, and of this epoch", () => {
+  it("returns undefined unless the value and the promise are from this process and this epoch", () => {
     const promises = new PromiseCache(0, { proposer: self, counter: 10 });
     expect(promises.recall("a", undefined, 3)).toBeUndefined();
     expect(promises.recall("a", { ...held(10), value: undefined, accepted: zeroBallot }, 3)).toBeUndefined();

@@ -32,7 +32,7 @@ export function speculate(queue: KeyQueue, { operations, envelope }: Chain, cloc
     isAsking = true;
     clock.defer(() => {
       isAsking = false;
-      // Otherwise the round has ended, and the next one runs the changes on the actual content.
+      // If the callback was cleared, the round has ended, and the next one runs the changes on the actual content.
       if (queue.onArrival === arrived) ask();
     });
   };

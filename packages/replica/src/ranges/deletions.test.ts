@@ -13,8 +13,8 @@ const tombstone = (deletedAt: number, accepted: number, promised: number): Regis
   value: encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(deletedAt) }),
 });
 
-describe("what was deleted in a range", () => {
-  it("is told once of each deletion, however often its tombstone is promised and accepted until it is collected", () => {
+describe("Deletions", () => {
+  it("counts each deletion once, however often its tombstone is promised or accepted again", () => {
     const deletions = new Deletions();
     const told = (register: Register | undefined): boolean => {
       const { count } = deletions;
@@ -29,7 +29,7 @@ describe("what was deleted in a range", () => {
     expect(told(tombstone(14, 14, 14))).toBe(true);
   });
 
-  it("lets a long snapshot end though a deleted key waits for a member that is down", async () => {
+  it("lets a long snapshot finish while a tombstone cannot be collected because a member is down", async () => {
     const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
     onTestFinished(() => cluster.close());
     const n1 = cluster.node("n1");

@@ -3,7 +3,7 @@ import type { KeyRange } from "../api/listing.ts";
 import { decodeContent, isTombstone, revisionOf } from "../content/envelope.ts";
 import { isInRange } from "../content/ranges.ts";
 
-/** The number of deletions that are remembered. An older one is assumed to have been in every range. */
+/** The number of deletions that are retained. An older deletion is assumed to affect every range. */
 const rememberedMax = 4_096;
 
 /** The keys whose tombstones this store accepted most recently. */

@@ -19,7 +19,7 @@ export async function beginningOfLast(
   return keys.length < entriesMax ? from : (keys.at(-1) ?? from);
 }
 
-/** Scans the whole range, and keeps only the last `entriesMax` keys. */
+/** Scans the entire range, and keeps only the last `entriesMax` keys. */
 async function lastOfAll(
   store: AcceptorStore,
   { from, end }: KeyRange,

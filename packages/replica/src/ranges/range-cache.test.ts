@@ -12,7 +12,7 @@ const registerAt = (counter: number, value = new Uint8Array(1)): Register => {
   return { promised: ballot, accepted: ballot, value };
 };
 
-/** A store in whose listings something happens between the look at the disk and the answer. */
+/** Creates a store that calls `meanwhile` between reading a page and returning it. */
 function storeOf(registers: Map<string, Register>, meanwhile: () => void) {
   const reads: string[] = [];
   const list = async (after: string | undefined, entriesMax: number, _bytesMax: number, end?: string) => {
@@ -32,8 +32,8 @@ const contextOf = (store: AcceptorStore, ranges: RangeCache): StoreRanges => {
   return { store, ranges, pageEntriesMax: 40, pageBytesMax: 1e6, total: () => 0 };
 };
 
-describe("what is known of a store's ranges", () => {
-  it("is always what the store holds, whatever is written, and when", async () => {
+describe("RangeCache", () => {
+  it("always matches the store under random writes and concurrent listings", async () => {
     let reads = 0;
     for (let seed = 1; seed <= 30; seed++) {
       const random = seededRandom(seed);
@@ -60,7 +60,7 @@ describe("what is known of a store's ranges", () => {
         const body = { kind: "scan", after, values: false, entriesMax: 1 + below(50), ...(end && { end }) } as const;
         const readsBefore = disk.reads.length;
         const page = await listedPart(body, context);
-        // What comes from the disk may be older than what was written meanwhile.
+        // A page read from disk may be older than a concurrent write, so check only cache hits.
         if (disk.reads.length > readsBefore) continue;
         const wanted = [...registers].filter(([key, { value }]) => {
           const isIn = compareKeys(key, after) > 0 && (end === undefined || compareKeys(key, end) < 0);
@@ -75,7 +75,7 @@ describe("what is known of a store's ranges", () => {
     expect(reads).toBeLessThan(5_000);
   });
 
-  it("answers whoever holds the same with a number", async () => {
+  it("returns only the checksum to a requester that has the same registers", async () => {
     const registers = new Map(Array.from({ length: 30 }, (_, index) => [keyOf(index), registerAt(index + 1)]));
     const { store, reads } = storeOf(registers, () => undefined);
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
@@ -89,7 +89,7 @@ describe("what is known of a store's ranges", () => {
     expect(reads).toEqual([keyOf(4)]);
   });
 
-  it("is no more than so many ranges, be they empty", async () => {
+  it("limits the number of cached ranges, even if they are empty", async () => {
     const { store, reads } = storeOf(new Map(), () => undefined);
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
     const list = (index: number) => {
@@ -103,7 +103,7 @@ describe("what is known of a store's ranges", () => {
     expect(reads).toHaveLength(301);
   });
 
-  it("is forgotten when much is written that nobody lists", async () => {
+  it("is cleared after many writes without a listing", async () => {
     const { store, reads } = storeOf(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];
     const context = contextOf(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));

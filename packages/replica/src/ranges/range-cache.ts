@@ -11,7 +11,7 @@ interface Stretch {
   readonly from: string;
   end: string | undefined;
   entries: Entry[];
-  /** The hash of each entry (see `sum.ts`). */
+  /** The hash of each entry (see `checksum.ts`). */
   hashes: number[];
   usedAt: number;
 }
@@ -28,7 +28,7 @@ export interface Part {
 export interface KnownPage {
   readonly entries: readonly Entry[];
   readonly sum: number;
-  /** The last key that the page covers; undefined if it covers the whole requested range. */
+  /** The last key that the page covers, or undefined if it covers the entire requested range. */
   readonly upTo: string | undefined;
 }
 
@@ -40,10 +40,13 @@ interface Reading {
 /** The approximate memory per entry besides its key and value, including the data that listings cache for it. */
 const entryBytes = 800;
 
-/** The most writes queued for the next listing. Beyond that, rereading the store is cheaper than applying them. */
+/**
+ * The maximum number of writes queued for the next listing. Beyond that, rereading the store is cheaper than applying
+ * them.
+ */
 const writtenMax = 4_096;
 
-/** The most cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
+/** The maximum number of cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
 const stretchesMax = 256;
 
 /** A cached range with more entries is truncated, because an insertion shifts all later entries. */
@@ -56,7 +59,7 @@ const stretchMax = 8_192;
 export class RangeCache {
   readonly #bytesMax: number;
   readonly #onBytes: (bytes: number) => void;
-  /** Sorted and non-overlapping. */
+  /** The cached ranges, sorted and non-overlapping. */
   #stretches: Stretch[] = [];
   #bytes = 0;
   #written: (readonly [string, Register | undefined])[] = [];
@@ -199,14 +202,14 @@ export class RangeCache {
     if (entries.length > stretchMax) this.#shorten(stretch, (entries[stretchMax / 2] as Entry)[0]);
   }
 
-  /** The last stretch that begins at or before a key; -1 if there is none. */
+  /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
   #indexOf(key: string): number {
     const stretches = this.#stretches;
     return firstPlace(stretches.length, (place) => compareKeys((stretches[place] as Stretch).from, key) > 0) - 1;
   }
 }
 
-/** The position of the first entry that is not below a key. */
+/** Returns the index of the first entry that is not below a key. */
 function firstFrom(entries: readonly Entry[], key: string): number {
   return firstPlace(entries.length, (place) => compareKeys((entries[place] as Entry)[0], key) >= 0);
 }

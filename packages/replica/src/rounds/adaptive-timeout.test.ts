@@ -3,7 +3,7 @@ import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 
 const roundMs = 300;
 
-it("waits for a round's patience, and longer where phases take long: what is given up has to be made again", () => {
+it("the phase timeout starts at the round timeout, grows while phases are slow, and shrinks again", () => {
   const timeouts = new AdaptiveTimeout(roundMs);
   expect(timeouts.timeoutMs).toBe(roundMs);
   for (let phase = 0; phase < 50; phase++) timeouts.ended(0, undefined, 100);
@@ -12,13 +12,13 @@ it("waits for a round's patience, and longer where phases take long: what is giv
   expect(timeouts.timeoutMs).toBe(roundMs);
 });
 
-it("learns from phases that were given up, and stays bounded where nobody answers", () => {
+it("the phase timeout grows after timeouts, up to twice the round timeout", () => {
   const timeouts = new AdaptiveTimeout(roundMs);
   for (let phase = 0; phase < 50; phase++) timeouts.missed(timeouts.timeoutMs);
   expect(timeouts.timeoutMs).toBe(2 * roundMs);
 });
 
-it("counts neither timeouts nor each phase that one pause has delayed in the latency", () => {
+it("the latency estimate ignores timeouts, and counts a process pause only once", () => {
   const timeouts = new AdaptiveTimeout(roundMs);
   for (let phase = 0; phase < 50; phase++) timeouts.ended(10 * phase, undefined, 10 * phase + 10);
   expect(timeouts.latencyMs).toBeCloseTo(10);

@@ -1,4 +1,6 @@
-/** After the first refusal, a phase waits 1/`dissentShare` of the round timeout, or longer if that proved too short. */
+/**
+ * After the first rejection, a phase waits 1/`rejectionShare` of the round timeout, or longer if that proved too short.
+ */
 const dissentShare = 10;
 
 /**
@@ -14,7 +16,7 @@ const timeoutFactorMax = 2;
 /** The weight of a new sample in the moving average. */
 const weight = 0.1;
 
-/** The same for the latency, whose samples do not overlap in time and are therefore fewer. */
+/** The weight of a new sample in the latency average, whose samples do not overlap in time and are therefore fewer. */
 const latencyWeight = 0.3;
 
 /** Tracks the latency of this node's phases, and derives their timeouts from it. */
@@ -48,7 +50,7 @@ export class AdaptiveTimeout {
     return this.#latencyMs;
   }
 
-  /** How long a phase waits after a first refusal. */
+  /** How long a phase waits after its first rejection. */
   get dissentMs(): number {
     return this.#dissentMs;
   }
@@ -59,7 +61,7 @@ export class AdaptiveTimeout {
     return Math.min(this.roundMs / dissentShare, Math.max(shortest, aliveFactor * this.#typicalMs));
   }
 
-  /** Records a phase that reached a verdict. `dissentAtMs` is the time of its first negative reply, if any. */
+  /** Records a phase that reached a verdict. `rejectedAtMs` is the time of its first negative reply, if any. */
   ended(startedAtMs: number, dissentAtMs: number | undefined, nowMs: number): void {
     // A pause of this process delays all running phases, and must not count once for each of them.
     if (startedAtMs >= this.#sampledAtMs && nowMs - startedAtMs <= this.timeoutMs) {
@@ -81,8 +83,8 @@ export class AdaptiveTimeout {
   }
 
   /**
-   * Doubles the wait after a refusal: if one store always refuses and the others are slow, a short wait would keep a
-   * quorum from forming.
+   * Doubles the wait after a rejection. If one store always rejects and the others are slow, a short wait would prevent
+   * a quorum.
    */
   lengthen(): void {
     this.#dissentMs = Math.min(this.roundMs, this.#dissentMs * 2);

@@ -4,7 +4,7 @@ import { CopyThrottle } from "./copy-throttle.ts";
 
 const [near, far] = ["near", "far"] as StoreId[] as [StoreId, StoreId];
 
-it("grows while stores answer at once, however far away they are, and has an end", () => {
+it("the copy page size grows to its maximum while stores respond promptly, even distant ones", () => {
   const throttle = new CopyThrottle(100);
   const first = throttle.entriesMax;
   for (let page = 0; page < 3; page++) {
@@ -17,7 +17,7 @@ it("grows while stores answer at once, however far away they are, and has an end
   expect(throttle.restMs).toBe(0);
 });
 
-it("goes slowly as soon as a store is busy, and never stands still", () => {
+it("the copy slows down when a store is busy, but keeps a minimum page size and a bounded pause", () => {
   const throttle = new CopyThrottle(100);
   const first = throttle.entriesMax;
   for (let page = 0; page < 100; page++) throttle.answered(near, 3);

@@ -3,7 +3,9 @@ import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Holds back this node's rounds until it knows that all snapshotting stores have adopted the cut (R25). */
+/**
+ * Blocks this node's rounds until it knows that all snapshotting stores have adopted the backup configuration (R25).
+ */
 export class CutGate implements Gate {
   readonly #configuration: Configuration;
   readonly #clock: Pick<Clock, "now" | "after">;
@@ -12,7 +14,7 @@ export class CutGate implements Gate {
   #isOpen = false;
   #isOver = false;
 
-  /** `self` has adopted the configuration. */
+  /** Creates a gate for a configuration that `self` has already adopted. */
   constructor(configuration: Configuration, self: StoreId, clock: Pick<Clock, "now" | "after">) {
     this.#configuration = configuration;
     this.#clock = clock;
@@ -24,13 +26,13 @@ export class CutGate implements Gate {
     return this.#isOpen;
   }
 
-  /** A store has adopted the configuration, or a later one. */
+  /** Records that a store has adopted the configuration, or a later one. */
   heard(store: StoreId): void {
     this.#there.add(store);
     if (mayBegin(this.#configuration, this.#there)) this.open();
   }
 
-  /** Opens the gate because another node knows that all of them have adopted it. */
+  /** Opens the gate because another node knows that all snapshotting stores have adopted the configuration. */
   open(): void {
     this.#isOpen = true;
     this.#tell();
@@ -57,7 +59,7 @@ export class CutGate implements Gate {
     return this.#isOpen && !this.#isOver;
   }
 
-  /** The snapshotting stores that have not confirmed the cut. */
+  /** The snapshotting stores that have not confirmed the adoption. */
   get missing(): readonly StoreId[] {
     return cutOf(this.#configuration).filter((store) => !this.#there.has(store));
   }

@@ -60,7 +60,7 @@ function linkTo(address: string): { send(frame: Frame): void } {
   return link;
 }
 
-/** Asks b and c to announce; shows who has answered. */
+/** Sends a read to b and c, and collects the stores that respond. */
 function asked(): { readonly attempt: number; readonly heard: StoreId[]; forget(): void } {
   const heard: StoreId[] = [];
   const attempt = nextAttempt++;
@@ -80,8 +80,8 @@ function receive(from: Member, attempt: number, change: Partial<Frame> & { reado
   exchange.receive(frame, reply);
 }
 
-describe("R12: an answer counts only if it names what was asked", () => {
-  it("counts each store asked once", () => {
+describe("R12: matching responses to requests", () => {
+  it("delivers one response from each addressed store", () => {
     const { attempt, heard } = asked();
     receive(c, attempt);
     receive(b, attempt);
@@ -89,12 +89,12 @@ describe("R12: an answer counts only if it names what was asked", () => {
   });
 
   it.each<readonly [string, Parameters<typeof receive>[2]]>([
-    ["of another cluster", { cluster: "other" }],
-    ["of an older epoch", { epoch: 2 }],
-    ["of a newer epoch", { epoch: 4 }],
-    ["of another configuration of the epoch", { configuration: "forged" }],
-    ["to an earlier process of this store", { process: "process-0" as ProposerId }],
-  ])("does not count one %s", (_, change) => {
+    ["from another cluster", { cluster: "other" }],
+    ["from an older epoch", { epoch: 2 }],
+    ["from a newer epoch", { epoch: 4 }],
+    ["from another configuration of the same epoch", { configuration: "forged" }],
+    ["addressed to an earlier process of this store", { process: "process-0" as ProposerId }],
+  ])("ignores a response %s", (_, change) => {
     const { attempt, heard } = asked();
     receive(b, attempt, change);
     expect(heard).toEqual([]);
@@ -102,20 +102,20 @@ describe("R12: an answer counts only if it names what was asked", () => {
     expect(heard).toEqual([b.store]);
   });
 
-  it("does not count a store that was not asked", () => {
+  it("ignores a response from a store that was not addressed", () => {
     const { attempt, heard } = asked();
     receive(memberOf("stranger"), attempt);
     expect(heard).toEqual([]);
   });
 
-  it("does not count a store twice, whatever it answers the second time", () => {
+  it("ignores a duplicate response", () => {
     const { attempt, heard } = asked();
     receive(b, attempt);
     receive(b, attempt);
     expect(heard).toEqual([b.store]);
   });
 
-  it("does not count an answer to an earlier attempt for a later one", () => {
+  it("does not match a response to an earlier attempt with a later one", () => {
     const earlier = asked();
     earlier.forget();
     const later = asked();
@@ -125,7 +125,7 @@ describe("R12: an answer counts only if it names what was asked", () => {
     expect(later.heard).toEqual([b.store]);
   });
 
-  it("asks its own store without the network, and counts its answer once", async () => {
+  it("bypasses the network for the local store, and counts its response once", async () => {
     const heard: AnswerBody[] = [];
     exchange.ask([self, b], context, { kind: "read", key: "k" }, (_, body) => heard.push(body));
     await clock.settle();
@@ -135,8 +135,8 @@ describe("R12: an answer counts only if it names what was asked", () => {
   });
 });
 
-describe("Birth: a question to an address", () => {
-  it("takes the first answer, from whatever store and cluster is there", () => {
+describe("a request to an address whose store id is unknown", () => {
+  it("delivers the first response, from any store and cluster", () => {
     const heard: StoreId[] = [];
     exchange.askAddress("memory://x", { ...context, cluster: "" }, { kind: "probe" }, (store) => heard.push(store));
     receive(b, 1, { cluster: "other", epoch: 9 });
@@ -145,11 +145,11 @@ describe("Birth: a question to an address", () => {
   });
 });
 
-describe("frames", () => {
+describe("outgoing frames", () => {
   const read = (key: string) => ({ kind: "read", key }) as const;
   const keysOf = (messages: readonly Message[]) => messages.map(({ body }) => ("key" in body ? body.key : body.kind));
 
-  it("carry everything of a tick to one peer, in order, and name the header once", async () => {
+  it("batch all messages of one tick to one peer, in order and under one header", async () => {
     for (const key of ["x", "y", "z"]) exchange.ask([b, c], context, read(key), () => {});
     await clock.settle();
     expect(sent.map(({ address, frame }) => [address, keysOf(frame.messages)])).toEqual([
@@ -160,7 +160,7 @@ describe("frames", () => {
     expect(events).toContainEqual({ kind: "frame-sent", messages: 3 });
   });
 
-  it("never mix what was asked in different configurations", async () => {
+  it("never mix requests from different configurations", async () => {
     exchange.ask([b], context, read("x"), () => {});
     exchange.ask([b], { ...context, epoch: 4, configuration: "c4" }, read("y"), () => {});
     await clock.settle();
@@ -170,7 +170,7 @@ describe("frames", () => {
     ]);
   });
 
-  it("are split before they exceed the limit", async () => {
+  it("are split before they exceed the size limit", async () => {
     const value = new Uint8Array(4000);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2", "3"]) {
@@ -180,7 +180,7 @@ describe("frames", () => {
     expect(sent.map(({ frame }) => keysOf(frame.messages))).toEqual([["1", "2"], ["3"]]);
   });
 
-  it("leave at once with 64 reads, behind what was to leave before, and wait for the tick with writes", async () => {
+  it("are sent immediately at 64 reads, after earlier frames, while writes wait for the end of the tick", async () => {
     const large = outboxOf(1_000_000);
     const link = linkTo(b.address);
     const post = (epoch: number, body: FencedBody) =>
@@ -206,7 +206,7 @@ describe("frames", () => {
     ]);
   });
 
-  it("tell every origin what is attempted before any store is asked to accept it", async () => {
+  it("deliver attempt results to their origins before the accepts are sent", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     exchange.ask(
       [b, c],
@@ -227,7 +227,7 @@ describe("frames", () => {
     expect(firsts()).toEqual(["attempted", "attempted", "accept", "accept"]);
   });
 
-  it("wait no longer than a turn, however long origins are told of other attempts", async () => {
+  it("are delayed by at most one tick, even if attempt results are sent in every tick", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     const message = { kind: "answer", attempt: 1, process: mine, body: told(ballot) } as const;
     let turns = 0;
@@ -242,7 +242,7 @@ describe("frames", () => {
     expect(sent.findIndex(({ address }) => address === b.address)).toBe(1);
   });
 
-  it("have room for all that was seen of the receiver's processes", async () => {
+  it("reserve space in the header for the receiver's observed batch numbers", async () => {
     const value = new Uint8Array(4700);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2"]) {

@@ -22,17 +22,17 @@ export type Context = Omit<FrameHeader, "to">;
 export type OnAnswer = (store: StoreId, body: AnswerBody) => void;
 
 /**
- * Called for every reply, including late ones. `askedAtMs` is the request's send time, if it is recent enough to be
+ * Called for every reply, including late ones. `sentAtMs` is the request's send time, if it is recent enough to be
  * known.
  */
 export type OnAnswered = (store: StoreId, attempt: number, askedAtMs: number | undefined) => void;
 
 interface Asked {
   readonly context: Context;
-  /** The stores that have not answered yet. */
+  /** The stores that have not responded yet. */
   readonly waiting: (StoreId | "")[];
   readonly onAnswer: OnAnswer;
-  /** Whether a store may answer several times, until the attempt is forgotten. */
+  /** Whether a store may respond several times, until the attempt is cancelled. */
   readonly isOpen: boolean;
 }
 
@@ -45,7 +45,7 @@ export interface OpenAttempt {
 /** The number of recent attempts whose send time is kept. */
 const timedMax = 1024;
 
-/** Bounds the map of links by store. A cluster has far fewer stores. */
+/** Bounds the map of connections by store. A cluster has far fewer stores. */
 const storesMax = 64;
 
 /** Delivers a request to the local acceptor, without the network. */
@@ -63,13 +63,13 @@ export class Exchange {
   readonly #askSelf: AskSelf;
   readonly #clock: Clock;
   readonly #onAnswered: OnAnswered;
-  /** The link on which each store's last frame arrived. */
+  /** The connection on which each store's last frame arrived. */
   readonly #heardBy = new Map<StoreId, Link>();
   readonly #asked = new ChurnMap<number, Asked>();
   readonly #askedAtMs = new Float64Array(timedMax);
   #lastAttempt = 0;
   #lastContext: Context | undefined;
-  /** The headers made for `#lastContext`. */
+  /** The cached headers for `#lastContext`. */
   readonly #headers = new Map<StoreId, FrameHeader>();
 
   constructor(options: {
@@ -95,14 +95,14 @@ export class Exchange {
     return this.#lastAttempt;
   }
 
-  /** Records the link on which a store's frame arrived. */
+  /** Records the connection on which a store's frame arrived. */
   heard(store: StoreId, link: Link): void {
     if (this.#heardBy.get(store) === link) return;
     if (this.#heardBy.size >= storesMax) this.#heardBy.clear();
     this.#heardBy.set(store, link);
   }
 
-  /** Returns the link on which to send requests to a member. */
+  /** Returns the connection on which to send requests to a member. */
   wayTo({ store, address }: Member): Link {
     return this.#wayTo(store, this.#transport.connect(address));
   }
@@ -144,7 +144,9 @@ export class Exchange {
     return forget;
   }
 
-  /** Opens an attempt that can be sent to one member, and answered, any number of times until it is cancelled. */
+  /**
+   * Opens an attempt that can be sent to one member, and receive responses, any number of times until it is cancelled.
+   */
   open(member: Member, context: Context, onAnswer: OnAnswer): OpenAttempt {
     const attempt = this.#register(context, [member.store], onAnswer, true);
     const header = { ...context, to: member.store };
@@ -186,8 +188,8 @@ export class Exchange {
 
   /**
    * Sends a request to a member. If its address does not reach it, because it moved or has just started, the request
-   * goes over the link that its frames arrive on, and also to the address if that is not connected yet. A duplicate
-   * reply counts only once.
+   * goes over the connection that its frames arrive on, and also to the address if that is not connected yet. A
+   * duplicate reply counts only once.
    */
   #post(member: Member, header: FrameHeader, message: Message): void {
     const direct = this.#transport.connect(member.address);
@@ -196,7 +198,7 @@ export class Exchange {
     if (way !== direct && direct.store === null) this.#outbox.post(direct, header, message);
   }
 
-  /** Cached for each store: successive questions nearly always have the same context. */
+  /** Returns the header for a store. It is cached, because successive requests nearly always have the same context. */
   #headerTo(store: StoreId, context: Context): FrameHeader {
     if (context !== this.#lastContext) {
       this.#lastContext = context;
@@ -234,7 +236,7 @@ export class Exchange {
   }
 }
 
-/** Whether a link reaches the store. Assumed true if the transport does not report store ids. */
+/** Whether a connection reaches the store. Assumed true if the transport does not report store ids. */
 function leadsTo(store: StoreId, link: Link): boolean {
   return link.store === undefined || link.store === store;
 }

@@ -21,12 +21,12 @@ const readsMax = 64;
 const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confirm", "observed", "confirmed"]);
 
 /**
- * Gathers the messages of one tick into one frame for each link (`docs/internals/architecture.md`). A frame ends early when its
- * header changes, when it would exceed the limit and when it has enough reads; order within a link is kept.
+ * Batches the messages of one tick into one frame per connection (`docs/internals/architecture.md`). A frame ends early
+ * if its header changes, if it would exceed the size limit, or if it has enough reads. The order within a connection is
+ * preserved.
  *
- * If there are `attempted` replies, they are sent first, and all other messages a turn later. If this node stops in
- * between, no store may hold an attempt of which its origin has not heard: the origin's clients would end unknown
- * (Forwarding).
+ * `attempted` replies are sent first, and all other messages one tick later. If this node stops in between, no store
+ * then holds an attempt whose origin was not notified, which would leave the origin's clients with unknown outcomes.
  */
 export class Outbox {
   readonly #clock: Clock;
@@ -36,7 +36,7 @@ export class Outbox {
   #open = new Map<Way, OpenFrame[]>();
   /** The frames of `attempted` replies. */
   #told = new Map<Way, OpenFrame[]>();
-  /** The frames to send in the next turn, after this turn's `attempted` replies. */
+  /** The frames to send in the next tick, after this tick's `attempted` replies. */
   #held = new Map<Way, OpenFrame[]>();
   #isDeferred = false;
 
@@ -86,8 +86,8 @@ export class Outbox {
       for (const [link, frames] of open) this.#send(link, frames);
       return;
     }
-    // Send them in the next turn even if it has new `attempted` replies. The current replies reach the sockets before
-    // then.
+    // Send the delayed frames in the next tick even if it has new `attempted` replies. The current replies reach the
+    // sockets before then.
     this.#held = open;
     this.#flushLater();
   }

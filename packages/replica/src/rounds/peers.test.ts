@@ -12,8 +12,8 @@ function known(): Peers {
   return peers;
 }
 
-describe("what is known of other nodes", () => {
-  it("is which store a process is at, of its last frame", () => {
+describe("Peers", () => {
+  it("maps a process to its store according to the store's last frame", () => {
     const peers = known();
     expect(peers.storeOf(process)).toBe(b);
     peers.heard(b, "process-b-again" as ProposerId, 5);
@@ -23,7 +23,7 @@ describe("what is known of other nodes", () => {
     expect(peers.heardAtMs(c)).toBeUndefined();
   });
 
-  it("is which kinds of messages a store understands, by its last frame, and for its own all", () => {
+  it("derives the supported message kinds from a store's last frame, and supports all for the local store", () => {
     const peers = new Peers(c);
     const understood = (store: StoreId) => [peers.understands(store, "scan"), peers.understands(store, "compare")];
     expect([understood(b), understood(c)]).toEqual([
@@ -36,7 +36,7 @@ describe("what is known of other nodes", () => {
     expect(understood(b)).toEqual([true, false]);
   });
 
-  it("is the least time to an answer of late", () => {
+  it("reports the minimum round-trip time of the last two windows", () => {
     const peers = known();
     expect(peers.distanceOf(b)).toBeUndefined();
     const answered = (askedAtMs: number, atMs: number) => {
@@ -55,7 +55,7 @@ describe("what is known of other nodes", () => {
     expect(peers.distanceOf(b)).toBe(7);
   });
 
-  it("is that one is gone, until it answers what it was asked since", () => {
+  it("keeps a peer marked unresponsive until it responds to a later request", () => {
     const peers = known();
     peers.gone(b, 10);
     peers.gone(b, 20);
@@ -65,7 +65,7 @@ describe("what is known of other nodes", () => {
     expect(peers.isGone(b)).toBe(false);
   });
 
-  it("is what forwarding takes at least, and of late", () => {
+  it("tracks the minimum and the moving average of the forwarding latency", () => {
     const peers = known();
     peers.applied(b, 0, 10);
     peers.applied(b, 100, 120);
@@ -73,7 +73,7 @@ describe("what is known of other nodes", () => {
     expect(peers.forwardingTo(c)).toEqual({ leastMs: undefined, typicalMs: undefined });
   });
 
-  it("does not grow with the stores that ever were", () => {
+  it("bounds the number of tracked stores", () => {
     const peers = known();
     for (let index = 0; index < 1_000; index++) peers.heard(`s${index}` as StoreId, `p${index}` as ProposerId, 0);
     expect(peers.storeOf("p999" as ProposerId)).toBe("s999");

@@ -2,7 +2,7 @@ import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Message } from "../api/frame.ts";
 import { leastPeerProtocol, peerProtocol, protocolOf } from "../api/protocol.ts";
 
-/** The least sample of this time window and the one before; older ones are forgotten. */
+/** The minimum sample of the current and the previous time window. */
 class Least {
   #current = Number.POSITIVE_INFINITY;
   #previous = Number.POSITIVE_INFINITY;
@@ -28,21 +28,21 @@ interface Peer {
   process: ProposerId;
   protocol: number;
   heardAtMs: number;
-  /** The last attempt before the peer was taken for gone; only an answer to a later one shows that it is back. */
+  /** The last attempt before the peer was marked unresponsive. Only a response to a later attempt clears the mark. */
   goneSince: number | undefined;
   readonly distance: Least;
   readonly forwarded: Least;
-  /** Smoothed. */
+  /** The moving average of the forwarding latency. */
   typicalMs: number | undefined;
 }
 
-/** The length of a window. A least sample is remembered for one to two of them. */
+/** The length of a window. A minimum is retained for one to two windows. */
 const windowMs = 10_000;
 
-/** Stores remembered; a cluster has far fewer. */
+/** The maximum number of stores that are tracked. A cluster has far fewer. */
 const peersMax = 64;
 
-/** The weight of a new sample in smoothed times. */
+/** The weight of a new sample in the moving average. */
 const weight = 0.2;
 
 /** Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. */
@@ -52,12 +52,12 @@ export class Peers {
   readonly #leaving = new Set<StoreId>();
   readonly #self: StoreId | undefined;
 
-  /** `self` is this node's own store. */
+  /** Creates a tracker. `self` is this node's own store. */
   constructor(self?: StoreId) {
     this.#self = self;
   }
 
-  /** A frame of the store arrived, by a link whose other end speaks up to `protocol`. */
+  /** Records that a frame from the store arrived on a connection that supports versions up to `protocol`. */
   heard(store: StoreId, process: ProposerId, nowMs: number, protocol: number = leastPeerProtocol): void {
     const peer = this.#peers.get(store);
     if (peer !== undefined) {
@@ -98,7 +98,7 @@ export class Peers {
     return this.#full.has(store) && (this.#peers.get(store)?.heardAtMs ?? sinceMs) >= sinceMs;
   }
 
-  /** Records that the store's latest frame answered an attempt. */
+  /** Records that the store's latest frame responded to an attempt. */
   answered(store: StoreId, attempt: number, askedAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
@@ -106,7 +106,7 @@ export class Peers {
     if (peer.goneSince !== undefined && attempt > peer.goneSince) peer.goneSince = undefined;
   }
 
-  /** Operations that were forwarded to the store at `sentAtMs` are chosen. */
+  /** Records that operations forwarded to the store at `sentAtMs` were chosen. */
   applied(store: StoreId, sentAtMs: number, nowMs: number): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
@@ -115,7 +115,7 @@ export class Peers {
     peer.typicalMs = peer.typicalMs === undefined ? tookMs : peer.typicalMs + weight * (tookMs - peer.typicalMs);
   }
 
-  /** The store did not answer: nothing is forwarded to it before it answers an attempt after this one. */
+  /** Marks a store as unresponsive. Nothing is forwarded to it until it responds to an attempt after `lastAttempt`. */
   gone(store: StoreId, lastAttempt: number): void {
     const peer = this.#peers.get(store);
     if (peer !== undefined) peer.goneSince ??= lastAttempt;
@@ -149,7 +149,7 @@ export class Peers {
     return this.#peers.get(store)?.heardAtMs;
   }
 
-  /** The least time from a question to its answer. */
+  /** Returns the minimum recent round-trip time to the store. */
   distanceOf(store: StoreId): number | undefined {
     return this.#peers.get(store)?.distance.value;
   }

@@ -5,7 +5,7 @@ import type { AnswerBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Delays data rounds until every store in the epoch's cut has adopted the epoch (R25). */
+/** Delays data rounds until every store in the epoch's backup snapshot has adopted the epoch (R25). */
 export interface Gate {
   readonly isOpen: boolean;
   /** Resolves with whether the gate opened by `untilMs`. Resolves early if a later configuration supersedes it. */
@@ -123,7 +123,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
       return false;
     }
     if (assents.has(body.kind) || this.#dissent !== undefined) return false;
-    // One store refused and the others may be down, so retrying soon is better than waiting for them.
+    // One store rejected the request and the others may be down, so retrying soon is better than waiting for them.
     const atMs = this.#clock.now();
     const isConflict = body.kind === "conflict" && counts;
     // After a conflict the same store will promise a higher ballot, so the phase can end as lost without the others.

@@ -16,14 +16,14 @@ const electorate: Electorate = {
   since: 1,
 };
 
-/** Rounds of a process that asks by `ask`. */
+/** Creates a `Rounds` instance that sends its requests through the given function. */
 function start(ask: Exchange["ask"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
   return { clock, ballots, rounds: new Rounds({ exchange: { ask }, ballots, clock, roundMs }) };
 }
 
-it("makes no client wait longer because a member is missing whom only a collection needs", async () => {
+it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {
   const { clock, ballots, rounds } = start(() => () => {});
   for (let time = 0; time < 50; time++) {
     const collecting = rounds.collect(electorate, "k", ballots.draw(1));
@@ -35,7 +35,7 @@ it("makes no client wait longer because a member is missing whom only a collecti
   expect(await Promise.race([preparing, Promise.resolve("waits")])).toEqual({ kind: "late" });
 });
 
-it("leaves nothing waiting for answers where a phase ends before all is asked", async () => {
+it("a phase that ends while its request is still being sent leaves no pending request behind", async () => {
   let asked = 0;
   const { rounds } = start((_, __, ___, onAnswer) => {
     asked++;

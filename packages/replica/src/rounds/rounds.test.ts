@@ -29,15 +29,15 @@ function epochsIn(sent: Sent | undefined): readonly number[] {
   return sent.question.body.links.map(({ configuration }) => configuration.epoch);
 }
 
-describe("a phase", () => {
-  it("asks every member once, in the configuration in force", async () => {
+describe("a Paxos phase", () => {
+  it("sends one request to every member, in the current configuration", async () => {
     void write();
     const sent = await node.take("prepare");
     expect(sent.map(({ frame }) => frame.to)).toEqual([node.b.store, node.c.store]);
     for (const { frame } of sent) expect(frame).toMatchObject({ epoch: 3, configuration: "c3" });
   });
 
-  it("ends at a quorum: a silent member delays nothing", async () => {
+  it("completes at a quorum without waiting for an unresponsive member", async () => {
     const result = write();
     const [toB] = await node.take("prepare");
     node.answer(toB, absent);
@@ -48,7 +48,7 @@ describe("a phase", () => {
     expect(node.clock.now()).toBe(0);
   });
 
-  it("is not won by one member's answer, however often it comes", async () => {
+  it("does not count duplicate responses from one member as a quorum", async () => {
     void write();
     node.store.hold("write");
     const [toB] = await node.take("prepare");
@@ -56,7 +56,7 @@ describe("a phase", () => {
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("is not won by the answer of a question to another store", async () => {
+  it("does not count a member twice if it responds to another member's request", async () => {
     void write();
     node.store.hold("write");
     const [toB, toC] = await node.take("prepare");
@@ -68,10 +68,10 @@ describe("a phase", () => {
   });
 
   it.each<readonly [string, AnswerBody]>([
-    ["a read's answer", { kind: "observed", accepted: zeroBallot, value: undefined }],
-    ["an acceptance", accepted],
-    ["a probe's answer", { kind: "reserved" }],
-  ])("takes %s to a prepare for a refusal", async (_, body) => {
+    ["a read response", { kind: "observed", accepted: zeroBallot, value: undefined }],
+    ["an accept response", accepted],
+    ["a reserve response", { kind: "reserved" }],
+  ])("treats %s to a prepare as a rejection", async (_, body) => {
     void write();
     const [toB, toC] = await node.take("prepare");
     node.answer(toB, body);
@@ -81,7 +81,7 @@ describe("a phase", () => {
     expect(await node.take("prepare")).not.toEqual([]);
   });
 
-  it("that gets no verdict in time burns its ballot: late answers count for nothing (R15)", async () => {
+  it("abandons its ballot after a timeout, and ignores late responses to it (R15)", async () => {
     void write();
     const first = await node.take("prepare");
     await node.clock.advance(testLimits.roundMs + testLimits.backoffMaxMs);
@@ -94,7 +94,7 @@ describe("a phase", () => {
     expect(ballotIn(accept)).toEqual(ballotIn(second[0]));
   });
 
-  it("that meets a higher ballot is followed by one above it", async () => {
+  it("is retried with a higher ballot after a conflict", async () => {
     void write();
     const [toB, toC] = await node.take("prepare");
     for (const sent of [toB, toC]) node.answer(sent, { kind: "conflict", highest: other(500) });
@@ -105,8 +105,8 @@ describe("a phase", () => {
   });
 });
 
-describe("a store that is against it at once, where the third one", () => {
-  /** Runs the phases of a write: b answers at once, c some time later; resolves with how long it took. */
+describe("a phase that one of the two peers rejects immediately", () => {
+  /** Runs a write in which b responds immediately and c after `delayMs`. Resolves with its duration. */
   async function writeWith(ofB: AnswerBody, delayMs: number): Promise<number> {
     const result = write(`k${++written}`);
     let isOver = false;
@@ -128,17 +128,17 @@ describe("a store that is against it at once, where the third one", () => {
   let written = 0;
   const refusal: AnswerBody = { kind: "refused", why: "wrong-store", detail: "another store is here" };
 
-  it("is fast: nobody waits for a quorum's sake", async () => {
+  it("completes without delay if the other peer is fast", async () => {
     expect(await writeWith(refusal, 2)).toBeLessThan(10);
   });
 
-  it("is slow: haste does not keep the quorum from forming, and it is found once only", async () => {
+  it("still reaches a quorum if the other peer is slow, and remembers the longer wait", async () => {
     const slowMs = testLimits.roundMs / 2;
     expect(await writeWith(refusal, slowMs)).toBeLessThan(2_000);
     expect(await writeWith(refusal, slowMs)).toBeLessThan(2 * slowMs + 20);
   });
 
-  it("is dead: another attempt is made long before a round's patience is over", async () => {
+  it("is retried well before the round timeout if the other peer is down", async () => {
     void write();
     const [toB] = await node.take("prepare");
     node.answer(toB, { kind: "conflict", highest: other(500) });
@@ -146,7 +146,7 @@ describe("a store that is against it at once, where the third one", () => {
     expect(await node.take("prepare")).not.toEqual([]);
   });
 
-  it("is dead: a conflict costs no more however often it comes, as every next ballot may win the first one over", async () => {
+  it("does not wait longer after repeated conflicts if the other peer is down", async () => {
     void write();
     for (let time = 1; time <= 6; time++) {
       const [toB] = await node.take("prepare");
@@ -158,8 +158,8 @@ describe("a store that is against it at once, where the third one", () => {
   });
 });
 
-describe("R2: a phase of a configuration that is no longer in force", () => {
-  it("ends at once, and the next one asks in the new one", async () => {
+describe("R2: a phase whose configuration is superseded", () => {
+  it("ends immediately and is retried in the new configuration", async () => {
     void write();
     await node.take("prepare");
     const { joint } = changeTo(node.last, [node.self, node.b]);
@@ -171,14 +171,17 @@ describe("R2: a phase of a configuration that is no longer in force", () => {
   });
 });
 
-describe("R20: an absurd counter", () => {
+describe("R20: an implausibly high ballot counter", () => {
   const poison = other(absurdJump * 2);
 
   it.each<readonly [string, AnswerBody]>([
     ["a conflict", { kind: "conflict", highest: poison }],
-    ["a promise of a value", { kind: "promised", accepted: poison, value: Uint8Array.of(1), floor: zeroBallot }],
-    ["a promise with a floor", { kind: "promised", accepted: zeroBallot, value: undefined, floor: poison }],
-  ])("in %s is reported, counts as a refusal and is not followed", async (_, body) => {
+    [
+      "the accepted ballot of a promise",
+      { kind: "promised", accepted: poison, value: Uint8Array.of(1), floor: zeroBallot },
+    ],
+    ["the floor of a promise", { kind: "promised", accepted: zeroBallot, value: undefined, floor: poison }],
+  ])("is reported, treated as a rejection and not adopted when it appears in %s", async (_, body) => {
     void write();
     const [toB, toC] = await node.take("prepare");
     for (const sent of [toB, toC]) node.answer(sent, body);
@@ -189,7 +192,7 @@ describe("R20: an absurd counter", () => {
     expect(ballotIn(again).counter).toBeLessThan(1000);
   });
 
-  it("in a question is refused and not followed", async () => {
+  it("is rejected and not adopted when it appears in a request", async () => {
     const answers = node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: poison });
     await node.clock.settle();
     expect(answers).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
@@ -199,8 +202,8 @@ describe("R20: an absurd counter", () => {
   });
 });
 
-describe("R1: the ballot's epoch is the message's", () => {
-  it.each([2, 4])("a ballot of epoch %i in a message of epoch 3 is refused", async (epoch) => {
+describe("R1: a ballot must have the epoch of its message", () => {
+  it.each([2, 4])("rejects a ballot of epoch %i in a message of epoch 3", async (epoch) => {
     const prepare = node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50, epoch) });
     const value = Uint8Array.of(1);
     const accept = node.ask(node.b, node.last, {
@@ -223,8 +226,8 @@ describe("R1: the ballot's epoch is the message's", () => {
   });
 });
 
-describe("R2: whoever is fenced is brought forward", () => {
-  it("sends a member that is behind the links it lacks, once for all its refusals of a moment", async () => {
+describe("R2: updating a member that reports an older epoch", () => {
+  it("sends the missing configurations once for several simultaneous rejections", async () => {
     void write("x");
     void write("y");
     for (const sent of await node.take("prepare")) {
@@ -234,7 +237,7 @@ describe("R2: whoever is fenced is brought forward", () => {
     expect(adoptions.map((sent) => [sent.frame.to, epochsIn(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
   });
 
-  it("also where a quorum had answered before it", async () => {
+  it("sends the missing configurations even if the rejection arrives after a quorum", async () => {
     const reading = node.replica.read("k", node.clock.now() + 60_000);
     const [toB, toC] = await node.take("read");
     const nothing = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
@@ -245,7 +248,7 @@ describe("R2: whoever is fenced is brought forward", () => {
     expect(adoptions.map((sent) => [sent.frame.to, epochsIn(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
   });
 
-  it("but not on the word of another cluster, or in answer to another process", async () => {
+  it("ignores a rejection from another cluster or addressed to another process", async () => {
     void write();
     const [toB] = await node.take("prepare");
     node.answer(toB, { kind: "refused", why: "behind", epoch: 1 }, { cluster: "another" });
@@ -255,7 +258,7 @@ describe("R2: whoever is fenced is brought forward", () => {
     expect(await node.take("adopt")).toEqual([]);
   });
 
-  it("gives a newcomer the whole history (R3)", async () => {
+  it("sends the entire history to a store without a configuration (R3)", async () => {
     void write();
     const [toB] = await node.take("prepare");
     node.answer(toB, { kind: "refused", why: "behind", epoch: 0 });

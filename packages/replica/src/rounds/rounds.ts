@@ -24,7 +24,7 @@ import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import { type Electorate, type Gate, type InTime, type Judge, Phase, type PhaseOptions } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Whether every store has answered. */
+/** Whether every store has responded to a collect request. */
 export interface CollectVerdict {
   readonly kind: "pending" | "answered";
 }
@@ -91,7 +91,8 @@ export class Rounds {
   }
 
   /**
-   * Asks the members to remove a tombstone (R14, step b), and waits for all replies. Each store decides independently.
+   * Requests that the members remove a tombstone (R14, step b), and waits for all replies. Each store decides
+   * independently.
    */
   collect(electorate: Electorate, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
     const options = { timeoutMs: this.#timeouts.roundMs };
@@ -162,7 +163,7 @@ export class Rounds {
     });
   }
 
-  /** Starts a phase once the cut's gate is open, unless that takes too long (R25). */
+  /** Starts a phase once the backup snapshot's gate is open, or times out if that takes too long (R25). */
   async #behind<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,
@@ -181,7 +182,9 @@ export class Rounds {
     this.#delays?.onStep(answers === undefined ? told : { ...told, answers });
   }
 
-  /** One timer serves all phases, because nearly all of them end long before their timeout. */
+  /**
+   * Schedules the shared timer. One timer serves all phases, because nearly all of them end long before their timeout.
+   */
   #wakeAt(dueMs: number): void {
     if (this.#wakesAtMs <= dueMs) return;
     this.#cancelWake();
@@ -209,7 +212,7 @@ function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
   return kind === "confirm" ? "read" : undefined;
 }
 
-/** The placeholder for `forget` until the request is sent. */
+/** The placeholder for `cancel` until the request is sent. */
 function nothingAsked(): void {}
 
 export interface PrepareOptions extends PhaseOptions {

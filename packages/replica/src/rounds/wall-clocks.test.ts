@@ -22,32 +22,32 @@ function clocksAt(start: number) {
   return { state, clocks, hear };
 }
 
-it("R24: the time is what a majority of the members' clocks have passed", () => {
+it("R24: the cluster time is the time that a majority of the members' clocks has reached", () => {
   const { state, clocks, hear } = clocksAt(1_000_000);
   expect(clocks.time()).toBe(1_000_000);
   state.members = members("a", "b", "c");
   expect(clocks.time()).toBeUndefined();
   hear("b", 1_000_010);
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_000, 1_000_010]);
-  // One is an hour ahead, then an hour behind.
+  // One clock is an hour ahead, then an hour behind.
   hear("c", 4_600_000);
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_010, 1_000_010]);
   hear("c", -2_600_000);
   expect(clocks.time()).toBe(1_000_000);
-  // Its own clock jumps: the others' go on.
+  // The local clock jumps, while the other clocks advance normally.
   state.steady += 500;
   state.wall = 9_000_000;
   expect(clocks.time()).toBe(1_000_510);
 });
 
-it("R24: whoever has just started believes one who knows all clocks", () => {
+it("R24: a restarted node adopts the cluster time from a member that knows all clocks", () => {
   const knowing = clocksAt(1_000_000);
   knowing.state.members = members("a", "b", "c");
   knowing.hear("b", 1_600_000);
   expect(knowing.clocks.toTell("b" as StoreId)).toEqual({ wallMs: 1_000_000 });
   knowing.hear("c", 1_000_000);
   expect(knowing.clocks.toTell("c" as StoreId)).toEqual({ wallMs: 1_000_000, agreedMs: 1_000_000 });
-  // The one with the wrong clock starts anew, while the third one is down.
+  // The member with the wrong clock restarts while the third member is down.
   const { state, clocks, hear } = clocksAt(1_600_000);
   state.members = members("a", "b", "c");
   hear("b", 1_000_000, 1_000_000);
@@ -55,7 +55,7 @@ it("R24: whoever has just started believes one who knows all clocks", () => {
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_700, 1_000_700]);
 });
 
-it("a member of an earlier release, which tells no time, is not waited for", () => {
+it("the cluster time ignores members of an older release that never report their time", () => {
   const { state, clocks } = clocksAt(1_000_000);
   state.members = members("a", "b", "c");
   const hear = () => {
@@ -69,7 +69,7 @@ it("a member of an earlier release, which tells no time, is not waited for", () 
   expect(clocks.time()).toBe(1_000_000);
 });
 
-it("each member is told the time once a second, and a new process of it at once", () => {
+it("the time is sent to each member once a second, and immediately after that member restarts", () => {
   const { state, clocks } = clocksAt(5);
   const told = (store: string) => clocks.toTell(store as StoreId).wallMs;
   const start = (process: string) => clocks.heard("b" as StoreId, process as ProposerId, {});

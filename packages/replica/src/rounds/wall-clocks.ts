@@ -9,7 +9,7 @@ const tellEveryMs = 1_000;
 /** A member that sends frames without the time for this long runs a release that does not report it. */
 const muteMs = 5_000;
 
-/** Stores remembered; a cluster has far fewer. */
+/** The maximum number of stores that are tracked. A cluster has far fewer. */
 const storesMax = 64;
 
 export type Told = Pick<Frame, "wallMs" | "agreedMs">;
@@ -18,8 +18,8 @@ const nothing: Told = {};
 
 /**
  * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would expire things early
- * (R24). Each reading advances with this node's monotonic clock, so a silent member changes nothing. All times here are
- * offsets from that clock.
+ * (R24). Each reading advances with this node's monotonic clock, so an unresponsive member changes nothing. All times
+ * here are offsets from that clock.
  */
 export class WallClocks {
   readonly #self: StoreId;
@@ -50,7 +50,7 @@ export class WallClocks {
     return members > 0 && times.length === members ? { wallMs, agreedMs: now + passedBy(times, members) } : { wallMs };
   }
 
-  /** A frame has come, with something of the time or without it. */
+  /** Records the time fields of a received frame, which may be absent. */
   heard(store: StoreId, process: ProposerId, { wallMs, agreedMs }: Told): void {
     if (this.#processes.get(store)?.id !== process) {
       // The sender has no readings yet, so include the time in the response.
@@ -65,14 +65,14 @@ export class WallClocks {
     if (agreedMs !== undefined) this.#agreed = agreedMs - now;
   }
 
-  /** The time that a majority of the members has passed; undefined if too few are known. */
+  /** Returns the time that a majority of the members' clocks has reached, or undefined if too few clocks are known. */
   time(): number | undefined {
     return this.#agreedOr(passedBy);
   }
 
   /**
-   * The time that a majority has not passed yet. With few clocks known it may be later than the other: what is set by this one
-   * never comes early.
+   * Returns the time that a majority has not passed yet. If few clocks are known, it may be later than `time()`, so an
+   * expiry computed from it never fires early.
    */
   timeAtMost(): number | undefined {
     return this.#agreedOr((times, members) => times.toReversed()[majority(members) - 1] as number);
@@ -87,7 +87,7 @@ export class WallClocks {
     return times.length < majority(members) ? undefined : this.#clock.now() + choose(times, members);
   }
 
-  /** The members' clocks that are known, the one furthest ahead first. */
+  /** Returns the known clocks of the members, latest first. */
   #known(): { readonly times: readonly number[]; readonly members: number } {
     const configuration = this.#configuration();
     const ownMs = this.#clock.wall?.();

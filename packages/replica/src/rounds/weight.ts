@@ -6,7 +6,7 @@ const fixed = 256;
 
 /** Returns a conservative estimate of a message's encoded size, in bytes. */
 export function weightOf({ body }: Message): number {
-  // Frequent messages are estimated without a walk through all their parts.
+  // Frequent messages are estimated without traversing all their fields.
   switch (body.kind) {
     case "accept":
       return fixed + 4 * body.key.length + body.value.length;
@@ -34,12 +34,12 @@ export function weightOf({ body }: Message): number {
   }
 }
 
-/** The size of any part of a message: the texts and bytes within it. */
+/** Estimates the size of any part of a message from the strings and bytes in it. */
 function weightOfPart(part: unknown): number {
   if (typeof part === "string") return 8 + 4 * part.length;
   if (part instanceof Uint8Array) return 8 + part.length;
   if (typeof part !== "object" || part === null) return 10;
-  // A ballot is small: the frame holds its process only once.
+  // A ballot is small, because a frame encodes each process id only once.
   if ("proposer" in part) return 24;
   return Object.values(part).reduce<number>((sum, inner) => sum + weightOfPart(inner), 8);
 }

@@ -7,7 +7,7 @@ import { WallClocks } from "./wall-clocks.ts";
 
 describe("the clock of a witness", () => {
   it.each([3_600_000, -3_600_000])(
-    "outvotes, with one voter, the other voter's clock that is off by %i ms",
+    "forms a majority with one voter against another voter whose clock is off by %i ms",
     (offMs) => {
       const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
       const joint = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);

@@ -29,7 +29,7 @@ export function ballotOf(counter: number, epoch = 1, proposer = "p"): Ballot {
   return { epoch, counter, proposer: proposer as ProposerId };
 }
 
-/** What follows a stable link: the joint one to these members, then the stable one of them. */
+/** Returns the joint and the stable configuration entry of a change from `from` to these members. */
 export function changeTo(
   from: Link,
   members: readonly Member[],
@@ -46,7 +46,10 @@ export function changeTo(
   };
 }
 
-/** stable@1 of the first, joint@2 and stable@3 of all of them. */
+/**
+ * Returns the history of a cluster that grows from its first member (epoch 1) to all members (joint at epoch 2, stable
+ * at epoch 3).
+ */
 export function growthTo(
   members: readonly [Member, ...Member[]],
   id: ConfigurationId = "c1" as ConfigurationId,
@@ -62,12 +65,12 @@ export function growthTo(
 
 type HeldMethod = "write" | "get" | "list" | "erase";
 
-/** A store whose calls the test holds, breaks and looks at. */
+/** A store whose calls a test can block, fail and inspect. */
 export interface HeldStore extends AcceptorStore {
   readonly batches: StoreBatch[];
-  /** Calls of this method wait from now on; the returned function lets them go. */
+  /** Blocks calls of this method until the returned function is called. */
   hold(method: HeldMethod): () => void;
-  /** Calls of this method reject from now on. */
+  /** Makes all further calls of this method reject. */
   fail(method: HeldMethod): void;
 }
 
@@ -112,13 +115,13 @@ export interface TestHost {
   readonly self: Member;
   readonly events: ReplicaEvent[];
   readonly fatal: Error[];
-  /** Epochs of adoptions the host told about. */
+  /** The epochs of the adoptions that the host reported. */
   readonly adopted: number[];
-  /** Asks in a configuration and returns the list that its answer will be put into. */
+  /** Sends a request in a configuration, and returns the array that will receive its response. */
   ask(body: FencedBody | ControlBody, link?: Link): AnswerBody[];
 }
 
-/** A host of a store that was just formatted; it belongs to nothing. */
+/** Starts a host on a newly formatted store that belongs to no cluster. */
 async function startHost(limits: PageLimits): Promise<TestHost> {
   const clock = createManualClock();
   const store = createHeldStore();
@@ -157,7 +160,7 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
   return { host, store, clock, self, events, fatal, adopted, ask };
 }
 
-/** A host whose store is the only member of a cluster. */
+/** Starts a host whose store is the only member of a cluster. */
 export async function startMember(
   limits: PageLimits = { pageEntriesMax: 100, pageBytesMax: 1024 },
 ): Promise<TestHost & ReturnType<typeof growthTo>> {

@@ -13,7 +13,7 @@ import type { Delays } from "../api/delays.ts";
 import type { Attention, Replica, ReplicaLimits } from "../api/replica.ts";
 import { encodeText } from "../content/text.ts";
 
-/** Real time; tests of this package wait on conditions, never on it. */
+/** A real-time clock. The tests of this package wait for conditions, never for a fixed time. */
 const realClock: Clock = {
   now: () => performance.now(),
   after: (delayMs, task) => {
@@ -23,7 +23,7 @@ const realClock: Clock = {
   defer: (task) => void setImmediate(task),
 };
 
-/** A small generator; a test prints its seed. */
+/** Returns a small deterministic generator. A test prints its seed. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   return {
@@ -58,7 +58,8 @@ export const testLimits: ReplicaLimits = {
   roundMs: 300,
   backoffMinMs: 1,
   backoffMaxMs: 50,
-  // Longer than a busy machine makes an operation wait: one that is in doubt for longer may be answered unknown.
+  // This exceeds any delay on a busy machine, because an operation that stays in doubt for longer may end with an
+  // unknown outcome.
   settleMs: 2_000,
   watchMs: 100,
 };
@@ -70,9 +71,9 @@ export interface TestNode {
   /** The disk from which the next restart opens the store. */
   disk: MemoryDisk;
   readonly events: ReplicaEvent[];
-  /** Ends this process's life without any goodbye; the disk stays. */
+  /** Kills the process without a graceful shutdown. The disk is kept. */
   crash(): void;
-  /** Starts it again, at another address if one is given. */
+  /** Restarts the node, at another address if one is given. */
   restart(address?: string): Promise<void>;
 }
 
@@ -84,7 +85,7 @@ export interface TestCluster {
   close(): Promise<void>;
 }
 
-/** What a test may put between a node and its ports. */
+/** The wrappers and settings that a test can apply to every node. */
 export interface TestClusterOptions {
   readonly clock?: Clock;
   readonly transport?: (transport: Transport, clock: Clock) => Transport;
@@ -98,7 +99,7 @@ export interface TestClusterOptions {
   readonly failpoint?: Failpoint;
 }
 
-/** Nodes over the in-memory store and network, the first one formed, the others committed as members. */
+/** Starts nodes on in-memory stores and an in-memory network. The first node forms the cluster and adds the others. */
 export async function startTestCluster(
   names: readonly string[],
   seed: number,
@@ -169,7 +170,9 @@ export async function startTestCluster(
   return cluster;
 }
 
-/** The members of the latest configuration, if it is stable and all of them adopted it. */
+/**
+ * Returns the members of the latest configuration if it is stable and all of them have adopted it, and otherwise none.
+ */
 export function agreedMembers(nodes: readonly TestNode[]): readonly TestNode[] {
   const latest = nodes
     .map(({ replica }) => replica.status().configuration)
@@ -183,7 +186,7 @@ export function targets(nodes: readonly Pick<Member, "node" | "address">[]): rea
   return nodes.map(({ node, address }) => ({ node, address }));
 }
 
-/** Changes to exactly these nodes, through `by`. */
+/** Changes the members to exactly these nodes, with `by` as the coordinator. */
 export async function reconfigure(
   by: TestNode,
   to: readonly TestNode[],
@@ -193,7 +196,7 @@ export async function reconfigure(
   await by.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
 }
 
-/** A deadline far enough for a healthy cluster and near enough for a failing test. */
+/** Returns a deadline that is long enough for a healthy cluster, and short enough for a test to fail quickly. */
 export function soon(ms = 5000): number {
   return realClock.now() + ms;
 }
@@ -209,7 +212,7 @@ export async function get(node: TestNode, key: string): Promise<string | undefin
   return current && new TextDecoder().decode(current.payload);
 }
 
-/** Resolves when the condition holds; rejects at the deadline, saying what was awaited. */
+/** Resolves when the condition holds. At the deadline, rejects with an error that names `what`. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,

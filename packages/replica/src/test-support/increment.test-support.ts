@@ -2,13 +2,13 @@ import type { Change } from "../api/change.ts";
 import type { Command, Commands } from "../api/command.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** Counts, and tells the count. */
+/** Increments a decimal counter and outputs its new value. */
 export const increment: Change<string> = (current) => {
   const next = String(Number(current === undefined ? 0 : decodeText(current.payload)) + 1);
   return { kind: "write", payload: encodeText(next), output: next };
 };
 
-/** The command of {@link increment}, and what makes it of any bytes. */
+/** The command for {@link increment}, and a decoder that turns any bytes into that change. */
 export const incrementCommand: Command<string> = { encode: () => encodeText("+"), decode: decodeText };
 export const incrementCommands: Commands = () => (current) => {
   const decision = increment(current);

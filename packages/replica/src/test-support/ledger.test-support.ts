@@ -4,19 +4,22 @@ import type { Outcome } from "../api/error.ts";
 import type { Frame } from "../api/frame.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** What a change of the ledger did, as its output says. */
+/** The output of a change that the ledger tracks. */
 export type Deed =
   | { readonly kind: "appended" }
   | { readonly kind: "mismatch" }
-  /** The tags that were there. */
+  /** `tags` lists the tags that the deleted value contained. */
   | { readonly kind: "deleted"; readonly tags: readonly string[] };
 
-/** The tags in a register. */
+/** Returns the tags in a register. */
 function tagsIn(current: Pick<Current, "payload"> | undefined): readonly string[] {
   return current === undefined ? [] : decodeText(current.payload).split(";").slice(0, -1);
 }
 
-/** Appends a tag; with `expected`, only to the content of that revision, or to none if it is undefined. */
+/**
+ * Appends a tag. With `expected`, it appends only if the key has that revision, or is absent if the revision is
+ * undefined.
+ */
 export function appending(tag: string, expected: { readonly revision: string | undefined } | "anything"): Change<Deed> {
   return (current) => {
     if (expected !== "anything" && expected.revision !== current?.revision) {
@@ -27,13 +30,13 @@ export function appending(tag: string, expected: { readonly revision: string | u
   };
 }
 
-/** Deletes what is there and says what it was. */
+/** Deletes the key and outputs the tags that it contained. */
 export const deleting: Change<Deed> = (current) =>
   current === undefined
     ? { kind: "keep", output: { kind: "mismatch" } }
     : { kind: "delete", output: { kind: "deleted", tags: tagsIn(current) } };
 
-/** Orders revisions as the replica draws them: negative if `a` is older. */
+/** Compares revisions in the replica's order. The result is negative if `a` is older. */
 export function compareRevisions(a: string, b: string): number {
   const [left, right] = [partsOf(a), partsOf(b)];
   return compareBallots(left.ballot, right.ballot) || left.index - right.index;
@@ -53,14 +56,14 @@ interface Entry {
 }
 
 /**
- * Records the answers that clients got, and finds contradictions. Every tag is used once, so a tag that is there twice
- * was applied twice.
+ * Records the responses that clients received, and finds contradictions. Every tag is unique, so a tag that appears
+ * twice was applied twice.
  */
 export class Ledger {
   readonly #tags = new Map<string, Entry>();
-  /** How often each tag was found: in deleted content, and at the end. */
+  /** How often each tag was found in deleted values and in the final values. */
   readonly #found = new Map<string, number>();
-  /** Keys whose content may have been deleted by an operation without an answer. */
+  /** The keys that a delete with an unknown outcome may have removed. */
   readonly #lossy = new Set<string>();
   readonly #deleted = new Set<string>();
   readonly #newest = new Map<string, string>();
@@ -74,18 +77,18 @@ export class Ledger {
     return counts;
   }
 
-  /** The newest revision of a key that anyone was told, before an operation begins. */
+  /** Returns the newest revision of a key that any client has seen. Call it before an operation starts. */
   newest(key: string): string | undefined {
     return this.#newest.get(key);
   }
 
-  /** A tag was appended, or may have been, or not. `since` is what was the newest when the operation began. */
+  /** Records the outcome of an append. `since` is the newest revision that was known when the operation started. */
   appended(key: string, tag: string, outcome: Outcome, revision?: string, since?: string): void {
     this.#tags.set(tag, { key, outcome });
     if (revision !== undefined) this.#seen(key, revision, since, `the write of ${tag}`, true);
   }
 
-  /** A compare-and-set on `base` succeeded: nobody else's may have. */
+  /** Records a successful compare-and-set on `base`. No other one may succeed on that revision. */
   replaced(key: string, base: string | undefined, tag: string): void {
     if (base === undefined) return;
     const rival = this.#bases.get(`${key} ${base}`);
@@ -93,7 +96,7 @@ export class Ledger {
     this.#bases.set(`${key} ${base}`, tag);
   }
 
-  /** A delete is about to be asked for: from now on a key may be missing. */
+  /** Records that a delete is about to be sent, after which the key may be absent. */
   deletes(key: string): void {
     this.#deleted.add(key);
   }
@@ -108,7 +111,7 @@ export class Ledger {
     else if (since !== undefined && !this.#deleted.has(key)) this.problems.push(`${key}: a read found nothing`);
   }
 
-  /** Looks at every accept on the network: a ballot carries one value, ever (R15). */
+  /** Checks, for every accept in a frame, that its ballot never carries two different values (R15). */
   overhear({ messages }: Frame): void {
     for (const { body } of messages) {
       if (body.kind !== "accept") continue;
@@ -120,12 +123,12 @@ export class Ledger {
     }
   }
 
-  /** The last content of a key; afterwards every tag is accounted for. */
+  /** Records the final value of a key, which accounts for its remaining tags. */
   final(key: string, current: Current | undefined): void {
     for (const tag of tagsIn(current)) this.#find(key, tag);
   }
 
-  /** Acknowledged tags are in exactly once, unknown ones at most once, the others never. */
+  /** Checks that acknowledged tags appear exactly once, unknown ones at most once, and the others never. */
   settle(): void {
     for (const [tag, { key, outcome }] of this.#tags) {
       const count = this.#found.get(tag) ?? 0;

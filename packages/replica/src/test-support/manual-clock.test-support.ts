@@ -1,12 +1,12 @@
 import type { Clock } from "../api/ports.ts";
 
-/** A clock that stands still, and whose tasks run when the test says so: the same ones in the same order every time. */
+/** A virtual clock that advances only when the test calls it, so that tasks run in the same order every time. */
 export interface ManualClock extends Clock {
-  /** Lets time pass and runs the tasks that fall due, in order. */
+  /** Advances the time, and runs the timers that become due, in order. */
   advance(ms: number): Promise<void>;
-  /** The next timer that falls due does so later by as much: the process was busy. */
+  /** Delays the next due timer by `ms`, to simulate a stalled process. */
   stall(ms: number): void;
-  /** Runs deferred tasks, and what they lead to, until only time could bring more. */
+  /** Runs deferred tasks and their continuations until only timers remain. */
   settle(): Promise<void>;
 }
 
@@ -19,14 +19,14 @@ export function createManualClock(): ManualClock {
   let nowMs = 0;
   let stalledMs = 0;
   let deferred: (() => void)[] = [];
-  /** In the order they fall due; those of one moment in the order they were set. */
+  /** Sorted by due time. Timers with the same due time keep their insertion order. */
   const timers: Timer[] = [];
   const settle = async () => {
     do {
       const tasks = deferred;
       deferred = [];
       for (const task of tasks) task();
-      // Every promise that is settled has its turn before an immediate.
+      // All pending promise callbacks run before an immediate.
       await new Promise((resolve) => setImmediate(resolve));
     } while (deferred.length > 0);
   };

@@ -10,32 +10,32 @@ import { openReplica } from "../open-replica.ts";
 import type { FrameReceiver, Link as Way, ReplicaEvent } from "../api/ports.ts";
 import type { Replica, ReplicaLimits } from "../api/replica.ts";
 
-/** A question that the replica sent, and the frame it went in. */
+/** A request that the replica sent, and the frame that contained it. */
 export interface Sent {
-  /** The address it went to. */
+  /** The destination address. */
   readonly to: string;
   readonly frame: Frame;
   readonly question: Question;
 }
 
-/** A real replica on a clock that stands still, whose peers are played by the test. */
+/** A real replica on a manual clock, whose peers are simulated by the test. */
 export interface Scripted {
   readonly replica: Replica;
   readonly clock: ManualClock;
   readonly store: HeldStore;
   readonly events: ReplicaEvent[];
   readonly self: Member;
-  /** Runs what is due and takes the questions of these kinds that were sent since the last call. */
+  /** Runs pending tasks, and returns the requests of these kinds that were sent since the last call. */
   readonly take: (...kinds: readonly QuestionBody["kind"][]) => Promise<readonly Sent[]>;
-  /** Runs what is due and takes the answers that were sent by the replica's own links since the last call. */
+  /** Runs pending tasks, and returns the responses sent on the replica's outgoing connections since the last call. */
   readonly takeAnswers: () => Promise<readonly AnswerBody[]>;
-  /** Lets a peer answer; `change` forges the frame. */
+  /** Delivers a peer's response. `change` overrides fields of the frame. */
   readonly answer: (sent: Sent | undefined, body: AnswerBody, change?: Partial<Frame>) => void;
-  /** Lets a peer ask; the answers it gets are put into the returned list. */
+  /** Delivers a peer's request, and returns the array that will receive the responses. */
   readonly ask: (from: Member, link: Link, body: QuestionBody, change?: Partial<Frame>) => AnswerBody[];
 }
 
-/** A member whose peers are silent unless the test answers for them. */
+/** A member whose peers respond only when the test does so for them. */
 export interface ScriptedMember extends Scripted, ReturnType<typeof growthTo> {
   readonly b: Member;
   readonly c: Member;
@@ -43,7 +43,7 @@ export interface ScriptedMember extends Scripted, ReturnType<typeof growthTo> {
 
 const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as ProposerId;
 
-/** One sequence for all replicas of a test, so that no two processes have one id (R1). */
+/** One sequence is shared by all replicas of a test, so that no two processes have the same id (R1). */
 let drawn = 0;
 
 export async function startScripted(
@@ -80,7 +80,8 @@ export async function startScripted(
     },
     clock,
     random: { uint32: () => ++drawn },
-    // Nobody watches or collects unless a test wants it: its questions would be in the way.
+    // Membership monitoring and garbage collection are off by default, because their requests would interfere with the
+    // script.
     limits: { ...testLimits, watchMs: 1e9, settleMs: 1e9, ...limits },
     observe: (event) => events.push(event),
     failpoint: () => Promise.resolve(),
@@ -144,7 +145,7 @@ export async function startScripted(
   };
 }
 
-/** The replica formed a cluster and was grown to three members. */
+/** Starts a replica that has formed a cluster and grown it to three members. */
 export async function startScriptedMember(
   limits: Partial<ReplicaLimits> = {},
   disk?: MemoryDisk,

@@ -1,13 +1,13 @@
 import type { Frame, Message } from "../api/frame.ts";
 import type { Clock, Link, Transport } from "../api/ports.ts";
 
-/** The most bytes that wait for the link; further frames are lost, as in the real transport. */
+/** The maximum number of queued bytes. Further frames are dropped, as in the real transport. */
 const queueBytesMax = 32 * 1024 * 1024;
 
-/** A link of so many bytes a second to one address: frames follow one another, in order. */
+/** A bandwidth-limited link to one address, which delivers frames in order. */
 export interface SlowLink {
   readonly transport: (transport: Transport, clock: Clock) => Transport;
-  /** The bytes of values that went into the link. */
+  /** Returns the total size of the values that were sent over the link. */
   readonly sentBytes: () => number;
 }
 
@@ -41,7 +41,7 @@ export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
   };
 }
 
-/** The size of a frame's values; the rest is small. */
+/** Returns the size of a frame's values. The rest of the frame is negligible. */
 function bytesOf({ messages }: Frame): number {
   return messages.flatMap(({ body }) => valuesIn(body)).reduce((sum, { length }) => sum + length, 0);
 }

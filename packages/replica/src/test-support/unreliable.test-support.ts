@@ -1,6 +1,6 @@
 import type { AcceptorStore, Clock, Link, Random, Transport } from "../api/ports.ts";
 
-/** How bad a network and a disk are, in percent and milliseconds; a test changes it while it runs. */
+/** The fault rates and delays of the network and the disk. A test may change them while it runs. */
 export interface Weather {
   lossPercent: number;
   repeatPercent: number;
@@ -8,7 +8,7 @@ export interface Weather {
   syncMsMax: number;
 }
 
-/** A transport that loses, repeats, delays and so reorders what is sent through it. */
+/** Wraps a transport so that it drops, duplicates, delays and reorders frames. */
 export function unreliableTransport(
   transport: Transport,
   { clock, random, weather }: { readonly clock: Clock; readonly random: Random; readonly weather: Weather },
@@ -37,7 +37,10 @@ export function unreliableTransport(
   };
 }
 
-/** A store that takes its time to sync. A process that dies meanwhile may have lost the batch, or not. */
+/**
+ * Wraps a store so that its syncs take a random time. If the process dies during a sync, the batch may or may not be
+ * lost.
+ */
 export function slowStore(
   store: AcceptorStore,
   { clock, random, weather }: { readonly clock: Clock; readonly random: Random; readonly weather: Weather },

@@ -3,7 +3,7 @@ import type { Applied, Change } from "../api/change.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** A cluster in virtual time: what a test waits for takes none of its own, and a busy machine is no slow cluster. */
+/** A cluster in virtual time. Waiting costs a test no real time, and a busy machine does not slow the cluster down. */
 export interface VirtualCluster extends TestCluster {
   readonly change: <Output>(
     node: TestNode,
@@ -16,17 +16,17 @@ export interface VirtualCluster extends TestCluster {
   readonly put: (node: TestNode, key: string, text: string) => Promise<Applied<undefined>>;
   readonly remove: (node: TestNode, key: string) => Promise<Applied<undefined>>;
   readonly get: (node: TestNode, key: string) => Promise<string | undefined>;
-  /** Resolves when so much time has passed. */
+  /** Resolves after `ms` of virtual time. */
   readonly pause: (ms: number) => Promise<void>;
-  /** Resolves when the condition holds; rejects after a minute of virtual time, saying what was awaited. */
+  /** Resolves when the condition holds. After a minute of virtual time, rejects with an error that names `what`. */
   readonly until: (what: string, condition: () => boolean | Promise<boolean>) => Promise<void>;
 }
 
-/** How long an operation may take, and how long a condition is awaited. */
+/** The default timeout of an operation, and the timeout of `until`. */
 const patientMs = 5_000;
 const awaitedMsMax = 60_000;
 
-/** Starts nodes as {@link startTestCluster} does. Time flows until the cluster is closed. */
+/** Starts nodes like {@link startTestCluster}. Virtual time advances continuously until the cluster is closed. */
 export async function startVirtualCluster(
   names: readonly string[],
   seed: number,

@@ -1,8 +1,8 @@
 import type { Clock, Link, Transport } from "../api/ports.ts";
 
 /**
- * A transport whose ways to and from other nodes take so long each, in order; what takes for ever is lost. Links to a node are
- * told by its address, `memory://NAME`.
+ * Wraps a transport with a one-way latency for each pair of nodes. Frames stay in order, and an infinite latency drops
+ * them. A node is identified by its address, `memory://NAME`.
  */
 export function withWays(
   transport: Transport,

@@ -13,7 +13,7 @@ export interface WitnessCluster extends VirtualCluster {
   readonly a: TestNode;
   readonly b: TestNode;
   readonly w: TestNode;
-  /** Cuts all links of a node. */
+  /** Partitions a node from all others. */
   readonly isolate: (node: TestNode) => void;
   /** Waits until each of `nodes` reports this layout. */
   readonly untilLayout: (layout: string, ...nodes: readonly TestNode[]) => Promise<void>;

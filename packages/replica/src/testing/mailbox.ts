@@ -6,11 +6,11 @@ const timeoutMs = 5_000;
 
 export interface Arrival {
   readonly frame: Frame;
-  /** The link for replies. */
+  /** The connection on which to reply. */
   readonly from: Link;
 }
 
-/** Receives frames and hands them out one by one, in order. */
+/** Receives frames and returns them one at a time, in order. */
 export class Mailbox {
   readonly #clock: Clock;
   readonly #arrived: Arrival[] = [];
@@ -26,7 +26,7 @@ export class Mailbox {
     this.#waiting = undefined;
   };
 
-  /** The next frame. Rejects on timeout. */
+  /** Resolves with the next frame, or rejects on timeout. */
   next(): Promise<Arrival> {
     const arrival = this.#arrived.shift();
     if (arrival !== undefined) return Promise.resolve(arrival);

@@ -161,7 +161,7 @@ const probed: ProbeAnswer = {
 };
 const cluster = "cluster-1";
 
-/** A sample for every refusal reason. */
+/** A sample for every rejection reason. */
 const refusals: { readonly [Why in Refusal["why"]]: Extract<AnswerBody, { readonly kind: "refused" }> } = {
   stale: { kind: "refused", why: "stale", links },
   behind: { kind: "refused", why: "behind", epoch: 2 },

@@ -70,7 +70,7 @@ function randomBatch(model: Model, below: (limit: number) => number): StoreBatch
   return { registers, meta: [], counter: model.counter, registersTotal: model.registers.size };
 }
 
-/** A small linear congruential generator: enough for test steps, and the same everywhere. */
+/** A small linear congruential generator, which is sufficient for test steps and identical on every platform. */
 function randomBelow(seed: number): (limit: number) => number {
   let state = seed;
   return (limit) => {

@@ -4,18 +4,18 @@ import type { AcceptorStore } from "../api/ports.ts";
 import { encodeText } from "../content/text.ts";
 import { assertSame } from "./same.ts";
 
-/** A register whose value was accepted at a counter. */
+/** Returns a register whose value was accepted at the given ballot counter. */
 export function registerOf(counter: number, value: string): Register {
   const accepted = ballotOf(counter, "p1");
   return { promised: counter % 2 === 0 ? accepted : ballotOf(counter + 1, "p2"), accepted, value: bytesOf(value) };
 }
 
-/** A register that holds nothing but a promise. */
+/** Returns a register that holds only a promise. */
 export function promiseOnly(counter: number): Register {
   return { promised: ballotOf(counter, "p1"), accepted: { ...ballotOf(0, ""), epoch: 0 }, value: undefined };
 }
 
-/** A minimal assertion. `place` names the value in the failure message. */
+/** A minimal assertion. `label` names the value in the failure message. */
 export function expect(actual: unknown, place = "the result"): { toEqual(wanted: unknown): void } {
   return { toEqual: (wanted) => assertSame(withoutMaps(actual), withoutMaps(wanted), place) };
 }
@@ -31,12 +31,14 @@ export function samplesOf(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${heads[index % heads.length]}${(index * 7919) % 100_003}`);
 }
 
-/** Keys in the order every store lists them in. */
+/** Sorts keys in the order in which every store lists them. */
 export function sortedKeys(keys: readonly string[]): string[] {
   return keys.toSorted(compareKeys);
 }
 
-/** Lists page by page until the end, or until there are `count` entries. Fails if a page is empty in between. */
+/**
+ * Lists page by page until the end, or until there are `count` entries. Throws on an empty page that is not the last.
+ */
 export async function pagesOf(
   store: AcceptorStore,
   entriesMax: number,
@@ -55,7 +57,7 @@ export async function pagesOf(
   }
 }
 
-/** `"rejected"` once the promise rejects, else what it resolved with. */
+/** Resolves with `"rejected"` if the promise rejects, and otherwise with its wrapped value. */
 export async function rejectionOf(promise: Promise<unknown>): Promise<unknown> {
   return await promise.then(
     (value) => ({ resolved: value }),
@@ -67,7 +69,7 @@ function ballotOf(counter: number, proposer: string): Ballot {
   return { epoch: 1, counter, proposer: proposer as Ballot["proposer"] };
 }
 
-/** A map of meta records has no order, so it is compared as its entries by name. */
+/** Metadata records are unordered, so their map is compared as entries sorted by name. */
 function withoutMaps(value: unknown): unknown {
   if (typeof value !== "object" || value === null || !("meta" in value) || !(value.meta instanceof Map)) return value;
   return { ...value, meta: [...value.meta].toSorted(([a], [b]) => (a < b ? -1 : 1)) };

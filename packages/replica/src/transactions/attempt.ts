@@ -34,7 +34,7 @@ const gateMsMin = 25;
 /**
  * The register operations of one group (R23): locks its keys, commits with one write to the primary key, and then
  * updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
- * confused with the remains of an earlier one.
+ * confused with the leftover locks of an earlier one.
  */
 export class Attempt {
   /** The keys whose locks are confirmed. */
@@ -58,15 +58,15 @@ export class Attempt {
   }
 
   /**
-   * Asks for a key's lock, and records the result in `locked` or `failed`. With `mayWait`, it waits for the transactions
-   * that block the key; to avoid deadlock, the attempt must then hold no higher key.
+   * Requests a key's lock, and records the result in `locked` or `failed`. With `mayWait`, it waits for the
+   * transactions that block the key; to avoid deadlock, the attempt must then hold no higher key.
    */
   async lock(key: string, mayWait: boolean, deadline: number): Promise<void> {
     await this.#record(key, mayWait ? this.#waitFor(key, deadline) : this.#ask(key, deadline));
   }
 
   /**
-   * Asks for the locks of the primary key and of `others` in one round trip, without waiting for other transactions.
+   * Requests the locks of the primary key and of `others` in one round trip, without waiting for other transactions.
    * Resolves with whether the locks can be used.
    */
   async lockTogether(others: readonly string[], deadline: number): Promise<boolean> {
@@ -114,7 +114,9 @@ export class Attempt {
     );
   }
 
-  /** Updates and unlocks the secondary keys after the commit. See `Settler.finishAll` for `onUnlocked`. */
+  /**
+   * Updates and unlocks the secondary keys after the commit. See `LockResolver.applySecondaryUpdates` for `onUnlocked`.
+   */
   async finish(onKey: OnKey, onUnlocked: () => void): Promise<void> {
     const { transaction, home } = this.#hold;
     const rest = this.#rest;
@@ -124,7 +126,7 @@ export class Attempt {
 
   /**
    * Aborts the attempt and releases its locks. A lock that cannot be released now is removed by the next operation that
-   * meets it.
+   * encounters it.
    */
   async abandon(): Promise<void> {
     const { proposer, clock } = this.#options;
@@ -160,8 +162,8 @@ export class Attempt {
   }
 
   /**
-   * Retries until the key is locked. It retries only after a reply, because an unanswered lock request may still be
-   * applied (R17).
+   * Retries until the key is locked. It retries only after a response, because a lock request that timed out may still
+   * be applied (R17).
    */
   async #waitFor(key: string, deadline: number): Promise<Holding> {
     const { turns } = this.#options;
@@ -191,7 +193,7 @@ export class Attempt {
     return this.#options.proposer.intervene(key, lock, deadline, onProposed).then(outputOf);
   }
 
-  /** Resolves the outcome of an unanswered commit: true if it committed, false if it never will. */
+  /** Resolves the outcome of a commit that timed out: true if it committed, false if it never will. */
   async #resolve(unanswered: unknown, isWriting: boolean): Promise<boolean> {
     if (!isWriting) throw unchanged(unanswered);
     if (!isUnknown(unanswered)) throw unanswered;

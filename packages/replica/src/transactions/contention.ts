@@ -2,8 +2,9 @@
 const keysMax = 4_096;
 
 /**
- * Records when this node's transactions last conflicted with another node on each key: by meeting its lock, or by losing
- * a ballot. On a slow network, competing nodes mostly preempt each other before any lock is stored. Pure.
+ * Records when this node's transactions last conflicted with another node on each key, by encountering its lock or by
+ * losing a ballot. On a slow network, competing nodes mostly preempt each other before any lock is stored. The table
+ * performs no I/O.
  */
 export class ContentionTable {
   readonly #conflictAtMs = new Map<string, number>();

@@ -70,7 +70,7 @@ export class Draft {
       const before = this.#writes.get(key);
       const { ballot, index } = before?.position ?? locked.position;
       this.#writes.set(key, {
-        // Copied, because the caller may reuse its array before the round runs.
+        // Copy the payload, because the caller may reuse its array before the round runs.
         payload: payload && copyOf(payload),
         tag: payload && resolution.tags?.get(key),
         position: { ballot, index: index + 1 },

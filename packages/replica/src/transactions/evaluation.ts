@@ -28,7 +28,7 @@ export interface Evaluated {
   readonly member: Member;
   readonly verdict: Verdict;
   readonly isWriting: boolean;
-  /** The revision and version of each of its keys after it. */
+  /** The revision and version of each of the transaction's keys after it has run. */
   readonly after: readonly Omit<Applied<unknown>, "output">[];
 }
 

@@ -10,7 +10,7 @@ import { evaluationMs } from "./evaluation.ts";
 import { membersMax } from "./group.ts";
 import { transactionFailpoints } from "./settler.ts";
 
-/** Three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
+/** Starts three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
 async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const reached: string[] = [];
   const hooks: { at: Failpoint } = { at: () => Promise.resolve() };
@@ -49,8 +49,8 @@ const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || k
 const never = (): Promise<never> => new Promise(() => {});
 const failure = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
-describe("a group", () => {
-  it("commits conflicting transactions with one decision, in arrival order", async () => {
+describe("a transaction group", () => {
+  it("commits conflicting transactions with one write, in arrival order", async () => {
     const { append, texts, commits } = await start();
     const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);
     expect(outputs).toEqual([
@@ -62,7 +62,7 @@ describe("a group", () => {
     expect(commits()).toBe(1);
   });
 
-  it("shows each member the final revision and version of the earlier writes", async () => {
+  it("shows each transaction the final revision and version of the earlier writes", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start();
     const before = await cluster.put(n1, "b", "0");
     const told = new Map<string, unknown>();
@@ -85,7 +85,7 @@ describe("a group", () => {
     expect(new Set(states.map((state) => state?.revision)).size).toBe(4);
   });
 
-  it("lets only the first of several comparisons with one revision succeed", async () => {
+  it("lets only the first of several compare-and-sets on the same revision succeed", async () => {
     const { cluster, n1, transact, commits } = await start();
     const { revision } = await cluster.put(n1, "b", "same");
     const swap: Transform<boolean> = (contents) => {
@@ -96,7 +96,7 @@ describe("a group", () => {
     expect(commits()).toBe(1);
   });
 
-  it("restarts the version of a key that one member deletes and the next creates", async () => {
+  it("restarts the version of a key that one transaction deletes and the next creates", async () => {
     const { cluster, n1, append, transact } = await start();
     await append("ab", "0");
     const remove = () => ({ writes: new Map([["b", undefined]]), output: undefined });
@@ -104,7 +104,7 @@ describe("a group", () => {
     expect(await n1.replica.read("b", cluster.now() + 5_000)).toMatchObject({ version: 1, payload: encodeText("2") });
   });
 
-  it("confines a member's error, invalid write, modified input or failing callback to that member", async () => {
+  it("isolates one transaction's error, invalid write, modified input or failing callback from the others", async () => {
     const { cluster, n3, append, transact, texts, commits } = await start();
     const error = new Error("refused");
     const fail = (): never => {
@@ -140,7 +140,7 @@ describe("a group", () => {
     expect(results).toEqual([["", "w"], "w1", new Error("w1")]);
   });
 
-  it("does not apply a member that timed out after its evaluation and before the decision", async () => {
+  it("does not apply a transaction that timed out between its evaluation and the commit", async () => {
     const { cluster, append, transact, texts } = await start();
     const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appending("2")(contents));
     const results = await Promise.all([failure(append("ab", "1", 10)), transact(["a", "b"], slow)]);
@@ -148,7 +148,7 @@ describe("a group", () => {
     expect(await texts("ab")).toEqual(["2", "2"]);
   });
 
-  it("reports an unknown outcome only to the writers when its commit is not answered", async () => {
+  it("reports an unknown outcome only to the writers if its commit times out", async () => {
     const { cluster, n1, n2, hooks, append, transact } = await start();
     hooks.at = async (name) => {
       if (name === "txn-held") for (const node of [n1, n2]) node.crash();
@@ -174,7 +174,7 @@ describe("a group", () => {
     expect(await texts("ab")).toEqual(["123", "123"]);
   });
 
-  it("gives a slow transform the time it needs on its second run, although its keys stay busy", async () => {
+  it("gives a slow transform enough time on its second run, although its keys stay busy", async () => {
     const { cluster, append, transact, texts } = await start();
     let [runs, isOver] = [0, false];
     const slow = transact(["a", "b"], async (contents) => {
@@ -190,14 +190,14 @@ describe("a group", () => {
     expect((await texts("b"))[0]).toHaveLength(expected);
   });
 
-  it("has a bounded number of members", async () => {
+  it("admits a bounded number of transactions", async () => {
     const { append, texts, commits } = await start();
     await Promise.all(Array.from({ length: membersMax + 1 }, () => append("ab", ".")));
     expect((await texts("b"))[0]).toHaveLength(membersMax + 1);
     expect(commits()).toBe(2);
   });
 
-  it("has a bounded size of keys", async () => {
+  it("limits the total size of its keys", async () => {
     const { transact, commits } = await start();
     const keys = Array.from({ length: 30 }, (_, index) => `k${index}`.padEnd(1_000, "."));
     await Promise.all(keys.map((key) => transact(["a", key], appending("."))));
@@ -221,7 +221,7 @@ describe("a group", () => {
     expect(commits()).toBe(2);
   });
 
-  it("counts the keys of a transaction that only reads against the writes of the next", async () => {
+  it("counts the keys of a read-only transaction towards the size of its commit record", async () => {
     const limits = { payloadBytesMax: 100_000, frameBytesMax: 500_000 };
     const { transact, texts, commits } = await start({ limits });
     const keys = ["a", "b", ...Array.from({ length: 100 }, (_, index) => `k${index}`.padEnd(1_000, "."))];
@@ -245,7 +245,7 @@ describe("a group", () => {
     expect([attempts, commits(), await read]).toEqual([1, 1, "."]);
   });
 
-  it("commits a transaction that sets the limit of its primary key in a group of its own", async () => {
+  it("commits a transaction that sets primaryBytesMax in a group of its own", async () => {
     const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
     const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
     const large = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
@@ -261,7 +261,8 @@ describe("a group", () => {
     let attempts = 0;
     let late: Promise<unknown> | undefined;
     hooks.at = async (name) => {
-      // The put aborts the first attempt. The second locks its keys in order, and admits members after its primary lock.
+      // The put aborts the first attempt. The second locks its keys in order, and admits transactions after its primary
+      // lock.
       if (name === "txn-home-held" && ++attempts === 1) await cluster.put(n1, "c", "w");
       else if (name === "txn-home-held") late ??= append("ac", "2");
       if (name !== "txn-decided") return;
@@ -301,7 +302,8 @@ describe("a group", () => {
       const { cluster, n1, n3, append, texts } = await start();
       await cluster.put(phase === "prepare" ? n1 : n3, "a", "0");
       await cluster.put(n3, "b", "0");
-      // Only the requests about the primary key are lost, including the coordinator's chance to vote on them.
+      // Drop only the messages about the primary key, in both directions, so that the coordinator cannot vote on it
+      // either.
       cluster.network.filter(({ messages }, from, to) => {
         const kept = messages.filter(
           ({ body }) => !isRepair(body) && !("key" in body && body.key === "a" && [from, to].includes(n3.address)),
@@ -311,7 +313,7 @@ describe("a group", () => {
       });
       const appended = append("ab", "1");
       await cluster.pause(10);
-      // If this put meets a lock, it finds the primary key unlocked, and removes the lock.
+      // If this put encounters a lock, it finds the primary key unlocked, and removes the lock.
       await cluster.put(n1, "b", "w");
       cluster.network.filter(undefined);
       expect(await appended).toEqual(["0", "w"]);
@@ -361,7 +363,7 @@ describe("a group", () => {
     expect(steps.find(({ key }) => key === "b")?.step).toBe("transaction");
   });
 
-  it("below format level 4 has one writer, and stores the commit record that release 0.2.0 reads", async () => {
+  it("has at most one writer below format level 4, and stores the commit record that release 0.2.0 reads", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });
     const told: unknown[] = [];
     const [, , seen] = await Promise.all([
@@ -377,28 +379,31 @@ describe("a group", () => {
     expect(b).toMatchObject({ version: 2, revision: expect.stringMatching(/\.0$/) });
   });
 
-  it.each(transactionFailpoints)("loses nothing and frees its keys if its coordinator dies at %s", async (point) => {
-    const { cluster, n1, n2, n3, hooks, append } = await start();
-    const reached = Promise.withResolvers<void>();
-    hooks.at = (name) => (name === point ? (reached.resolve(), never()) : Promise.resolve());
-    const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(failure);
-    await reached.promise;
-    n3.crash();
-    hooks.at = () => Promise.resolve();
-    const diedAtMs = cluster.now();
-    const deadline = diedAtMs + 5_000;
-    const [found] = await Promise.all([
-      n1.replica.transact(["a", "b", "c"], reading, deadline),
-      n2.replica.transact(["b", "c"], reading, deadline),
-    ]);
-    const { version } = await cluster.put(n2, "c", "free");
-    expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
-    const isDecided = point === "txn-decided" || point === "txn-finished";
-    expect(["a", "b", "c"].map((key) => textIn(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
-    expect(version).toBe(isDecided ? 3 : 1);
-    for (const result of await Promise.all(calls)) {
-      if (point === "txn-finished") expect(result).toBeInstanceOf(Array);
-      else expect(result).toMatchObject({ outcome: isDecided ? "unknown" : "not-applied" });
-    }
-  });
+  it.each(transactionFailpoints)(
+    "stays atomic and releases its keys if its coordinator crashes at %s",
+    async (point) => {
+      const { cluster, n1, n2, n3, hooks, append } = await start();
+      const reached = Promise.withResolvers<void>();
+      hooks.at = (name) => (name === point ? (reached.resolve(), never()) : Promise.resolve());
+      const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(failure);
+      await reached.promise;
+      n3.crash();
+      hooks.at = () => Promise.resolve();
+      const diedAtMs = cluster.now();
+      const deadline = diedAtMs + 5_000;
+      const [found] = await Promise.all([
+        n1.replica.transact(["a", "b", "c"], reading, deadline),
+        n2.replica.transact(["b", "c"], reading, deadline),
+      ]);
+      const { version } = await cluster.put(n2, "c", "free");
+      expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
+      const isDecided = point === "txn-decided" || point === "txn-finished";
+      expect(["a", "b", "c"].map((key) => textIn(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
+      expect(version).toBe(isDecided ? 3 : 1);
+      for (const result of await Promise.all(calls)) {
+        if (point === "txn-finished") expect(result).toBeInstanceOf(Array);
+        else expect(result).toMatchObject({ outcome: isDecided ? "unknown" : "not-applied" });
+      }
+    },
+  );
 });

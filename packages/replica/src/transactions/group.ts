@@ -30,7 +30,10 @@ const keysBytesMax = 64 * 1024;
 const promptKeys = 32;
 const promptBytes = 512 * 1024;
 
-/** After this many refusals, a transaction locks its keys one at a time and waits for each, which ensures progress. */
+/**
+ * After this many failed lock attempts, a transaction locks its keys one at a time and waits for each, which ensures
+ * progress.
+ */
 const refusalsMax = 2;
 
 /**
@@ -52,7 +55,7 @@ export class Group implements ReadableGroup {
   readonly #transaction: string;
   /** The lowest key. The commit record must be on it, because a backup reads the keys in order (R25). */
   #home: string;
-  /** Undefined until the group asks for its first lock. From then on, its primary key is fixed. */
+  /** Undefined until the group requests its first lock. From then on, its primary key is fixed. */
   #attempt: Attempt | undefined;
   #members: Member[] = [];
   #sizeMax = membersMax;
@@ -78,7 +81,10 @@ export class Group implements ReadableGroup {
     return this.#members;
   }
 
-  /** Whether the callers of all members relay contended transactions, which needs the same format level as chaining. */
+  /**
+   * Whether the callers of all its transactions forward contended transactions, which needs the same format level as
+   * chaining.
+   */
   get isRouted(): boolean {
     return this.#isChaining && this.#members.every(({ shouldYield }) => shouldYield !== undefined);
   }
@@ -95,8 +101,8 @@ export class Group implements ReadableGroup {
   }
 
   /**
-   * Runs the group to its end. Never rejects. `isArrival` is true if its first member has just arrived, so that others
-   * may follow in the same tick.
+   * Runs the group to completion, and never rejects. `isArrival` is true if its first transaction has just arrived, so
+   * that others may follow in the same tick.
    */
   async run(isArrival: boolean): Promise<void> {
     const cleanUp = await this.#commit(isArrival).catch((error: unknown) => {
@@ -106,12 +112,12 @@ export class Group implements ReadableGroup {
       return isUnknown(error) ? undefined : async () => await this.#attempt?.abandon();
     });
     this.#decision.resolve();
-    // Locks that cannot be released now are removed by the next operation that meets them.
+    // Locks that cannot be released now are removed by the next operation that encounters them.
     await cleanUp?.().catch(() => undefined);
     this.#release();
   }
 
-  /** Ends or requeues every member, and returns the cleanup that remains. */
+  /** Completes or requeues every transaction, and returns the remaining cleanup. */
   async #commit(isArrival: boolean): Promise<() => Promise<void>> {
     const { turns, clock } = this.#options;
     if (isArrival) {
@@ -125,7 +131,7 @@ export class Group implements ReadableGroup {
       if (turn === undefined) break;
       await turn;
     }
-    // Locks for members that have yielded would only obstruct the node that runs them now.
+    // Locks for transactions that have yielded would only obstruct the node that now runs them.
     if (this.#members.every((member) => member.isDone())) return async () => {};
     const aborts = Math.max(...this.#members.map((each) => Math.max(each.aborts, doublingsFor(each.keys))));
     const attempt = new Attempt(this.#options, { transaction: this.#transaction, home: this.#home, attempt: aborts });
@@ -158,7 +164,7 @@ export class Group implements ReadableGroup {
     return () => attempt.finish(onKey, () => this.#release());
   }
 
-  /** Locks the keys, and keeps only the members whose keys are all locked. */
+  /** Locks the keys, and keeps only the transactions whose keys are all locked. */
   async #lock(attempt: Attempt): Promise<void> {
     const isValid = await (this.#expectsConflict() ? this.#lockInOrder(attempt) : this.#lockTogether(attempt));
     const isLocked = ({ keys }: Member) => isValid && keys.every((key) => attempt.locked.has(key));
@@ -219,7 +225,7 @@ export class Group implements ReadableGroup {
   }
 
   /**
-   * Evaluates the members, and keeps those that the group will decide. Resolves with undefined if there are none.
+   * Evaluates the transactions, and keeps those that the group will commit. Resolves with undefined if there are none.
    */
   async #evaluate({ locked }: Attempt): Promise<Evaluation | undefined> {
     const { queue, clock, expire } = this.#options;
@@ -238,7 +244,7 @@ export class Group implements ReadableGroup {
       const nowMs = clock.now();
       for (const { member } of results) if (member.deadline <= nowMs) expire(member);
       this.#members = results.map(({ member }) => member).filter((member) => !member.isDone());
-      // A member that has timed out was reported as not applied, so evaluate the others again without its writes.
+      // A transaction that has timed out was reported as not applied, so evaluate the others again without its writes.
       if (this.#members.length === 0 || results.some(({ member, isWriting }) => isWriting && member.isDone())) continue;
       // From here on a writer cannot be withdrawn.
       for (const { member, isWriting } of results) {
@@ -256,8 +262,8 @@ export class Group implements ReadableGroup {
       if (this.#members.length >= Math.min(this.#sizeMax, member.groupSizeMax) || !suitable(member)) return false;
       const bytes = this.#bytesOf(member);
       if (bytes > 0 && this.#keysBytes + bytes > keysBytesMax) return false;
-      // Without chaining, few members get to run, so further keys would be locked needlessly. And a writer learns the
-      // revision of its lowest key in time only if that is the group's primary key.
+      // Without chaining, few transactions get to run, so further keys would be locked needlessly. Also, a writer
+      // learns the revision of its lowest key in time only if that is the group's primary key.
       if (!this.#isChaining && (bytes > 0 || member.keys[0] !== this.#home)) return false;
       this.#add(member);
       return true;
@@ -278,14 +284,14 @@ export class Group implements ReadableGroup {
     return keys.reduce((sum, key) => sum + (this.#keys.has(key) ? 0 : entryBytes + 3 * key.length), 0);
   }
 
-  /** Returns the members that do not satisfy `stays` to the queue. */
+  /** Requeues the transactions that do not satisfy `stays`. */
   #keep(stays: (member: Member) => boolean): void {
     const members = this.#members.filter((member) => !member.isDone());
     this.#members = members.filter(stays);
     for (const member of members) if (!stays(member)) this.#options.requeue(member);
   }
 
-  /** Each member times out on its own, so the group's rounds continue for as long as any member waits. */
+  /** Each transaction times out on its own, so the group's rounds continue for as long as any of them waits. */
   #deadline(): number {
     return Math.max(...this.#members.map(({ deadline }) => deadline));
   }
@@ -310,7 +316,7 @@ function doublingsFor(keys: readonly string[], locked?: ReadonlyMap<string, Lock
   return Math.ceil(Math.log2(Math.max(1, keys.length / promptKeys, (bytes ?? 0) / promptBytes)));
 }
 
-/** Returns a result to its caller. `isKnown` tells whether the evaluation's revisions are the stored ones. */
+/** Returns a result to its caller. `isKnown` is true if the evaluation's revisions are the stored ones. */
 function answer({ member, verdict, after }: Evaluated, isKnown: boolean): void {
   if (member.isDone()) return;
   if (verdict.kind === "threw") return member.reject(verdict.error);
@@ -318,7 +324,7 @@ function answer({ member, verdict, after }: Evaluated, isKnown: boolean): void {
   member.resolve(verdict.resolution.output);
 }
 
-/** An error in one caller's callback must not affect the other members. */
+/** Calls a transaction's `onKey`. An error in one caller's callback must not affect the other transactions. */
 function tell(member: Member, ...told: Parameters<OnKey>): void {
   try {
     member.onKey(...told);
@@ -327,7 +333,10 @@ function tell(member: Member, ...told: Parameters<OnKey>): void {
   }
 }
 
-/** The form that every release can read. The round that applies the write assigns its revision and version. */
+/**
+ * Strips the revision and version from a write, which gives the form that every release can read. The round that
+ * applies the write assigns them.
+ */
 function unassigned(write: Write | undefined): Write | undefined {
   return write && { payload: write.payload, tag: write.tag };
 }

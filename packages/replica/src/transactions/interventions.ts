@@ -3,7 +3,7 @@ import { type Envelope, currentOf } from "../content/envelope.ts";
 import { type Finish, type Hold, type Note, type Position, type Write, marksOf } from "../content/marks.ts";
 import type { Intervention } from "../operations/operation.ts";
 
-/** The steps of a transaction, each a change of one register (R23). Pure. */
+/** The steps of a transaction (R23). Each is a pure function that changes one register. */
 
 /** A register that a transaction has locked. */
 export interface Locked {
@@ -19,7 +19,9 @@ export type Holding =
   /** The primary key still has the commit record of another transaction. */
   | { readonly kind: "noted"; readonly note: Note };
 
-/** Locks a register, unless another transaction has locked it. `isHome` is true for the transaction's primary key. */
+/**
+ * Locks a register, unless another transaction has locked it. `isPrimary` is true for the transaction's primary key.
+ */
 export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
   return (envelope, position) => {
     const { marks } = envelope;
@@ -50,7 +52,7 @@ export function decide(
   };
 }
 
-/** The state of a transaction, according to its primary key. */
+/** The status of a transaction, according to its primary key. */
 export type Fate =
   /** The lock on the primary key was just removed, so the transaction can never commit. */
   | { readonly kind: "aborted" }
@@ -58,7 +60,7 @@ export type Fate =
   /** The transaction was aborted earlier, or has committed and finished. */
   | { readonly kind: "over" };
 
-/** Reads a transaction's state from its primary key, and aborts the transaction if it has not committed. */
+/** Reads a transaction's status from its primary key, and aborts the transaction if it has not committed. */
 export function end(transaction: string): Intervention<Fate> {
   return (envelope) => {
     const note = envelope.marks?.note;

@@ -5,13 +5,13 @@ import { createManualClock } from "../test-support/manual-clock.test-support.ts"
 import { withDeadline } from "./with-deadline.ts";
 import { Transactions } from "./transactions.ts";
 
-it("ends at its deadline though nobody answers any more what it gives up", async () => {
+it("a transaction fails at its deadline even if the rounds that release its locks get no response", async () => {
   const clock = createManualClock();
   const hold = { transaction: "other", home: "b", attempt: 0 };
   const asked: string[] = [];
   const intervene = async <Output>(key: string, intervention: Intervention<Output>, deadline: number) => {
     asked.push(key);
-    // Whoever held the home hears no more once the other key is refused.
+    // After the lock on the second key is rejected, no further step gets a response.
     if (asked.length > 2) {
       await new Promise<void>((resolve) => void clock.after(deadline - clock.now(), resolve));
       throw new Error("no quorum");
@@ -45,7 +45,7 @@ it("ends at its deadline though nobody answers any more what it gives up", async
   expect(end).toMatchObject({ outcome: "not-applied" });
 });
 
-it("sets no timer for a task without a deadline", async () => {
+it("withDeadline sets no timer for a task without a deadline", async () => {
   const delays: number[] = [];
   const clock = { ...createManualClock(), after: (delayMs: number) => (delays.push(delayMs), () => undefined) };
   const late = () => new Error("late");

@@ -7,7 +7,7 @@ import { Reader } from "../proposer/reader.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-/** Three nodes on which the keys a, b and c are "0". Groups and reads run on `n3`. */
+/** Starts three nodes on which the keys a, b and c are "0". Groups and reads run on `n3`. */
 async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const hooks: { at: Failpoint } = { at: () => Promise.resolve() };
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, { ...options, failpoint: (name) => hooks.at(name) });
@@ -53,14 +53,14 @@ describe("a read without locks", () => {
     expect(steps).not.toHaveBeenCalled();
   });
 
-  it("sends nothing if the local copies are not wanted", async () => {
+  it("sends no message if isWanted rejects the local copies", async () => {
     const { read } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");
     expect(await read("ab", (contents) => textsIn(contents) !== "00")).toBeUndefined();
     expect(reads).not.toHaveBeenCalled();
   });
 
-  it("gets the result of a running group, with the stored revisions, and sends nothing", async () => {
+  it("returns the result of a running group, with the stored revisions, without sending a message", async () => {
     const { n1, deadline, write, contentsOf } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");
     const [, found] = await Promise.all([write("ab", "1"), contentsOf("ab")]);
@@ -119,8 +119,8 @@ describe("a read without locks", () => {
   });
 });
 
-describe("a member that prefers the latest values", () => {
-  it("gets those of the last writer in its group", async () => {
+describe("a read-only transaction with prefersLatest", () => {
+  it("sees the values of the last writer in its group", async () => {
     const { n3, deadline, write } = await start();
     const reading = (prefersLatest: boolean) =>
       n3.replica.transact(

@@ -28,7 +28,10 @@ export interface ReadableGroup {
 }
 
 export interface LockFreeReaderOptions {
-  /** A linearizable read. If it meets a lock, it returns the result of `behind`, or else waits for the lock. */
+  /**
+   * A linearizable read. If it encounters a lock, it returns the result of `readBehindLock`, or else waits for the
+   * lock.
+   */
   readonly read: (
     key: string,
     deadline: number,
@@ -37,7 +40,7 @@ export interface LockFreeReaderOptions {
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Returns the group of this node that is using a key. */
   readonly groupOf: (key: string) => ReadableGroup | undefined;
-  /** Returns the running group of this node with a transaction id. */
+  /** Returns the running group of this node with the given transaction id. */
   readonly groupNamed: (transaction: string) => ReadableGroup | undefined;
   readonly phaseMs: () => number;
   readonly clock: Clock;
@@ -49,7 +52,7 @@ const rereadsMax = 3;
 /** A healthy group decides within this many phases. */
 const decisionPhases = 6;
 
-/** The maximum number of keys whose last revision is remembered. */
+/** The maximum number of keys whose last revision is cached. */
 const knownMax = 4_096;
 
 /** Reads several keys atomically without locking them (R23). */
@@ -88,8 +91,8 @@ export class LockFreeReader {
   }
 
   /**
-   * Reads the keys until two consecutive results agree: a key that has the same revision at two times has it in between.
-   * Remembered revisions serve as the first result. An absent key may have existed in between, so only one can be
+   * Reads the keys until two consecutive results agree: a key that has the same revision at two times also has it in
+   * between. Cached revisions serve as the first result. An absent key may have existed in between, so only one can be
    * checked, by reading it between two reads of the others.
    */
   async #collect(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
@@ -115,7 +118,10 @@ export class LockFreeReader {
     return new Map(keys.map((key, index) => [key, found[index]]));
   }
 
-  /** Returns the content of a key on which a read has just met a lock, if that lock belongs to a group of this node. */
+  /**
+   * Returns the content of a key on which a read has just encountered a lock, if that lock belongs to a group of this
+   * node.
+   */
   async #behind(key: string, { transaction }: Hold, deadline: number): Promise<Found | undefined> {
     const group = this.#options.groupNamed(transaction);
     if (group === undefined) return undefined;

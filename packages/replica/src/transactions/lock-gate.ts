@@ -5,9 +5,10 @@ import type { Holding } from "./interventions.ts";
 /**
  * Lets a transaction lock its secondary keys in the same round trip as its primary key (R23).
  *
- * An operation that meets a secondary lock and finds the primary key unlocked removes that lock. So the secondary locks
- * are proposed only after the primary lock, and count only if that first proposal is chosen: a quorum had promised its
- * ballot before any secondary lock existed, so every later round on the primary key either sees it or defeats it.
+ * An operation that encounters a secondary lock and finds the primary key unlocked removes that lock. So the secondary
+ * locks are proposed only after the primary lock, and count only if that first proposal is chosen: a quorum had
+ * promised its ballot before any secondary lock existed, so every later round on the primary key either sees it or
+ * defeats it.
  */
 export class LockGate {
   readonly #clock: Clock;

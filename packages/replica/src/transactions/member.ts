@@ -17,7 +17,7 @@ export type Stage = "queued" | "locking" | "evaluating" | "committing" | "done";
 
 /** A call of `Replica.transact`. */
 export interface Request {
-  /** At least two, in sorted order. */
+  /** The transaction's keys, in sorted order. */
   readonly keys: readonly [string, ...string[]];
   readonly transform: Transform<unknown>;
   readonly deadline: number;
@@ -57,7 +57,7 @@ export class Run {
   }
 }
 
-/** A transaction from its arrival to its result. It may be a member of several groups before one of them commits it. */
+/** A transaction from its arrival until its result. It may belong to several groups before one of them commits it. */
 export class Member {
   readonly keys: Request["keys"];
   readonly deadline: number;
@@ -69,7 +69,7 @@ export class Member {
   refusals = 0;
   /** How often another operation aborted its group. */
   aborts = 0;
-  /** The size of the largest group that it may be in. */
+  /** The size of the largest group that it may join. */
   groupSizeMax: number = Number.POSITIVE_INFINITY;
   /** How long its transform may keep other transactions waiting, if it is known to be slow. */
   allowanceMs = 0;

@@ -44,7 +44,7 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
     expect(change(other)).toBeInstanceOf(Unready);
   });
 
-  it("is reused although the transform modified the payload in place", async () => {
+  it("is reused even if the transform modified the payload in place", async () => {
     const change = await decidedOn({ ...seen, payload: Uint8Array.of(1) }, (contents) =>
       Promise.resolve({ writes: new Map([["k", contents.get("k")?.payload.fill(2)]]), output: undefined }),
     );
@@ -62,7 +62,7 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
   });
 });
 
-/** Takes the seat if it is free, and tells whether it was. */
+/** Books the seat if it is free, and outputs whether it was. */
 function book(name: string): Change<boolean> {
   return (current) =>
     /[AB]/.test(textOf(current))
@@ -70,7 +70,7 @@ function book(name: string): Change<boolean> {
       : { kind: "write", payload: encodeText(textOf(current) + name), output: true };
 }
 
-it("keeps every acknowledged write when an operation times out while its round waits for a transaction", async () => {
+it("no acknowledged write is lost if an operation times out while its round waits for a transaction", async () => {
   const command = { encode: () => encodeText("+"), decode: () => undefined };
   const keep = () => ({ kind: "keep", output: new Uint8Array(0) }) as const;
   const cluster = await startVirtualCluster(["a", "b", "c"], 5, { commands: () => keep });
@@ -82,8 +82,8 @@ it("keeps every acknowledged write when an operation times out while its round w
     for (let count = 0; count < 3; count++) await cluster.put(a, "k", "");
     await b.replica.read("k", cluster.now() + 5_000);
     const deadline = cluster.now() + 5_000;
-    // Holds the round back until the forwarded batch has arrived. With a batch waiting, the round proposes nothing
-    // until the transform is done, and then rebuilds its chain at the same ballot.
+    // This delays the round until the forwarded batch has arrived. With a batch waiting, the round proposes nothing
+    // until the transform is done, and then rebuilds its operations at the same ballot.
     const gate = a.replica.transact(
       ["k"],
       () => cluster.pause(5).then(() => ({ writes: new Map(), output: 0 })),

@@ -9,21 +9,24 @@ export type Transformed<Output> =
   | { readonly kind: "threw"; readonly error: unknown };
 
 /**
- * Turns a single-key transaction into an ordinary change, which needs no holds.
+ * Turns a single-key transaction into an ordinary change, which needs no locks.
  *
- * The decision of an asynchronous transform is reused only for the exact input it was computed from. The revision
- * alone does not identify that input: a round may rebuild its chain at the same ballot, for example after an operation
- * timed out, and then gives the same revision to a different value (R15).
+ * The decision of an asynchronous transform is reused only for the exact input it was computed from. The revision alone
+ * does not identify that input: a round may rebuild its batch at the same ballot, for example after an operation timed
+ * out, and then gives the same revision to a different value (R15).
  */
 export function changeOf<Output>(key: string, transform: Transform<Output>): Change<Transformed<Output>> {
   let last: { readonly input: Current | undefined; readonly decision: Decision<Transformed<Output>> } | undefined;
-  /** One run at a time: concurrent runs on different inputs could keep discarding each other's results. */
+  /**
+   * Only one run is active at a time, because concurrent runs on different inputs could keep discarding each other's
+   * results.
+   */
   let running: Unready<Transformed<Output>> | undefined;
   return (current) => {
     if (current instanceof Unready) return current as Unready<Transformed<Output>>;
     if (last !== undefined && isSameInput(last.input, current)) return last.decision;
     if (running !== undefined) return running;
-    // Copied first, because the transform may modify the payload in place.
+    // Copy the input first, because the transform may modify the payload in place.
     const input = current && copyOfCurrent(current);
     const decision = decisionOf(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
@@ -53,7 +56,7 @@ function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** The output; throws what the transform threw. */
+/** Returns the transform's output, or throws the error that it threw. */
 export function transformed<Output>(made: Transformed<Output>): Output {
   if (made.kind === "threw") throw made.error;
   return made.output;

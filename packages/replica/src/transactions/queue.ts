@@ -11,7 +11,7 @@ interface Line<Member, Group> {
   group: Group | undefined;
 }
 
-/** The maximum number of waiting transactions that one call of `gather` examines. */
+/** The maximum number of waiting transactions that one call of `offerConflicting` examines. */
 const candidatesMax = 512;
 
 /**

@@ -20,11 +20,11 @@ export interface TransactionRecoveryOptions {
 const oldMs = 5_000;
 const spreadMs = 1_000;
 
-/** The interval between checks, and the maximum number of registers resolved at once. */
+/** The interval between checks, and the maximum number of registers that are resolved concurrently. */
 const lookMs = 250;
 const atOnce = 64;
 
-/** The maximum number of registers tracked. Others are resolved when an operation meets them. */
+/** The maximum number of registers tracked. Others are resolved when an operation encounters them. */
 const knownMax = 65_536;
 
 /** A tracked register: its oldest unfinished transaction, and when to check it. */
@@ -71,7 +71,7 @@ export class TransactionRecovery {
     this.#cancel?.();
   }
 
-  /** The random delay makes it likely that only one node does the work. */
+  /** Schedules a register for resolution. The random delay makes it likely that only one node does the work. */
   #wait(key: string, transaction: string): void {
     const { clock, random } = this.#options;
     const dueAtMs = clock.now() + oldMs + (random.uint32() / 2 ** 32) * spreadMs;
@@ -109,7 +109,7 @@ export class TransactionRecovery {
   }
 }
 
-/** A commit record is older than a lock on the same register. */
+/** Returns the id of a register's oldest transaction. A commit record is older than a lock on the same register. */
 function firstIn({ note, hold }: Marks): string {
   return (note ?? hold)?.transaction ?? "";
 }

@@ -6,8 +6,8 @@ const mebibyte = 1024 * 1024;
 const frameBytesMax = 4 * mebibyte;
 const payloadBytesMax = 2 * mebibyte;
 
-describe("what a transaction writes", () => {
-  it("counts keys and tags by their bytes in UTF-8", () => {
+describe("the size limit of a transaction's writes", () => {
+  it("counts keys and tags by their length in UTF-8", () => {
     const bounds = { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true };
     const check = (key: string, tag: string) => () => {
       const resolution = { writes: new Map([[key, new Uint8Array(100)]]), tags: new Map([[key, tag]]), output: 0 };
@@ -19,9 +19,9 @@ describe("what a transaction writes", () => {
   });
 
   it.each([
-    ["of few keys", 2],
-    ["beside many long keys that it deletes", 1_000],
-  ])("fits into a frame with the longest value, %s", (_, count) => {
+    ["two keys", 2],
+    ["1,000 long keys", 1_000],
+  ])("keeps the commit record and a maximum-size primary value within one frame, with %s", (_, count) => {
     const keys = Array.from({ length: count }, (_, index) => `${index} ${"k".repeat(1_020)}`);
     const written = keys.at(-1) as string;
     const sizes = Array.from({ length: 16 }, (_, index) => (index * mebibyte) / 8);

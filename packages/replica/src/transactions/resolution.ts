@@ -61,7 +61,7 @@ export function checked<Output>(
   throw new OperationError("NOSPACE", "not-applied", detail);
 }
 
-/** Throws if a transaction writes a key that it did not ask for. */
+/** Throws if a transaction writes a key that it did not declare. */
 export function checkKeys({ writes }: Resolution<unknown>, keys: readonly string[]): void {
   if (keys.filter((key) => writes.has(key)).length === writes.size) return;
   const undeclared = [...writes.keys()].find((key) => !keys.includes(key));

@@ -7,7 +7,7 @@ import { Settler } from "./settler.ts";
 
 const hold: Hold = { transaction: "t", home: "a", attempt: 0 };
 
-/** A settler of a node whose own store shows this of every key. */
+/** Creates a resolver whose local store returns this register for every key. */
 function settlerWith(held: Register | undefined) {
   const clock = createManualClock();
   const ended: string[] = [];
@@ -26,8 +26,8 @@ function settlerWith(held: Register | undefined) {
   return { settler, clock, ended };
 }
 
-describe("whoever meets a hold", () => {
-  it("looks again at once where the own store shows the key free by now", async () => {
+describe("LockResolver.waitForUnlock", () => {
+  it("resolves immediately if the local store already shows the key as unlocked", async () => {
     const { settler, clock } = settlerWith({ promised: ballotOf(5), accepted: ballotOf(5), value: new Uint8Array(1) });
     let isFree = false;
     void settler.released("b", hold, 1_000).then(() => (isFree = true));
@@ -35,7 +35,7 @@ describe("whoever meets a hold", () => {
     expect(isFree).toBe(true);
   });
 
-  it("looks ever more seldom where the own store has not heard of the hold, and ends it in the end", async () => {
+  it("backs off while the local store has not seen the lock, and finally aborts its transaction", async () => {
     const { settler, clock, ended } = settlerWith({
       promised: ballotOf(5),
       accepted: ballotOf(5),
@@ -45,7 +45,7 @@ describe("whoever meets a hold", () => {
     const look = async () => {
       while (ended.length === 0) {
         looks++;
-        // The answer of a quorum, which has the hold.
+        // This simulates a quorum read that returns the lock.
         await new Promise<void>((resolve) => void clock.after(1, resolve));
         await settler.released("b", hold, 1_000);
       }

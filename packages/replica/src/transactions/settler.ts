@@ -37,7 +37,7 @@ const doublingsMax = 5;
 /** How long the cleanup of a transaction is attempted. Whatever remains is left to later operations. */
 export const effortMs = 5_000;
 
-/** The maximum number of transactions whose first conflict time is remembered. */
+/** The maximum number of transactions whose first conflict time is tracked. */
 const knownMax = 4_096;
 
 /** A lagging local store is checked again after 1/`lagShare` of the time since the first conflict. */
@@ -96,7 +96,7 @@ export class Settler {
     await this.#freed(key, isFree, wait, () => this.end(key, hold));
   }
 
-  /** Like `released`, for the commit record on a primary key. */
+  /** Like `waitForUnlock`, for the commit record on a primary key. */
   async unnoted(home: string, note: Note, deadline: number): Promise<void> {
     const isFree = (marks: Marks | undefined) => marks?.note?.transaction !== note.transaction;
     const timeoutMs = this.#timeoutFor({ attempt: 0 });
@@ -179,7 +179,7 @@ export class Settler {
     await proposer.intervene(key, finish(transaction, finished?.write), deadline);
   }
 
-  /** How long a transaction may hold its locks before others abort it. */
+  /** Returns how long a transaction may hold its locks before others abort it. */
   #timeoutFor({ attempt }: Pick<Hold, "attempt">): number {
     const shortest = Math.max(timeoutMs, phases * this.#options.phaseMs());
     return Math.min(timeoutMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));

@@ -4,7 +4,7 @@ import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-/** Writes some keys with a tag, and answers what they had before. */
+/** Writes keys with a tag, and outputs their previous tags. */
 const tagged =
   (keys: readonly string[], tag: string | undefined) => (contents: ReadonlyMap<string, Current | undefined>) => ({
     writes: new Map(keys.map((key) => [key, encodeText("value")])),
@@ -12,7 +12,7 @@ const tagged =
     output: keys.map((key) => contents.get(key)?.tag),
   });
 
-it("a tag is written with a payload, is seen at every node, and goes with the next write", async () => {
+it("a tag is stored with its payload, visible on every node, and replaced by the next write", async () => {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
   onTestFinished(() => cluster.close());
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
@@ -31,7 +31,7 @@ it("a tag is written with a payload, is seen at every node, and goes with the ne
   }
 });
 
-it("whoever transacts is told what the least key has become", async () => {
+it("transact reports the new revision and version of the primary key", async () => {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 2);
   onTestFinished(() => cluster.close());
   const [n1, n2] = cluster.nodes as [TestNode, TestNode];
@@ -44,7 +44,7 @@ it("whoever transacts is told what the least key has become", async () => {
   }
 });
 
-it("whoever transacts is told what it made of each key, though others have made something else of it since", async () => {
+it("transact reports the revision that it wrote for each key, even if the key was changed since", async () => {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 4);
   onTestFinished(() => cluster.close());
   const [n1, n2] = cluster.nodes as [TestNode, TestNode];
@@ -56,13 +56,13 @@ it("whoever transacts is told what it made of each key, though others have made 
   await n1.replica.transact(keys, tagged(keys, "tag"), cluster.now() + 10_000, undefined, onKey);
   await cluster.remove(n2, "b");
   await cluster.put(n2, "b", "another one");
-  await cluster.until("all keys are told", () => told.size === 2);
+  await cluster.until("all keys are reported", () => told.size === 2);
   const [a, b] = await Promise.all(keys.map((key) => n2.replica.read(key, cluster.now() + 10_000)));
   expect(told.get("a")).toBe(a?.revision);
   expect([b?.version, told.get("b") === undefined, told.get("b") === b?.revision]).toEqual([1, false, false]);
 });
 
-it("who heeds registers hears what each store has of them, free of transactions, and of no others", async () => {
+it("a write subscription receives each store's unlocked values of the selected keys, also after a restart", async () => {
   const heard: (readonly [string, string | undefined])[] = [];
   const stored = (key: string, current: Current | undefined) =>
     void heard.push([key, current && decodeText(current.payload)]);
@@ -79,6 +79,6 @@ it("who heeds registers hears what each store has of them, free of transactions,
   one.crash();
   heard.length = 0;
   await one.restart();
-  await cluster.until("the opened store is looked through", () => heard.length >= 2);
+  await cluster.until("the restarted store is scanned", () => heard.length >= 2);
   expect(new Set(heard.map(([key, value]) => `${key} ${value}`))).toEqual(new Set(["heed/a value", "heed/b value"]));
 });

@@ -13,7 +13,7 @@ async function start(seed: number, options: Parameters<typeof startVirtualCluste
   return cluster;
 }
 
-/** Takes 1 from an account and gives it to another. */
+/** Transfers 1 from one account to another. */
 function transfer(from: string, to: string): Transform<number> {
   return (contents): Resolution<number> => {
     const amount = (key: string) => Number(decodeText(contents.get(key)?.payload ?? encodeText("0")));
@@ -26,7 +26,7 @@ function transfer(from: string, to: string): Transform<number> {
   };
 }
 
-/** What the accounts hold, all at one instant. */
+/** Reads the sum of the accounts atomically. */
 async function total(cluster: VirtualCluster, node: TestNode, keys: readonly string[]): Promise<number> {
   return await node.replica.transact(
     keys,
@@ -55,7 +55,7 @@ describe("a transaction", () => {
     await expect(cluster.put(n3, "a", "free")).resolves.toMatchObject({ version: 3 });
   });
 
-  it("deletes, creates and reads", async () => {
+  it("deletes one key, creates another and only reads a third", async () => {
     const cluster = await start(2);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     await cluster.put(n1, "old", "kept");
@@ -72,12 +72,12 @@ describe("a transaction", () => {
     );
     await expect(cluster.get(n2, "old")).resolves.toBeUndefined();
     await expect(cluster.get(n2, "new")).resolves.toBe("kept");
-    await cluster.until("deleted keys leave no trace", () =>
+    await cluster.until("the deleted keys are collected", () =>
       cluster.nodes.every(({ replica }) => replica.status().registers === 2),
     );
   });
 
-  it("keeps the total of accounts, whoever transfers and reads meanwhile", async () => {
+  it("preserves the total of all accounts under concurrent transfers and reads", async () => {
     const cluster = await start(3);
     const accounts = ["a", "b", "c", "d"];
     for (const key of accounts) await cluster.put(cluster.node("n1"), key, "100");
@@ -100,36 +100,39 @@ describe("a transaction", () => {
     expect(new Set([...totals, await total(cluster, cluster.node("n2"), accounts)])).toEqual(new Set([400]));
   });
 
-  it.each(transactionFailpoints)("whose coordinator dies at %s leaves its keys free and whole", async (point) => {
-    const cluster = await start(4);
-    let reached = (): void => {};
-    const isReached = new Promise<void>((resolve) => {
-      reached = resolve;
-    });
-    const failpoint = (name: string): Promise<void> => {
-      if (name !== point) return Promise.resolve();
-      reached();
-      return new Promise(() => {});
-    };
-    const dying = await cluster.add("n4", failpoint);
-    const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-    const members = cluster.nodes.map(({ node, address }) => ({ node, address }));
-    const request = { target: members, replace: [], expectedEpoch: undefined, dryRun: false };
-    await n1.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
-    await cluster.put(n1, "a", "5");
-    await cluster.put(n1, "b", "5");
-    void dying.replica.transact(["a", "b"], transfer("a", "b"), cluster.now() + 5_000).catch(() => {});
-    await isReached;
-    dying.crash();
-    const diedAtMs = cluster.now();
-    const found = [await cluster.get(n2, "a"), await cluster.get(n1, "b")];
-    const isDecided = point === "txn-decided" || point === "txn-finished";
-    expect(found).toEqual(isDecided ? ["4", "6"] : ["5", "5"]);
-    await cluster.put(n2, "b", "mine");
-    expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
-  });
+  it.each(transactionFailpoints)(
+    "stays atomic and releases its keys if its coordinator crashes at %s",
+    async (point) => {
+      const cluster = await start(4);
+      let reached = (): void => {};
+      const isReached = new Promise<void>((resolve) => {
+        reached = resolve;
+      });
+      const failpoint = (name: string): Promise<void> => {
+        if (name !== point) return Promise.resolve();
+        reached();
+        return new Promise(() => {});
+      };
+      const dying = await cluster.add("n4", failpoint);
+      const [n1, n2] = cluster.nodes as [TestNode, TestNode];
+      const members = cluster.nodes.map(({ node, address }) => ({ node, address }));
+      const request = { target: members, replace: [], expectedEpoch: undefined, dryRun: false };
+      await n1.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
+      await cluster.put(n1, "a", "5");
+      await cluster.put(n1, "b", "5");
+      void dying.replica.transact(["a", "b"], transfer("a", "b"), cluster.now() + 5_000).catch(() => {});
+      await isReached;
+      dying.crash();
+      const diedAtMs = cluster.now();
+      const found = [await cluster.get(n2, "a"), await cluster.get(n1, "b")];
+      const isDecided = point === "txn-decided" || point === "txn-finished";
+      expect(found).toEqual(isDecided ? ["4", "6"] : ["5", "5"]);
+      await cluster.put(n2, "b", "mine");
+      expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
+    },
+  );
 
-  it("is finished by others though nobody asks for its keys", async () => {
+  it("is completed in the background after its coordinator stalls, even if its keys are not accessed", async () => {
     const cluster = await start(5);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     await cluster.put(n1, "a", "5");
@@ -140,13 +143,13 @@ describe("a transaction", () => {
     const request = { target: members, replace: [], expectedEpoch: undefined, dryRun: false };
     await n1.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
     void dying.replica.transact(["a", "b"], transfer("a", "b"), cluster.now() + 5_000).catch(() => {});
-    await cluster.until("a member has what it wrote", async () => {
+    await cluster.until("a member has the secondary write", async () => {
       const { registers } = await n2.replica.inspect({ prefix: "b", after: undefined, entriesMax: 1 });
       return registers[0]?.content.kind === "value";
     });
   });
 
-  it("is waited for by a node that is about to stop", async () => {
+  it("completes before a drain of its node ends", async () => {
     const cluster = await start(9);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const workOut: Transform<string> = async () => {
@@ -164,7 +167,7 @@ describe("a transaction", () => {
     await expect(cluster.get(n2, "b")).resolves.toBe("later");
   });
 
-  it("lets no more changes wait for it than a node takes", async () => {
+  it("counts the changes that it blocks towards the limit of pending operations", async () => {
     const cluster = await start(12, { limits: { pendingOperationsMax: 10 } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const workOut: Transform<void> = async () => {
@@ -185,7 +188,7 @@ describe("a transaction", () => {
     expect(refused).toHaveLength(5);
   });
 
-  it("keeps nobody waiting on a node that stops", async () => {
+  it("does not delay the shutdown of a node whose write it blocks", async () => {
     const cluster = await start(10);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const workOut: Transform<void> = async () => {
@@ -203,7 +206,7 @@ describe("a transaction", () => {
     await done;
   });
 
-  it("has the time that it takes to be worked out, if nobody waits for its keys", async () => {
+  it("runs a slow transform only once if no other operation waits for its keys", async () => {
     const cluster = await start(7);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     let runs = 0;
@@ -218,7 +221,7 @@ describe("a transaction", () => {
   });
 
   it.each([["one key", ["a"]] as const, ["two keys", ["a", "c"]] as const])(
-    "of %s writes no other one",
+    "rejects a write to an undeclared key if it declared %s",
     async (_, keys) => {
       const cluster = await start(8);
       const [n1] = cluster.nodes as [TestNode];
@@ -229,9 +232,9 @@ describe("a transaction", () => {
   );
 
   it.each([
-    ["only read, was not applied", new Map<string, Uint8Array>(), "not-applied"],
-    ["wrote, may have been applied", new Map([["b", encodeText("1")]]), "unknown"],
-  ] as const)("that loses contact when it decides, and %s", async (_, writes, outcome) => {
+    ["not-applied if it only read", new Map<string, Uint8Array>(), "not-applied"],
+    ["unknown if it wrote", new Map([["b", encodeText("1")]]), "unknown"],
+  ] as const)("reports a lost quorum at commit time as %s", async (_, writes, outcome) => {
     const cluster = await start(11);
     const [n1, ...others] = cluster.nodes as [TestNode, ...TestNode[]];
     const loseContact: Transform<void> = () => {
@@ -242,7 +245,7 @@ describe("a transaction", () => {
     await expect(lost).rejects.toMatchObject({ outcome });
   });
 
-  it("that waits for its turn in vain hears of it at once", async () => {
+  it("returns a failed comparison without waiting for a slow transaction on the same keys", async () => {
     const cluster = await start(7);
     const { replica } = cluster.node("n1");
     for (const key of ["a", "b"]) await cluster.put(cluster.node("n1"), key, "1");
@@ -268,7 +271,7 @@ describe("a transaction", () => {
     await expect(slow).resolves.toBe("slow");
   });
 
-  it("is refused while the cluster uses the formats of an older release", async () => {
+  it("is rejected with MEMBER_OUTDATED at format level 1", async () => {
     const cluster = await start(6, { firstLevel: 1 });
     const refused = cluster.node("n1").replica.transact(["a", "b"], transfer("a", "b"), cluster.now() + 5_000);
     await expect(refused).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });

@@ -84,9 +84,9 @@ export class Transactions {
     return this.#running.size + this.#blockedChanges;
   }
 
-  /** See `Relay.isContended`. */
+  /** See `PeerChannel.isContended`. */
   isContended(key: string, sinceMs: number): boolean {
-    // A transaction that started here now would meet this lock.
+    // A transaction that started here now would encounter this lock.
     if (this.#turns.blockerOf(key, true) !== undefined) this.#contention.record(key, this.#options.clock.now());
     return this.#contention.isContended(key, sinceMs);
   }
@@ -146,7 +146,7 @@ export class Transactions {
     }
   }
 
-  /** Like `released`, for a change, which counts as pending meanwhile. */
+  /** Like `waitForUnlock`, for a change, which counts as pending while it waits. */
   async freed(key: string, hold: Hold, deadline: number): Promise<void> {
     this.#checkLoad();
     this.#turns.blocked(key, hold.transaction);
@@ -183,7 +183,7 @@ export class Transactions {
     for (const member of this.#running.keys()) if (member.stage !== "committing") member.reject(stopped());
   }
 
-  /** Records a conflict with another node, and withdraws the transactions that would rather be relayed. */
+  /** Records a conflict with another node, and withdraws the transactions whose callers prefer to forward them. */
   #conflicted(key: string): void {
     this.#contention.record(key, this.#options.clock.now());
     for (const member of [...this.#queue.waitingFor(key), ...(this.#queue.groupOf(key)?.members ?? [])]) {
@@ -206,7 +206,7 @@ export class Transactions {
     if (overload !== undefined) throw overload;
   }
 
-  /** Queues a new transaction, or one that its group did not commit. Either keeps its place in arrival order. */
+  /** Queues a new transaction, or one that its group did not commit. Either keeps its position in arrival order. */
   #enqueue(member: Member): void {
     if (member.isDone()) return;
     if (this.#isStopped) return member.reject(stopped());
@@ -238,7 +238,7 @@ export class Transactions {
     this.#running.delete(member);
     if (stage !== "queued") return;
     this.#queue.remove(member);
-    // It may have been the only obstacle of the transactions behind it.
+    // It may have been the only transaction that blocked those behind it.
     this.#start(member.keys);
   };
 
@@ -254,7 +254,7 @@ export class Transactions {
     this.#running.set(member, hasDeadline ? clock.after(Math.max(0, atMs - clock.now()), expire) : undefined);
   }
 
-  /** The error of a transaction that has timed out. */
+  /** Returns the error for a transaction that has timed out. */
   #lateness({ stage, keys }: Member): OperationError {
     if (stage === "queued") return contended(keys);
     if (stage === "evaluating") return tooLate();

@@ -48,8 +48,8 @@ async function start(runMs: number) {
   return { cluster, repeat, transact };
 }
 
-describe("hot keys", () => {
-  it("are shared fairly by 64 clients at three nodes, with few lost ballots", async () => {
+describe("transactions on hot keys", () => {
+  it("are served fairly for 64 clients on three nodes, with few lost ballots", async () => {
     const { cluster, repeat, transact } = await start(5_000);
     const { nodes } = cluster;
     const clients = await Promise.all(
@@ -66,7 +66,7 @@ describe("hot keys", () => {
   });
 
   it.each(["transaction", "put", "read"] as const)(
-    "let a %s through from another node while one node commits groups without a gap",
+    "do not starve a %s from another node while one node commits groups back to back",
     async (kind) => {
       const { cluster, repeat, transact } = await start(3_000);
       const [n1, n2] = cluster.nodes as [TestNode, TestNode];

@@ -4,9 +4,9 @@ import { type Settler, type SettlerOptions, marksIn } from "./settler.ts";
 
 export interface TurnsOptions extends Pick<SettlerOptions, "heldOf" | "phaseMs" | "clock"> {
   readonly settler: Pick<Settler, "released" | "unnoted">;
-  /** Called for each transaction of another node that this node meets on a key. */
+  /** Called for each transaction of another node that this node encounters on a key. */
   readonly onRival: (key: string) => void;
-  /** Whether the transactions that use a key are of a kind that other nodes relay when they conflict. */
+  /** Whether the transactions that use a key are of a kind that other nodes forward when they conflict. */
   readonly isRouted: (key: string) => boolean;
   /** This process's proposer id, which is also the prefix of its transaction ids. */
   readonly process: string;
@@ -17,32 +17,32 @@ export type Blocker = Exclude<Holding, { readonly kind: "held" }>;
 
 /** What other nodes have recently done to a key that this node locks. */
 interface Contention {
-  /** Their latest transaction on the key, and when this node first saw it. */
+  /** The other nodes' latest transaction on the key, and when this node first saw it. */
   rival: { readonly transaction: string; readonly seenAtMs: number } | undefined;
-  /** The number of their transactions since this node last locked the key. */
+  /** The number of transactions by other nodes since this node last locked the key. */
   passes: number;
-  /** When they first ran a round on the key, since this node last left it to them. */
+  /** When another node first ran a round on the key since this node last yielded it. */
   wantedAtMs: number;
-  /** When they last did. */
+  /** When another node last ran a round on the key. */
   lastWantedAtMs: number;
 }
 
 /** A slot is the time in which a node takes a free lock and the others see that: a prepare, an accept and a margin. */
 const slotPhases = 3;
 
-/** A node asks for a free lock without delay once this many transactions of other nodes have had their turn. */
+/** A node requests a free lock without delay once this many transactions of other nodes have had their turn. */
 const passesMax = 2;
 
 /**
- * For this many slots, a node keeps taking turns after it has seen a rival transaction. It is also the longest time for
- * which a node locks a key without a gap while other nodes run rounds on it.
+ * For this many slots, a node keeps taking turns after it has seen a competing transaction. It is also the longest time
+ * for which a node locks a key without a gap while other nodes run rounds on it.
  */
 const tenureSlots = 12;
 
 /** A node that has run a round on a key within this many slots is assumed to be still waiting for it. */
 const waitingSlots = 4;
 
-/** The maximum number of keys whose contention is remembered. */
+/** The maximum number of keys whose contention is tracked. */
 const knownMax = 4_096;
 
 /**
@@ -51,7 +51,7 @@ const knownMax = 4_096;
  * timing, never safety.
  *
  * A waiting node watches its local store instead of running rounds. When the lock is released, the node that has waited
- * longest asks first, and the node that released it asks last.
+ * longest requests it first, and the node that released it requests it last.
  */
 export class Turns {
   readonly #options: TurnsOptions;
@@ -86,8 +86,9 @@ export class Turns {
   }
 
   /**
-   * Returns a promise that resolves when this node should ask for the lock on `key`, or undefined if it should ask now.
-   * `keys` are all the keys that it is about to lock. The promise rejects if the key is still locked at the deadline.
+   * Returns a promise that resolves when this node should request the lock on `key`, or undefined if it should request
+   * it now. `keys` are all the keys that it is about to lock. The promise rejects if the key is still locked at the
+   * deadline.
    */
   wait(key: string, isHome: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
     const delayMs = this.#delayMs(keys);
@@ -110,8 +111,8 @@ export class Turns {
       if (this.#isBeingTaken(key) && this.blockerOf(key, isHome) === undefined) await this.#sleep(this.#slotMs());
       const blocker = this.blockerOf(key, isHome);
       if (blocker === undefined) return;
-      // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale.
-      // A round on the key cures both.
+      // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale. A
+      // round on the key fixes both.
       const obstacle = `${blocker.kind} ${processOf(transactionOf(blocker))}`;
       if (met.has(obstacle)) return;
       met.add(obstacle);
@@ -119,7 +120,7 @@ export class Turns {
     }
   }
 
-  /** How long to leave free keys to other nodes. */
+  /** Returns how long to leave free keys to other nodes. */
   #delayMs(keys: Iterable<string>): number {
     if (this.#contended.size === 0) return 0;
     const nowMs = this.#options.clock.now();
@@ -128,7 +129,7 @@ export class Turns {
     for (const key of keys) {
       const contention = this.#contended.get(key);
       if (contention === undefined) continue;
-      // A rival that relays its next transaction would leave its turn unused.
+      // A competing node that forwards its next transaction would leave its turn unused.
       if (contention.rival !== undefined && contention.rival.seenAtMs > longAgoMs && !this.#options.isRouted(key)) {
         slots = Math.max(slots, passesMax - contention.passes);
       } else if (contention.wantedAtMs <= longAgoMs) {

@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
 
-/** Settles like `task`, or rejects with `late()` at the deadline. The task is not cancelled. */
+/** Settles like `task`, or rejects with `timeoutError()` at the deadline. The task is not cancelled. */
 export function withDeadline<Result>(
   clock: Clock,
   deadline: number,
