@@ -21,42 +21,42 @@ const committed: Link = { configuration: leaveJoint(joint.configuration, id("s9"
 const aborted: Link = { configuration: abortJoint(joint.configuration, id("a9")), ballot: ballot(8, 2) };
 const chain = [first, joint, committed];
 
-describe("R3, the chain of chosen configurations", () => {
-  it("is extended link by link, or by several at once", () => {
+describe("configuration history (R3)", () => {
+  it("appends one entry or several entries in one call", () => {
     expect(extendChain([first], [joint])).toEqual({ kind: "extended", chain: [first, joint] });
     expect(extendChain([first], [joint, committed])).toEqual({ kind: "extended", chain });
     expect(extendChain([first], [first, joint, committed])).toEqual({ kind: "extended", chain });
   });
 
-  it("does not change by links it has, also at a later ballot of the same choice", () => {
+  it("is unchanged by entries that it already has, even if they carry a later ballot", () => {
     expect(extendChain(chain, [first, joint])).toEqual({ kind: "unchanged" });
     expect(extendChain(chain, [])).toEqual({ kind: "unchanged" });
     expect(extendChain(chain, [{ ...joint, ballot: ballot(8, 1) }])).toEqual({ kind: "unchanged" });
   });
 
-  it("ignores links older than the ones it keeps", () => {
+  it("ignores entries older than those it retains", () => {
     expect(extendChain([committed], [first, joint])).toEqual({ kind: "unchanged" });
   });
 
-  it("asks for earlier links where one is missing", () => {
+  it("reports a gap if an earlier entry is missing", () => {
     expect(extendChain([first], [committed])).toEqual({ kind: "gap" });
     expect(extendChain([], [first])).toEqual({ kind: "gap" });
   });
 
-  it("raises the alarm when one epoch has two configurations", () => {
+  it("reports a fork if one epoch has two different configurations", () => {
     expect(extendChain(chain, [aborted])).toEqual({ kind: "forked", epoch: 9 });
     expect(
       extendChain([first, joint], [{ ...joint, configuration: { ...joint.configuration, id: id("other") } }]),
     ).toEqual({ kind: "forked", epoch: 8 });
   });
 
-  it("takes no link of an offer in which one is no legal successor of the one before, and raises no alarm", () => {
+  it("rejects all entries, without reporting a fork, if one is not a valid successor", () => {
     const orphan = { ...committed, configuration: { ...committed.configuration, parent: id("other") } };
     expect(extendChain([first, joint], [orphan])).toEqual({ kind: "unfit", epoch: 9 });
     expect(extendChain([first], [joint, orphan])).toEqual({ kind: "unfit", epoch: 9 });
   });
 
-  it("repeats its members at no level of formats below 2, and lowers no level (R26)", () => {
+  it("allows a successor with the same members only from format level 2, and never a lower level (R26)", () => {
     const again = { ...first.configuration, epoch: 8, id: id("s8"), parent: first.configuration.id };
     expect(follows(first.configuration, again)).toBe(false);
     const raised = withLevel(first.configuration, 2, id("s8"));
@@ -69,11 +69,11 @@ describe("R3, the chain of chosen configurations", () => {
     expect(follows(raised, lower)).toBe(false);
   });
 
-  it("takes no successor that was chosen at no higher ballot", () => {
+  it("rejects a successor whose ballot is not higher than its parent's", () => {
     expect(extendChain([first], [{ ...joint, ballot: first.ballot }])).toEqual({ kind: "unfit", epoch: 8 });
   });
 
-  it("is sent from the asker's epoch on, the asker's own link first, as far as the limit allows", () => {
+  it("returns entries starting at the requester's epoch, up to the limit", () => {
     expect(linksFrom(chain, 8, 10)).toEqual([joint, committed]);
     expect(linksFrom(chain, 7, 2)).toEqual([first, joint]);
     expect(linksFrom(chain, 0, 10)).toEqual(chain);
@@ -81,29 +81,49 @@ describe("R3, the chain of chosen configurations", () => {
   });
 });
 
-describe("legal successors", () => {
+describe("successor validation", () => {
   const from = first.configuration;
   const to = joint.configuration;
   const end = committed.configuration;
   const cases: readonly (readonly [string, Configuration, Configuration, boolean])[] = [
-    ["joint from stable", from, to, true],
-    ["the commit from joint", to, end, true],
-    ["the abort from joint", to, aborted.configuration, true],
-    ["stable from stable", from, { ...end, epoch: 8, parent: from.id }, false],
-    ["joint from joint", to, { ...to, epoch: 9, parent: to.id, id: id("x") }, false],
-    ["a skipped epoch", from, end, false],
-    ["another parent", from, { ...to, parent: id("x") }, false],
-    ["joint with another old set", from, { ...enterJoint(stable("1 2").configuration, members("4"), id("x")) }, false],
-    ["a set that is neither", to, { ...end, members: members("2 3") } as Configuration, false],
-    ["a member at another address", to, { ...end, members: members("2 3 4@http://elsewhere") } as Configuration, false],
-    ["an unsound configuration", to, { ...end, id: id("") }, false],
+    ["accepts a joint configuration after a stable one", from, to, true],
+    ["accepts the commit of a joint configuration", to, end, true],
+    ["accepts the abort of a joint configuration", to, aborted.configuration, true],
+    [
+      "rejects a stable configuration with other members directly after a stable one",
+      from,
+      { ...end, epoch: 8, parent: from.id },
+      false,
+    ],
+    ["rejects a joint configuration after a joint one", to, { ...to, epoch: 9, parent: to.id, id: id("x") }, false],
+    ["rejects a configuration that skips an epoch", from, end, false],
+    ["rejects a configuration that names a different parent", from, { ...to, parent: id("x") }, false],
+    [
+      "rejects a joint configuration whose old members differ from its parent's",
+      from,
+      { ...enterJoint(stable("1 2").configuration, members("4"), id("x")) },
+      false,
+    ],
+    [
+      "rejects a stable configuration that has neither the old nor the new members",
+      to,
+      { ...end, members: members("2 3") } as Configuration,
+      false,
+    ],
+    [
+      "rejects a commit that changes a member's address",
+      to,
+      { ...end, members: members("2 3 4@http://elsewhere") } as Configuration,
+      false,
+    ],
+    ["rejects a configuration with an empty id", to, { ...end, id: id("") }, false],
   ];
 
   it.each(cases)("%s", (_, parent, child, legal) => {
     expect(follows(parent, child)).toBe(legal);
   });
 
-  it("are aborts when they return to the old set and not to the new one", () => {
+  it("classifies a successor as an abort only if it restores the old members", () => {
     expect(isAbort(to, aborted.configuration)).toBe(true);
     expect(isAbort(to, end)).toBe(false);
     const moving = enterJoint(from, members("1 2 3@http://elsewhere"), id("m"));

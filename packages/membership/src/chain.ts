@@ -15,26 +15,26 @@ import { canFailOver, votersIn } from "./roles.ts";
 /** The most recent chosen configurations that a node has adopted, oldest first, with consecutive epochs (R3). */
 export type Chain = readonly Link[];
 
-/** The default number of configurations that a store retains in its chain (T4). */
+/** The default number of configurations that a store retains in its history (T4). */
 export const defaultRetainedLinks = 256;
 
-/** The result of {@link extendChain}. */
+/** The result of {@link extendHistory}. */
 export type ChainStep =
-  /** The links were appended. After a jump, the chain starts with the link that was jumped to. */
+  /** The entries were appended. After a jump, the history starts with the entry that was jumped to. */
   | { readonly kind: "extended"; readonly chain: Chain }
-  /** None of the links is newer than the chain. */
+  /** None of the entries is newer than the history. */
   | { readonly kind: "unchanged" }
-  /** The links do not connect to the chain. The caller must request earlier ones. */
+  /** The entries do not connect to the history. The caller must request earlier ones. */
   | { readonly kind: "gap" }
-  /** A link is not a valid successor of the previous one. The sender is faulty, and the chain is unchanged. */
+  /** An entry is not a valid successor of the previous one. The sender is faulty, and the history is unchanged. */
   | { readonly kind: "unfit"; readonly epoch: number }
   /** Two different configurations have the same epoch. This violates R3 and is fatal. */
   | { readonly kind: "forked"; readonly epoch: number };
 
 /**
- * Appends links to a chain, all or none: each must be a valid successor of the previous one (R3). From {@link
- * truncationLevel} on, a link beyond a gap replaces the chain, which is called a jump (T3). A different configuration
- * at a retained epoch is `forked`; a link that does not follow the last one is `unfit`.
+ * Appends entries to a configuration history, all or none: each must be a valid successor of the previous one (R3).
+ * From {@link truncationLevel} on, an entry beyond a gap replaces the history, which is called a jump (T3). A different
+ * configuration at a retained epoch is `forked`; an entry that does not follow the last one is `unfit`.
  */
 export function extendChain(chain: Chain, links: readonly Link[]): ChainStep {
   let extended = [...chain];
@@ -64,12 +64,14 @@ function allowsJump({ configuration }: Link): boolean {
   return levelOf(configuration) >= truncationLevel;
 }
 
-/** The checks of `follows` that need no link in between. */
+/** Performs those checks of `isValidSuccessor` that do not need the intermediate configurations. */
 function mayFollow(ancestor: Configuration, descendant: Configuration): boolean {
   return configurationProblem(descendant) === undefined && levelOf(descendant) >= levelOf(ancestor);
 }
 
-/** Returns the last `retained` links (T4), or the whole chain if a member may run a release that cannot jump (T5). */
+/**
+ * Returns the last `retained` entries (T4), or the entire history if a member may run a release that cannot jump (T5).
+ */
 export function truncateChain(chain: Chain, retained: number): Chain {
   const last = chain.at(-1);
   return last !== undefined && allowsJump(last) ? chain.slice(-retained) : chain;
@@ -84,8 +86,8 @@ export function rejoinedAfter(configuration: Configuration, store: StoreId, epoc
 }
 
 /**
- * Returns at most `limit` links for a node at `epoch`, starting with that epoch's link so that the node can verify that
- * they connect. If the successor of `epoch` is no longer retained, returns only the last link, for a jump (T3).
+ * Returns at most `limit` entries for a node at `epoch`, starting with that epoch's entry so that the node can verify
+ * that they connect. If the successor of `epoch` is no longer retained, returns only the last entry, for a jump (T3).
  */
 export function linksFrom(chain: Chain, epoch: number, limit: number): readonly Link[] {
   const [first, last] = [chain[0], chain.at(-1)];

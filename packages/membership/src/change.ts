@@ -26,8 +26,8 @@ export interface ChangeRequest {
   /** If set, the request is rejected unless the current stable configuration has this epoch. */
   readonly expectedEpoch: number | undefined;
   /**
-   * Commit even if a new member lacks data that a majority of the new members has, or if one more failure would then
-   * cost the quorum (R31). By default, such a change is rejected or aborted.
+   * Commit even if a new member lacks data that a majority of the new members has, or if the cluster would then lose
+   * its quorum on one more failure (R31). By default, such a change is rejected or aborted.
    */
   readonly allowDegraded?: boolean | undefined;
   /** Raise the format level to the newest that this release supports (R26). `target` must list the current members. */
@@ -204,8 +204,8 @@ export type Effect =
   /** Write the chosen configuration to a store's register, without adopting it (R10). Event: `installed`. */
   | { readonly kind: "install"; readonly link: Link; readonly member: Member }
   /**
-   * Ask a store to adopt the link (R3). Event: `adopted`. The host's own store is included, and comes last if it is
-   * leaving the cluster.
+   * Ask a store to adopt the chosen configuration (R3). Event: `adopted`. The host's own store is included, and comes
+   * last if it is leaving the cluster.
    */
   | { readonly kind: "adopt"; readonly link: Link; readonly member: Member }
   /** List one page of keys after `after`, from a store at exactly this epoch (R5). Event: `paged`. */

@@ -17,8 +17,8 @@ export function newcomersIn({ old, new: members }: Sets): readonly Member[] {
 }
 
 /**
- * Returns the members that must still answer before a caught-up change may commit (R31): the unresponsive new members,
- * or if there are none, those that `missedIn` finds.
+ * Returns the members that must still respond before a caught-up change may commit (R31): the unresponsive joining
+ * members or, if there are none, the result of `missingForFaultTolerance`.
  */
 export function awaitedForCommit(sets: Sets, call: RollCall): readonly Member[] {
   const silent = newcomersIn(sets).filter(({ store }) => !call.answered.has(store));

@@ -39,7 +39,9 @@ interface Common {
   readonly joined?: readonly number[];
 }
 
-/** The history that a configuration carries, so that its predecessors can be deleted from the chain (T1). */
+/**
+ * The membership epochs that a configuration carries, so that its predecessors can be deleted from the history (T1).
+ */
 export type Lineage = Pick<Common, "since" | "joined">;
 
 /** A configuration with one set of members. A data quorum is a majority of its voters. */
@@ -48,8 +50,8 @@ export interface Stable extends Common {
   /** The members, in all roles. */
   readonly members: readonly Member[];
   /**
-   * Present if this configuration is a cut: the majority of stores that snapshot their data for a backup when they
-   * adopt it (R25).
+   * Present if this configuration marks a backup snapshot. It lists the majority of stores that snapshot their data
+   * when they adopt the configuration (R25).
    */
   readonly cut?: readonly StoreId[];
 }
@@ -68,7 +70,7 @@ export interface Joint extends Common {
 /** The cluster's membership at one epoch. */
 export type Configuration = Stable | Joint;
 
-/** A chosen configuration, with the ballot at which it was chosen. Links form a {@link Chain} (R3). */
+/** An entry of the {@link ConfigurationHistory}: a chosen configuration and the ballot at which it was chosen (R3). */
 export interface Link {
   /** The chosen configuration. */
   readonly configuration: Configuration;

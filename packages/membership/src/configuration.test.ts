@@ -25,16 +25,16 @@ const base = stable("1 2 3").configuration;
 const joint = enterJoint(base, members("3 4 5"), id("j"));
 const stores = (names: string): readonly ReturnType<typeof member>["store"][] => storesIn(members(names));
 
-describe("Birth", () => {
-  it("forms a cluster of one at epoch 1 without a parent, with the newest formats unless told otherwise", () => {
+describe("initial configuration", () => {
+  it("has one member, epoch 1, no parent, and by default the newest format level", () => {
     const first = { kind: "stable", epoch: 1, id: "first", parent: undefined, members: [member("1")] };
     expect(formed(member("1"), id("first"))).toEqual({ ...first, level: newestLevel, since: 1, joined: [1] });
     expect(formed(member("1"), id("first"), 1)).toEqual(first);
   });
 });
 
-describe("the configurations of a change", () => {
-  it("are stable(O)@k, joint(O, N)@k+1 and stable(N)@k+2, each naming its parent", () => {
+describe("joint consensus transitions", () => {
+  it("go from stable(O)@k through joint(O, N)@k+1 to stable(N)@k+2, each naming its parent", () => {
     expect(joint).toMatchObject({
       kind: "joint",
       epoch: 8,
@@ -51,7 +51,7 @@ describe("the configurations of a change", () => {
     });
   });
 
-  it("return to the old set at k+2 in an abort", () => {
+  it("restore the old members at epoch k+2 on an abort", () => {
     expect(abortJoint(joint, id("a"))).toMatchObject({
       kind: "stable",
       epoch: 9,
@@ -60,20 +60,20 @@ describe("the configurations of a change", () => {
     });
   });
 
-  it("are not entered while joint nor left while stable", () => {
+  it("throw when entering from a joint configuration or leaving from a stable one", () => {
     expect(() => enterJoint(joint, members("1"), id("x"))).toThrow("must start from a stable configuration");
     expect(() => leaveJoint(base, id("x"))).toThrow("must be a joint configuration");
     expect(() => abortJoint(base, id("x"))).toThrow("must be a joint configuration");
   });
 });
 
-describe("R10, who decides", () => {
+describe("quorums (R10)", () => {
   it.each([
     ["1 2", true],
     ["1 4", false],
     ["3 4 5", false],
     ["1 2 3", true],
-  ])("lets a majority of the old set alone decide the register while joint: %s is %s", (names, wins) => {
+  ])("requires only an old majority for the configuration register while joint: %s is a quorum: %s", (names, wins) => {
     expect(isQuorum(registerQuorum(joint), stores(names))).toBe(wins);
   });
 
@@ -83,26 +83,26 @@ describe("R10, who decides", () => {
     ["1 3 4", true],
     ["1 2 4 5", true],
     ["1 2 4", false],
-  ])("lets a majority of both sets decide data while joint: %s is %s", (names, wins) => {
+  ])("requires majorities of both sets for data while joint: %s is a quorum: %s", (names, wins) => {
     expect(isQuorum(dataQuorum(joint), stores(names))).toBe(wins);
   });
 
-  it("lets a majority of the one set decide both while stable", () => {
+  it("requires a simple majority for both data and the configuration register while stable", () => {
     expect(dataQuorum(base)).toEqual(registerQuorum(base));
     expect(isQuorum(dataQuorum(base), stores("2 3"))).toBe(true);
     expect(isQuorum(dataQuorum(base), stores("3 4"))).toBe(false);
   });
 });
 
-describe("members", () => {
-  it("are named once, as the new set has them", () => {
+describe("member lists", () => {
+  it("list a member of both joint sets once, with its new address", () => {
     const moved = enterJoint(base, members("3@http://elsewhere 4"), id("m"));
     expect(membersOf(moved)).toEqual([...members("1 2"), member("3@http://elsewhere"), member("4")]);
     expect(memberWith(moved, member("3").store)?.address).toBe("http://elsewhere");
     expect(memberWith(moved, member("9").store)).toBeUndefined();
   });
 
-  it("are the same in any order, but not at another address or with another store", () => {
+  it("are equal in any order, but differ if an address or a store differs", () => {
     expect(sameMembers(members("1 2"), members("2 1"))).toBe(true);
     expect(sameMembers(members("1 2"), members("1 2b"))).toBe(false);
     expect(sameMembers(members("1 2"), members("1 2@http://elsewhere"))).toBe(false);
@@ -116,12 +116,12 @@ describe("members", () => {
     [[member("1"), { ...member("2"), address: "http://n1" }], "two members have the same address: http://n1"],
     [[{ ...member("1"), address: "" }], "a member must not have an empty address"],
     [members("1 2"), undefined],
-  ])("are judged as a list: %#", (list, problem) => {
+  ])("are invalid if empty, or if a field is duplicated or empty (case %#)", (list, problem) => {
     expect(membersProblem(list)).toBe(problem);
   });
 });
 
-describe("the invariants of a configuration", () => {
+describe("configuration validation", () => {
   const broken: readonly (readonly [Partial<Configuration>, string])[] = [
     [{ epoch: 0 }, "epoch must be a positive integer, got 0"],
     [{ epoch: 1.5 }, "epoch must be a positive integer, got 1.5"],
@@ -133,13 +133,13 @@ describe("the invariants of a configuration", () => {
     [{ members: [] }, "a configuration must have at least one member"],
   ];
 
-  it.each(broken)("are checked: %j", (change, problem) => {
+  it.each(broken)("rejects a configuration with %j", (change, problem) => {
     const configuration = { ...base, ...change } as Configuration;
     expect(configurationProblem(configuration)).toBe(problem);
     expect(() => checked(configuration)).toThrow(problem);
   });
 
-  it("hold for both sets of a joint configuration", () => {
+  it("validates both member sets of a joint configuration", () => {
     expect(checked(joint)).toBe(joint);
     expect(configurationProblem({ ...joint, old: [] })).toBe("a configuration must have at least one member");
     expect(configurationProblem({ ...joint, new: [] })).toBe("a configuration must have at least one member");

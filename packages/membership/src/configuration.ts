@@ -45,8 +45,8 @@ export function levelOf({ level = 1 }: Configuration): number {
 }
 
 /**
- * `stable(O)@k → stable(O)@k+1`, at another format level (R26). `since` is the first epoch with these members, for a
- * parent that does not record it.
+ * Returns a successor with the same members at another format level: `stable(O)@k → stable(O)@k+1` (R26). `since` is
+ * the first epoch with these members, for a parent that does not record it.
  */
 export function withLevel(from: Configuration, level: number, id: ConfigurationId, since?: number): Stable {
   checked(from);
@@ -76,7 +76,7 @@ export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
 
 /**
  * Returns the configuration in which `survivor` is the only voter and the other voter is suspended: `stable(a, b)@k →
- * stable(a)@k+1` (W3). It keeps `since` (W5), and ends a cut (R25).
+ * stable(a)@k+1` (W3). It keeps `since` (W5), and ends any backup snapshot (R25).
  */
 export function failOver(from: Configuration, survivor: StoreId, id: ConfigurationId): Stable {
   checked(from);
@@ -94,8 +94,8 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
 }
 
 /**
- * The lineage that `child` inherits from `parent` (T1). The members of a parent below `truncationLevel` count as having
- * joined in its epoch: each of them noted the new level in that epoch, so none is further behind (T5).
+ * Returns the lineage that `child` inherits from `parent` (T1). The members of a parent below `truncationLevel` count
+ * as having joined in its epoch: each of them recorded the new level in that epoch, so none is further behind (T5).
  */
 export function lineageAfter(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
   if (levelOf(child) < truncationLevel) return {};
@@ -108,7 +108,7 @@ export function lineageAfter(parent: Configuration, child: Configuration, since:
   };
 }
 
-/** `child` with the lineage that it inherits, checked. */
+/** Adds the inherited lineage to `child` and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
   return checked({ ...child, ...lineageAfter(parent, child, since) });
 }

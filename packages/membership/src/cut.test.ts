@@ -21,8 +21,8 @@ const joint = enterJoint(first, [a, b, c], id());
 const grown = leaveJoint(joint, id());
 const cut = withCut(grown, [a.store, b.store], id());
 
-describe("a cut (R25)", () => {
-  it("names a majority of the members, each once", () => {
+describe("backup snapshot configuration (R25)", () => {
+  it("must list a majority of the voters without duplicates, and requires format level 3", () => {
     const taken = (stores: readonly Member[]) => () =>
       withCut(
         grown,
@@ -35,12 +35,12 @@ describe("a cut (R25)", () => {
     expect(() => withCut({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
   });
 
-  it("ends with an epoch that names nobody", () => {
+  it("ends with the next epoch that lists no snapshot stores", () => {
     expect(cutOf(withCut(cut, [], id()))).toEqual([]);
     expect(cutOf(enterJoint(cut, [a], id()))).toEqual([]);
   });
 
-  it("leaves what was chosen since the members last changed as it was", () => {
+  it("does not change the epoch since which the members are unchanged", () => {
     const chain = [first, joint, grown, cut, withCut(cut, [], id())].map(linkOf);
     expect(chain.map((_, index) => unchangedSince(chain.slice(0, index + 1)))).toEqual([1, 2, 3, 3, 3]);
     expect(unchangedSince([])).toBe(0);

@@ -4,25 +4,26 @@ import { type Configuration, type Stable, checked, dataQuorum, levelOf, withLine
 import { cutLevel } from "./level.ts";
 
 /**
- * Returns the stores that snapshot their data for a backup when they adopt this configuration. Empty unless it is a cut
- * (R25).
+ * Returns the stores that snapshot their data for a backup when they adopt this configuration. Empty unless the
+ * configuration marks a backup snapshot (R25).
  */
 export function cutOf(configuration: Configuration): readonly StoreId[] {
   return configuration.kind === "stable" ? (configuration.cut ?? []) : [];
 }
 
 /**
- * Returns whether data rounds may start in this configuration. In a cut, all snapshotting stores must have adopted it
- * first; otherwise one snapshot could contain the effect of a write that is in none of the snapshots (R25).
+ * Returns whether data rounds may start in this configuration. If it marks a backup snapshot, all snapshotting stores
+ * must have adopted it first; otherwise one snapshot could contain the effect of a write that is in none of the
+ * snapshots (R25).
  */
 export function mayBegin(configuration: Configuration, adopted: ReadonlySet<StoreId>): boolean {
   return cutOf(configuration).every((store) => adopted.has(store));
 }
 
 /**
- * Returns whether a cut is valid. `remained` are the stores that were still in its epoch after all snapshotting stores
- * had adopted it. If they are a majority of the voters, no later epoch can have started rounds before the snapshots were taken
- * (R25).
+ * Returns whether a backup snapshot is valid. `remained` are the stores that were still in its epoch after all
+ * snapshotting stores had adopted it. If they are a majority of the voters, no later epoch can have started rounds
+ * before the snapshots were taken (R25).
  */
 export function countsAsCut(configuration: Configuration, remained: ReadonlySet<StoreId>): boolean {
   return configuration.kind === "stable" && isQuorum(dataQuorum(configuration), [...remained]);
@@ -30,7 +31,7 @@ export function countsAsCut(configuration: Configuration, remained: ReadonlySet<
 
 /**
  * Returns a successor with the same members, in which the stores in `cut` take a snapshot: `stable(O)@k →
- * stable(O)@k+1`. An empty `cut` ends the previous cut (R25).
+ * stable(O)@k+1`. An empty list ends the previous backup snapshot (R25).
  */
 export function withCut(from: Stable, cut: readonly StoreId[], id: Configuration["id"]): Stable {
   const { epoch, members, level } = checked(from);
@@ -49,7 +50,7 @@ export function unchangedSince(chain: Chain): number {
   if (last === undefined) return 0;
   if (last.since !== undefined) return last.since;
   if (levelOf(last) < cutLevel) return last.epoch;
-  // Between two sets there is always a joint configuration.
+  // Any change of members passes through a joint configuration, so consecutive stable ones have the same members.
   while (chain[at]?.configuration.kind === "stable" && chain[at - 1]?.configuration.kind === "stable") at--;
   return chain[at]?.configuration.epoch ?? last.epoch;
 }

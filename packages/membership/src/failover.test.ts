@@ -63,32 +63,45 @@ describe("the failover policy", () => {
   it.each([
     ["a", "b"],
     ["b", "a"],
-  ])("at %s gives %s a whole timeout after a return, despite its silence during the copy", (self, peer) => {
-    const policy = Object.assign(new Policy(self), { isSending: true });
-    expect(policy.run(returning, { [peer]: "silent" }, 3_000)).toBeUndefined();
-    expect(policy.run(pair, { [peer]: "silent" })).toBe(`fail-over ${peer} after 1100`);
-  });
+  ])(
+    "on %s, gives %s a full timeout after a voter's return, despite missed heartbeats during the copy",
+    (self, peer) => {
+      const policy = Object.assign(new Policy(self), { isSending: true });
+      expect(policy.run(returning, { [peer]: "silent" }, 3_000)).toBeUndefined();
+      expect(policy.run(pair, { [peer]: "silent" })).toBe(`fail-over ${peer} after 1100`);
+    },
+  );
 
-  it("counts the silence that aborted a change toward the failover", () => {
+  it("fails over without a second timeout after aborting a change for the same unresponsive peer", () => {
     const policy = new Policy();
     expect(policy.run(joint("a b w:witness", "a b x:witness"), { b: "silent" })).toBe("abort b after 1000");
     expect(policy.run(pair, { b: "silent" })).toBe("fail-over b after 100");
   });
 
   it.each<[string, Configuration, Conditions, string]>([
-    ["a silent peer", pair, { b: "silent" }, "fail-over b after 1000"],
-    ["a full peer", pair, { b: "full" }, "fail-over b after 100"],
+    ["an unresponsive peer", pair, { b: "silent" }, "fail-over b after 1000"],
+    ["a peer with a full disk", pair, { b: "full" }, "fail-over b after 100"],
     ["a leaving peer, even without the witness", pair, { b: "leaving", w: "silent" }, "fail-over b after 100"],
-    ["a silent peer, even with a full disk", pair, { a: "full", b: "silent" }, "fail-over b after 1000"],
-    ["a silent returning voter", returning, { b: "silent" }, "abort b after 1000"],
-    ["a silent voter during a conversion", joint("a b c", "a b w:witness"), { b: "silent" }, "abort b after 1000"],
-  ])("acts on %s", (_, configuration, conditions, action) => {
+    [
+      "an unresponsive peer, even if the local disk is full",
+      pair,
+      { a: "full", b: "silent" },
+      "fail-over b after 1000",
+    ],
+    ["an unresponsive returning voter", returning, { b: "silent" }, "abort b after 1000"],
+    [
+      "an unresponsive voter during a conversion to a witness layout",
+      joint("a b c", "a b w:witness"),
+      { b: "silent" },
+      "abort b after 1000",
+    ],
+  ])("fails over or aborts the change because of %s", (_, configuration, conditions, action) => {
     expect(new Policy().run(configuration, conditions)).toBe(action);
   });
 
   it.each<[string, string, Configuration, Conditions]>([
     ["all members answer", "a", pair, {}],
-    ["only the witness is silent", "a", pair, { w: "silent" }],
+    ["only the witness is unresponsive", "a", pair, { w: "silent" }],
     ["this node is isolated", "a", pair, { b: "silent", w: "silent" }],
     ["this node is leaving", "a", pair, { a: "leaving", b: "silent" }],
     ["both disks are full", "a", pair, { a: "full", b: "full" }],
@@ -98,17 +111,17 @@ describe("the failover policy", () => {
     ["this node is not the sole voter", "w", degraded, {}],
     ["there is no witness", "a", stableWith("a b"), { b: "leaving" }],
     ["a change keeps its data quorum", "a", joint("a b w:witness", "a b c"), { c: "silent" }],
-    ["the suspended voter is silent", "a", degraded, { b: "silent" }],
-    ["the suspended voter is full", "a", degraded, { b: "full" }],
+    ["the suspended voter is unresponsive", "a", degraded, { b: "silent" }],
+    ["the suspended voter's disk is full", "a", degraded, { b: "full" }],
   ])("does nothing if %s", (_, self, configuration, conditions) => {
     expect(new Policy(self).run(configuration, conditions, 5_000)).toBeUndefined();
   });
 
-  it("does not count its own pause as the silence of its peer", () => {
+  it("does not count its own pause toward its peer's timeout", () => {
     expect(new Policy().run(pair, { b: "silent" }, 60_000, 60_000)).toBeUndefined();
   });
 
-  it("doubles the delay of each return up to the limit, and resets it after a healthy period", () => {
+  it("doubles the delay before each attempt to restore a voter up to the limit, and resets it after a healthy period", () => {
     const policy = new Policy();
     const delays = Array.from({ length: 7 }, () => policy.run(degraded, {}));
     expect(delays).toEqual([2, 4, 8, 16, 32, 60, 60].map((seconds) => `return b after ${seconds}000`));
@@ -116,7 +129,7 @@ describe("the failover policy", () => {
     expect(policy.run(degraded, {})).toBe("return b after 2000");
   });
 
-  it("starts the delay again when contact is interrupted", () => {
+  it("restarts the delay before restoring a voter if contact with it is interrupted", () => {
     const policy = new Policy();
     expect([policy.run(degraded, {}, 1_500), policy.run(degraded, { b: "silent" }, 500)]).toEqual([
       undefined,
@@ -135,7 +148,7 @@ describe("a node that is shutting down", () => {
     ["the sole voter", "a", degraded, {}, false],
     ["the sole voter during a return", "a", returning, {}, false],
     ["a voter whose peer is leaving", "b", pair, { a: "leaving" }, false],
-    ["a voter whose peer is silent", "b", pair, { a: "silent" }, false],
+    ["a voter whose peer is unresponsive", "b", pair, { a: "silent" }, false],
   ])("waits for a handover only if one is possible: %s", (_, self, configuration, conditions, waits) => {
     const unreachable = Object.keys(conditions).filter((store) => conditions[store] === "silent");
     const input = { self: storeOf(self), configuration, conditionOf: conditionIn(conditions) };

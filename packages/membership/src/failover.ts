@@ -25,8 +25,9 @@ export interface FailoverLimits {
 }
 
 /**
- * The number of timeouts after which a voter that is being copied to counts as unreachable, although its own messages
- * still arrive. Heartbeats wait behind the copies on a slow link or disk, so one timeout would abort every attempt (W9).
+ * The number of timeouts after which a voter that is receiving copies counts as unreachable, although its own messages
+ * still arrive. Heartbeats queue behind the copies on a slow link or disk, so a single timeout would abort every
+ * attempt (W9).
  */
 const copyTimeouts = 5;
 
@@ -115,7 +116,7 @@ export function unreachableIn({ silentMs }: FailoverState, { timeoutMs }: Failov
 /** Advances the failover policy by one heartbeat interval, and decides whether this node must act (W8, W9). */
 export function stepFailover(before: FailoverState, input: FailoverInput, limits: FailoverLimits): FailoverStep {
   const { nowMs, self, configuration, answered } = input;
-  // A node that was paused sent no heartbeats, so its pause is not the silence of its peers.
+  // A node that was paused sent no heartbeats, so its pause must not count against its peers.
   const elapsedMs = Math.min(Math.max(0, nowMs - before.atMs), 2 * heartbeatMs(limits));
   const others = storesIn(membersOf(configuration)).filter((store) => store !== self);
   const suspended = membersOf(configuration).find(({ role }) => role === "suspended")?.store;
@@ -123,7 +124,8 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const hasAnswered = (store: StoreId): boolean =>
     answered.has(store) || (store === before.suspended && store !== suspended);
   const recipients = recipientsIn(configuration);
-  // Heartbeats in both directions waited behind the copies. Once the change commits, that silence is no outage (W9).
+  // Heartbeats in both directions were queued behind the copies. Once the change commits, that delay does not count as
+  // an outage (W9).
   const isCaughtUp = (store: StoreId): boolean =>
     before.recipients?.includes(store) === true &&
     !recipients.includes(store) &&
@@ -152,7 +154,7 @@ function recipientsIn(configuration: Configuration): readonly StoreId[] {
   return configuration.kind === "joint" ? storesIn(votersIn(newcomersIn(configuration))) : [];
 }
 
-/** Returns whether the copies that are queued for an added or returning voter can explain its silence. */
+/** Returns whether the copies queued for an added or returning voter can explain its missing heartbeat responses. */
 function mayBeBehindCopies(
   store: StoreId,
   { silentMs }: FailoverState,

@@ -4,15 +4,15 @@ import { compareByCodePoint } from "./keys.ts";
 
 const seed = Number(process.env["SEED"]);
 
-describe(`the order of keys (seed ${seed})`, () => {
+describe(`compareByCodePoint (seed ${seed})`, () => {
   it("puts code points above U+FFFF last, unlike the order of UTF-16 units", () => {
     expect(compareByCodePoint("\u{1f600}", "\uff5e")).toBeGreaterThan(0);
     expect(["\u{1f600}", "\uff5e"].toSorted(compareByCodePoint)).toEqual(["\uff5e", "\u{1f600}"]);
     expect(["\u{1f600}", "\uff5e"].toSorted()).toEqual(["\u{1f600}", "\uff5e"]);
   });
 
-  it("is the order of the keys' UTF-8 bytes", () => {
-    // The borders of one, two, three and four bytes, and of the surrogates in between.
+  it("orders keys as their UTF-8 bytes are ordered", () => {
+    // Code points at the boundaries between UTF-8 lengths of one to four bytes, and around the surrogate range.
     const unit = fc.constantFrom("a", "b", "\u007f", "\u0080", "\ud7ff", "\ue000", "\uffff", "\u{10000}", "\u{10ffff}");
     const key = fc.string({ unit, maxLength: 6 });
     fc.assert(

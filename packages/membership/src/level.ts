@@ -12,15 +12,12 @@ export const sameMembersLevel = 2;
 /** The first format level that supports transaction locks and commit records in registers. */
 export const transactionsLevel = 2;
 
-/**
- * The first format level that supports cuts, the snapshots used for backups (R25). Older releases would start rounds
- * too early.
- */
+/** The first format level that supports backup snapshots (R25). Older releases would start rounds too early. */
 export const cutLevel = 3;
 
 /**
- * The first level at which configurations carry `since` and `joined`, stores truncate their chain, and a store may skip
- * epochs (T5). Older releases need every link to catch up.
+ * The first level at which configurations carry `since` and `joined`, stores truncate their configuration history, and
+ * a store may skip epochs (T5). Older releases need every entry to catch up.
  */
 export const truncationLevel = 4;
 

@@ -24,13 +24,13 @@ const committed = leaveJoint(joint, id("c10"));
 const cut = withCut(committed, [], id("c11"));
 const history = [old, upgraded, joint, committed, cut];
 
-describe("T1: since and joined", () => {
-  it("begin with the upgrade, at the epoch in which the members noted the level (T5)", () => {
+describe("the since and joined fields of a configuration (T1)", () => {
+  it("first appear with the upgrade, using the epoch in which the members recorded the level (T5)", () => {
     expect(upgraded).toMatchObject({ epoch: 8, since: 5, joined: [7, 7, 7] });
     expect(withLevel(old, 4, id("c8")).since).toBe(7);
   });
 
-  it("follow each store through a change of members and a cut", () => {
+  it("track each store through a membership change and a snapshot epoch", () => {
     expect(history.map(({ since }) => since)).toEqual([undefined, 5, 9, 10, 10]);
     const joinedOf = (name: string) => history.map((each) => joinedIn(each, member(name).store));
     expect(joinedOf("1")).toEqual([undefined, 7, 7, undefined, undefined]);
@@ -39,11 +39,11 @@ describe("T1: since and joined", () => {
   });
 
   it.each<readonly [string, Configuration, Configuration]>([
-    ["an earlier since", committed, { ...cut, since: 5 }],
-    ["a later since", committed, { ...cut, since: 11 }],
-    ["an earlier joined", committed, { ...cut, joined: [7, 7, 7] }],
-    ["members that joined with the upgrade", old, { ...upgraded, joined: [8, 8, 8] }],
-  ])("make a successor with %s illegal", (_, parent, child) => {
+    ["a since that is too early", committed, { ...cut, since: 5 }],
+    ["a since that is too late", committed, { ...cut, since: 11 }],
+    ["a joined epoch that is too early", committed, { ...cut, joined: [7, 7, 7] }],
+    ["joined epochs equal to the upgrade's epoch", old, { ...upgraded, joined: [8, 8, 8] }],
+  ])("invalidate a successor with %s", (_, parent, child) => {
     expect(configurationProblem(child)).toBeUndefined();
     expect(follows(parent, child)).toBe(false);
   });
@@ -54,19 +54,19 @@ describe("T1: since and joined", () => {
     [{ ...cut, since: 12 }, "since must be an epoch from 1 to 11, got 12"],
     [{ ...cut, joined: [7, 7] }, "joined must hold an epoch from 1 to 11 for each member"],
     [{ ...cut, joined: [7, 7, 0] }, "joined must hold an epoch from 1 to 11 for each member"],
-  ])("are validated: %#", (configuration, problem) => {
+  ])("are rejected if missing, out of range, or present below format level 4 (case %#)", (configuration, problem) => {
     expect(configurationProblem(configuration)).toBe(problem);
   });
 });
 
-describe("T3: the links for a node that is behind", () => {
+describe("history entries sent to a lagging node (T3)", () => {
   const chain = history.map(linkOf);
 
-  it("connect to its epoch while the successor is retained", () => {
+  it("start right after its epoch if that entry is still retained", () => {
     expect(linksFrom(chain, 6, 2)).toEqual(chain.slice(0, 2));
   });
 
-  it("are only the last one otherwise, even if the chain begins below level 4", () => {
+  it("consist of only the latest entry if the next one was truncated, even if the history starts below level 4", () => {
     expect(linksFrom(chain, 5, 2)).toEqual(chain.slice(-1));
   });
 });

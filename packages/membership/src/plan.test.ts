@@ -7,7 +7,7 @@ import { member, members, request, stable } from "./coordinator/world.test-suppo
 const current = stable("1 2 3").configuration;
 const n = (name: string): NodeId => name as NodeId;
 
-describe("what can be said of a request without asking anybody", () => {
+describe("planChange", () => {
   const refused: readonly (readonly [ChangeRequest, Refusal["reason"], string])[] = [
     [{ ...request("1"), target: [] }, "INVALID_ARGUMENT", "the member list must contain at least one member"],
     [request("1 2 2b@http://other"), "INVALID_ARGUMENT", "the member list contains the node n2 twice"],
@@ -20,11 +20,11 @@ describe("what can be said of a request without asking anybody", () => {
     [request("1 2", { expectedEpoch: 6 }), "EPOCH_MISMATCH", "expected epoch 6, but the current epoch is 7"],
   ];
 
-  it.each(refused)("%j is refused as %s", (asked, reason, detail) => {
+  it.each(refused)("rejects %j with %s", (asked, reason, detail) => {
     expect(planChange(current, asked)).toEqual({ kind: "refused", refusal: { reason, detail } });
   });
 
-  it("is that a second change has to wait, and for what", () => {
+  it("rejects a change while another is in progress, and names that change", () => {
     const joint = enterJoint(current, members("4 5"), "j" as ConfigurationId);
     expect(planChange(joint, request("1 2"))).toEqual({
       kind: "refused",
@@ -35,20 +35,20 @@ describe("what can be said of a request without asking anybody", () => {
     });
   });
 
-  it("is that the target is in force already, in any order", () => {
+  it("reports no change if the request lists the current members in any order", () => {
     expect(planChange(current, request("3 1 2", { expectedEpoch: 7 }))).toMatchObject({
       kind: "unchanged",
       entries: [{ kind: "keep" }, { kind: "keep" }, { kind: "keep" }],
     });
   });
 
-  it("is that a member is replaced though name and address stay", () => {
+  it("probes a member that is to be replaced, even if its name and address stay the same", () => {
     const plan = planChange(current, request("1 2 3", { replace: [n("n3")] }));
     const probe = { kind: "probe", target: { node: "n3", address: "http://n3" }, present: member("3"), replaced: true };
     expect(plan).toEqual({ kind: "change", entries: [keep("1"), keep("2"), probe] });
   });
 
-  it("is who stays, who is new and who seems to have moved", () => {
+  it("keeps unchanged members, and probes new members and those with a new address", () => {
     expect(planChange(current, request("1 2@http://elsewhere 4"))).toEqual({
       kind: "change",
       entries: [
@@ -59,12 +59,12 @@ describe("what can be said of a request without asking anybody", () => {
     });
   });
 
-  it("is that leaving members out is a change", () => {
+  it("plans a change if the request omits a member", () => {
     expect(planChange(current, request("1 2"))).toEqual({ kind: "change", entries: [keep("1"), keep("2")] });
   });
 });
 
-describe("R10 and R12, what a probed node may be", () => {
+describe("probe response validation (R10, R12)", () => {
   const newcomer: Probe = { kind: "probe", target: target("4"), present: undefined, replaced: false };
   const movedMember: Probe = { kind: "probe", target: target("3@http://x"), present: member("3"), replaced: false };
   const replacement: Probe = { kind: "probe", target: target("3"), present: member("3"), replaced: true };
@@ -84,34 +84,34 @@ describe("R10 and R12, what a probed node may be", () => {
   };
 
   it.each<[string, Probe, ProbeAnswer, string]>([
-    ["a blank newcomer", newcomer, blank, "4"],
+    ["a new node with a blank store", newcomer, blank, "4"],
     ["a member with its own store at a new address", movedMember, ofMember3, "3@http://x"],
     [
-      "a blank store in place of a replaced one",
+      "a blank store that replaces a member's store",
       replacement,
       { ...blank, node: n("n3"), store: member("3b").store },
       "3b",
     ],
-  ])("%s joins", (_, entry, answer, joins) => {
+  ])("accepts %s", (_, entry, answer, joins) => {
     expect(judge(entry, answer)).toEqual({ kind: "member", member: member(joins) });
   });
 
   it.each<[string, Probe, ProbeAnswer, Refusal["reason"]]>([
     ["a node of another cluster", newcomer, { ...blank, cluster: "c2" }, "CLUSTER_ID_MISMATCH"],
-    ["another version", newcomer, { ...blank, version: 2 }, "STORE_MISMATCH"],
-    ["a node of another name", newcomer, { ...blank, node: n("n9") }, "STORE_MISMATCH"],
+    ["a node with another format version", newcomer, { ...blank, version: 2 }, "STORE_MISMATCH"],
+    ["a node with an unexpected name", newcomer, { ...blank, node: n("n9") }, "STORE_MISMATCH"],
     ["a store that is retired", newcomer, { ...blank, stage: "retired" }, "STORE_MISMATCH"],
-    ["a blank store that is in the cluster", newcomer, { ...blank, cluster: "c1" }, "STORE_MISMATCH"],
-    ["a present member under another name", newcomer, { ...ofMember3, node: n("n4") }, "MEMBER_EXISTS"],
-    ["a present member at the newcomer's address", newcomer, ofMember3, "MEMBER_EXISTS"],
-    ["the very store that is to be replaced", replacement, ofMember3, "MEMBER_EXISTS"],
+    ["a blank store that already has a cluster id", newcomer, { ...blank, cluster: "c1" }, "STORE_MISMATCH"],
+    ["an existing member under another name", newcomer, { ...ofMember3, node: n("n4") }, "MEMBER_EXISTS"],
+    ["an existing member at the new node's address", newcomer, ofMember3, "MEMBER_EXISTS"],
+    ["the same store that is to be replaced", replacement, ofMember3, "MEMBER_EXISTS"],
     [
-      "a wiped store nobody asked to replace",
+      "a member's wiped store if no replacement was requested",
       movedMember,
       { ...blank, node: n("n3"), store: member("3b").store },
       "STORE_MISMATCH",
     ],
-  ])("%s does not", (_, entry, answer, reason) => {
+  ])("rejects %s", (_, entry, answer, reason) => {
     const verdict = judge(entry, answer);
     expect(verdict).toMatchObject({ kind: "refused", refusal: { reason } });
     const detail = verdict.kind === "refused" ? verdict.refusal.detail : "";

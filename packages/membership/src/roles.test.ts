@@ -35,12 +35,12 @@ describe("quorums with roles", () => {
     expect(registerQuorum(configuration).groups).toEqual([["a", "b", "w"]]);
   });
 
-  it("need no copy of the members if none has a role", () => {
+  it("reuse the member array without copying it if all members are voters", () => {
     const plain = stableWith("a b c");
     expect(votersOf(plain)).toBe(plain.members);
   });
 
-  it("count only voters for a cut", () => {
+  it("count only voters for a backup snapshot", () => {
     expect(() => withCut(pair, [storeOf("a"), storeOf("w")], id("x"))).toThrow("a majority of the voters");
     const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
     expect(countsAsCut(cut, new Set([storeOf("a"), storeOf("w")]))).toBe(false);
@@ -61,7 +61,7 @@ describe("quorums with roles", () => {
     expect(failuresTolerated(stableWith(members), ({ node }) => !down.split(" ").includes(node))).toBe(tolerated);
   });
 
-  it("can replace any store but the sole voter", () => {
+  it("allow any store to be replaced except that of the sole voter", () => {
     const replaceable = (configuration: Configuration) =>
       ["a", "b", "w"].filter((store) => isReplaceable(configuration, storeOf(store)));
     expect([pair, degraded, returning, stableWith("a b")].map(replaceable)).toEqual([
@@ -79,7 +79,7 @@ describe("a failover", () => {
     expect([follows(pair, degraded), isFailover(pair, degraded)]).toEqual([true, true]);
   });
 
-  it("ends a cut", () => {
+  it("ends a backup snapshot", () => {
     const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
     expect(failOver(cut, storeOf("b"), id("y")).cut).toBeUndefined();
   });
@@ -90,7 +90,7 @@ describe("a failover", () => {
     ["a b w", "a b:suspended w:witness"],
     ["a b w:witness", "a b:witness w:suspended"],
     ["a b w:witness", "a b:suspended x:witness"],
-  ])("is the only change of roles without a joint epoch: not from %s to %s", (from, to) => {
+  ])("is the only role change allowed without a joint epoch, so %s cannot be followed by %s", (from, to) => {
     const child = { ...stableWith(to), epoch: 8, id: id("c8"), parent: id("c7") };
     expect(follows(stableWith(from), child)).toBe(false);
   });
@@ -104,12 +104,12 @@ describe("a failover", () => {
 });
 
 describe("the return of a suspended voter", () => {
-  it("tells its abort from its commit", () => {
+  it("distinguishes an aborted return from a committed one", () => {
     expect(isAbort(returning, abortJoint(returning, id("x")))).toBe(true);
     expect(isAbort(returning, leaveJoint(returning, id("x")))).toBe(false);
   });
 
-  it("counts the voter as a newcomer, and as suspended until the commit", () => {
+  it("treats the voter as a joining member, and as suspended until the commit", () => {
     expect(newcomersIn(returning)).toEqual(layout("b"));
     expect([returning, leaveJoint(returning, id("x"))].map((each) => roleIn(each, storeOf("b")))).toEqual([
       "suspended",
@@ -134,7 +134,7 @@ describe("a configuration with roles", () => {
   });
 });
 
-describe("the plan of a change with roles", () => {
+describe("planChange with roles", () => {
   const plan = (current: Stable, target: readonly Target[], replace: readonly string[] = []) => {
     const request: ChangeRequest = { target, replace: replace as NodeId[], dryRun: false, expectedEpoch: undefined };
     return planChange(current, request);
@@ -147,21 +147,21 @@ describe("the plan of a change with roles", () => {
     ["a w:witness", "w", "at least one voter"],
     ["a b c", "a b c:witness", "c needs a new store to change its role from voter to witness"],
     ["a b", "a b c:learner", "role must be voter, suspended or witness"],
-  ])("rejects %s to %s", (from, to, detail) => {
+  ])("rejects a change from %s to %s", (from, to, detail) => {
     expect(plan(stableWith(from), layout(to))).toEqual({
       kind: "refused",
       refusal: { reason: "INVALID_ARGUMENT", detail: expect.stringContaining(detail) },
     });
   });
 
-  it("rejects a witness below format level 4, and names the upgrade", () => {
+  it("rejects a witness below format level 4, and suggests the upgrade command", () => {
     const { kind, epoch, parent, members } = stableWith("a b");
     expect(plan({ kind, epoch, id: id("c7"), parent, level: 3, members }, layout("a b w:witness"))).toMatchObject({
       refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
     });
   });
 
-  it("keeps the role of a member for which the request names none", () => {
+  it("keeps a member's role if the request does not specify one", () => {
     expect(plan(pair, layout("a b w")).kind).toBe("unchanged");
     expect(plan(pair, layout("a b w"), ["w"])).toMatchObject({ entries: [{}, {}, { target: { role: "witness" } }] });
   });

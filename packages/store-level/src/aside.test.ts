@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { openLevelStore, setAsideStore } from "./index.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "./level-store.test-support.ts";
 
-describe("a store that is put aside", () => {
-  it("makes room for a new one in its directory, and is kept whole", async () => {
+describe("setAsideStore", () => {
+  it("moves the store intact into a subdirectory, so that a new store can be created", async () => {
     const directory = await scratchDirectory();
     const store = openLevelStore({ directory });
     await store.open();
@@ -21,7 +21,7 @@ describe("a store that is put aside", () => {
     expect(await kept.get(["key"])).toEqual([registerAt(1, 10)]);
   });
 
-  it("is not taken from whoever has it open", async () => {
+  it("rejects with LOCKED and moves nothing while the store is open", async () => {
     const directory = await scratchDirectory();
     await storeOn(directory).open();
     const before = await readdir(directory);

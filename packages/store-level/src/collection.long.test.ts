@@ -69,7 +69,7 @@ async function startCluster(directories: readonly string[]): Promise<readonly Re
   return replicas;
 }
 
-it("R14: ten thousand deleted keys leave no record behind, and the floor stays when the store is opened again", async () => {
+it("garbage-collects 10,000 deleted keys completely, and keeps the floor ballot across a reopen (R14)", async () => {
   const directories = await Promise.all(names.map(scratchDirectory));
   const replicas = await startCluster(directories);
   const deadline = clock.now() + 60_000;
@@ -78,7 +78,7 @@ it("R14: ten thousand deleted keys leave no record behind, and the floor stays w
   const payload = Uint8Array.of(1);
   const startedAt = clock.now();
   await inTurn((key, index) => of(index).change(key, () => ({ kind: "write", payload, output: "" }), deadline));
-  // The third member may still be at it when a quorum has answered.
+  // The third member may still be writing after a quorum has responded.
   await registers((count) => count === keysTotal + 1);
   await inTurn((key, index) => of(index + 1).change(key, () => ({ kind: "delete", output: "" }), deadline));
   const deletedAt = clock.now();
@@ -93,7 +93,7 @@ it("R14: ten thousand deleted keys leave no record behind, and the floor stays w
     expect(floor.counter).toBeGreaterThan(keysTotal);
   }
 
-  /** Some at a time, so that no operation takes long. */
+  /** Runs a task for each key with limited concurrency, so that no operation waits for long. */
   async function inTurn(act: (key: string, index: number) => Promise<unknown>): Promise<void> {
     const waiting = keys.entries();
     const worker = async () => {

@@ -21,14 +21,14 @@ async function sightOf(directory: string): Promise<readonly string[]> {
   return names.map((name, index) => `${name} ${stats[index]?.size} ${stats[index]?.mtimeNs}`);
 }
 
-describe("a store that is read without being opened", () => {
-  it("shows all it has, and nothing in its directory changes", async () => {
+describe("openStoreCopy", () => {
+  it("lists all registers without modifying the store's directory", async () => {
     const directory = await scratchDirectory();
     const store = openLevelStore({ directory });
     await store.open();
     await store.write({ ...batchOf([["a", registerAt(1, 10)]], 1), meta: [["identity", Uint8Array.of(7)]] });
     await store.close();
-    // Opened once more, so that there is a table beside the log.
+    // Reopen the store, so that it has a table file as well as a log.
     const again = openLevelStore({ directory });
     await again.open();
     await again.write(batchOf([["b", registerAt(2, 10)]], 2));
@@ -40,7 +40,7 @@ describe("a store that is read without being opened", () => {
     const { entries, last } = await copy.list(undefined, 1, 1_000);
     expect([entries, last]).toEqual([[["a", registerAt(1, 10)]], false]);
     expect(await copy.list("a", 10, 1_000)).toEqual({ entries: [["b", registerAt(2, 10)]], last: true });
-    // Nobody may write there as long as it is read.
+    // The store stays locked while the copy is open.
     expect((await storeErrorOf(openLevelStore({ directory }).open())).code).toBe("LOCKED");
     await copy.close();
     expect(await sightOf(directory)).toEqual(before);
@@ -48,7 +48,7 @@ describe("a store that is read without being opened", () => {
     expect((await storeOn(directory).open()).registers).toBe(2);
   });
 
-  it("shows what can still be read where a file is damaged or missing, and says so", async () => {
+  it("reports the damage and lists the readable registers if a file is corrupt or missing", async () => {
     const directory = await scratchDirectory();
     for (let session = 0; session < 2; session++) {
       const store = openLevelStore({ directory });
@@ -78,7 +78,7 @@ describe("a store that is read without being opened", () => {
     }
   });
 
-  it("shows what can still be read where a record is damaged in sound files, unless that is needed to read any", async () => {
+  it("lists a corrupt register without its value, but rejects a corrupt format record", async () => {
     const directory = await scratchDirectory();
     const store = openLevelStore({ directory });
     await store.open();
@@ -104,7 +104,7 @@ describe("a store that is read without being opened", () => {
     expect(error).toMatchObject({ code: "CORRUPT", item: "the format record" });
   });
 
-  it("is refused where a process has it open, and where there is none", async () => {
+  it("rejects a directory that has no store, and a store that is open", async () => {
     const directory = await scratchDirectory();
     const code = async (path: string) => (await storeErrorOf(openStoreCopy(path, `${directory}-scratch`))).code;
     expect(await code(directory)).toBe("FOREIGN");
@@ -117,8 +117,8 @@ describe("a store that is read without being opened", () => {
   });
 });
 
-describe("batches that are in as a whole or not at all", () => {
-  it("are gone when the store is opened before the last one, and stay after it", async () => {
+describe("batches marked as unfinished", () => {
+  it("are discarded on reopen unless the final batch was written", async () => {
     const directory = await scratchDirectory();
     const part = { ...batchOf([["a", registerAt(1, 10)]], 1, 5), isUnfinished: true };
     const crashed = openLevelStore({ directory });

@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
 import { batchOf, copyStore, present, registerAt, scratchDirectory } from "./level-store.test-support.ts";
 
-// Damages the files of a store on the disk and looks at what it answers afterwards. Set SEED to
-// repeat a run and DAMAGE_CASES to look longer.
+// Corrupts a store's files on disk and checks what the store returns afterwards. Set SEED to repeat a run, and
+// DAMAGE_CASES to run more cases.
 const seed = Number(process.env["SEED"]);
 const casesPerKind = Number(process.env["DAMAGE_CASES"] ?? 24);
 
@@ -44,7 +44,7 @@ function batches(start: number, count: number, valueBytes: number): StoreBatch[]
   });
 }
 
-/** The registers after some batches, and every key that ever was. */
+/** Returns the state of every key after these batches, with undefined for removed keys. */
 function stateAfter(applied: readonly StoreBatch[]): Map<string, Register | undefined> {
   return new Map(applied.flatMap(({ registers }) => registers));
 }
@@ -60,9 +60,9 @@ const targets = [
   ["a store with tables of several sessions", ["log", "table", "manifest", "current"]],
 ] as const;
 
-describe.each(targets)(`%s, damaged (seed ${seed})`, (name, kinds) => {
+describe.each(targets)(`corrupting the files of %s (seed ${seed})`, (name, kinds) => {
   it.each(kinds)(
-    "refuses, or answers exactly right, after any damage to its %s",
+    "causes an error, but never a wrong result, after any damage to its %s file",
     { timeout: 20_000 + casesPerKind * 1000 },
     async (kind) => {
       const scratch = await scratchDirectory();
@@ -115,9 +115,9 @@ async function apply(path: string, damage: Damage): Promise<void> {
 }
 
 /**
- * The store must refuse to open, refuse to read, or hold exactly what it held after the batch whose number
- * it says. Only damage to the end of the newest log may have taken batches away: that looks like a crash
- * before they were acknowledged, and peers that saw higher numbers notice it.
+ * The store must fail to open, fail to read, or hold exactly the state after the batch whose sequence number it
+ * reports. Only damage to the end of the newest log may lose batches: that is indistinguishable from a crash before
+ * they were acknowledged, and peers that saw higher numbers detect it.
  */
 async function expectSafe(
   directory: string,

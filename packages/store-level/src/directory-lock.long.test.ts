@@ -14,7 +14,9 @@ import {
 
 const index = new URL("./index.ts", import.meta.url).href;
 
-/** Another process that writes to a store one batch after the other, and says so; an idle one ends with the first. */
+/**
+ * Spawns a process that writes batches in a loop and prints each sequence number. An idle one stops after the first.
+ */
 function writer(directory: string, options: NodeRunOptions & { readonly isIdle?: boolean } = {}): NodeRun {
   return runNode(
     `
@@ -30,7 +32,7 @@ function writer(directory: string, options: NodeRunOptions & { readonly isIdle?:
 }
 
 describe("a store that another process has open", { timeout: 30_000 }, () => {
-  it("is refused though its LOCK was deleted", async () => {
+  it("cannot be opened even if its LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
     const other = writer(directory, { isIdle: true });
     expect((await other.lines.next()).value, other.errors()).toBe("1");
@@ -39,7 +41,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     expect([error.code, error.directory]).toEqual(["LOCKED", directory]);
   });
 
-  it("is refused by any other path", async () => {
+  it("cannot be opened through a symbolic link", async () => {
     const directory = await scratchDirectory();
     const link = join(dirname(directory), "link");
     await mkdir(directory);
@@ -49,7 +51,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     expect((await storeErrorOf(storeOn(link).open())).code).toBe("LOCKED");
   });
 
-  it("is waited out where directories cannot be locked: whoever lost the LOCK stops, and nothing is missing", async () => {
+  it("is taken over without data loss if flock is unavailable and the LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
     const env = { PATH: "" };
     const other = writer(directory, { env });
@@ -69,7 +71,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     expect(Number((await next.lines.next()).value), next.errors()).toBeGreaterThanOrEqual(acknowledged);
   });
 
-  it("is free once that process was killed", async () => {
+  it("can be opened once that process has been killed", async () => {
     const directory = await scratchDirectory();
     const other = writer(directory);
     expect((await other.lines.next()).value, other.errors()).toBe("1");
@@ -82,7 +84,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
 });
 
 describe("a store that this process has open", () => {
-  it("is refused to another copy of this module, as hot reload makes them, with what to do", async () => {
+  it("cannot be locked by a second instance of the module, as after a hot reload", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
     const { lockDirectory } = await import("./directory-lock.ts");

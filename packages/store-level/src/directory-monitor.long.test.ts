@@ -9,11 +9,11 @@ import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "./
 const run = promisify(execFile);
 const batch = batchOf([["key", registerAt(1, 10)]], 1);
 
-/** Everything that may happen to the directory of a store that is open. */
+/** The ways in which the directory of an open store can be disrupted. */
 const happenings: readonly (readonly [what: string, happen: (directory: string) => Promise<void>])[] = [
   ["was deleted", (directory) => rm(directory, { recursive: true })],
   [
-    "was deleted and made again",
+    "was deleted and recreated",
     async (directory) => {
       await rm(directory, { recursive: true });
       await mkdir(directory);
@@ -21,26 +21,26 @@ const happenings: readonly (readonly [what: string, happen: (directory: string) 
   ],
   ["was renamed", (directory) => rename(directory, `${directory}.old`)],
   [
-    "was exchanged for a copy",
+    "was replaced with a copy",
     async (directory) => {
       await cp(directory, `${directory}.copy`, { recursive: true });
       await rename(directory, `${directory}.old`);
       await rename(`${directory}.copy`, directory);
     },
   ],
-  ["lost its LOCK", (directory) => unlink(join(directory, "LOCK"))],
+  ["lost its LOCK file", (directory) => unlink(join(directory, "LOCK"))],
   [
-    "got another LOCK",
+    "had its LOCK file replaced",
     async (directory) => {
-      // Beside the old one, whose inode would be given to the new one at once.
+      // Create the new file while the old one exists, because otherwise it could reuse the old inode.
       await writeFile(join(directory, "LOCK.new"), "");
       await rename(join(directory, "LOCK.new"), join(directory, "LOCK"));
     },
   ],
 ];
 
-describe("a store whose directory", () => {
-  it.each(happenings)("%s acknowledges no more", async (_what, happen) => {
+describe("directory monitoring of an open store", () => {
+  it.each(happenings)("rejects writes with DISPLACED after the directory %s", async (_what, happen) => {
     const directory = await scratchDirectory();
     const store = storeOn(directory);
     await store.open();
@@ -60,14 +60,14 @@ describe("a store whose directory", () => {
         await writeFile(current, (await readFile(current, "latin1")).replace(/\d{6}/, "000001"));
       },
     ] as const,
-  ])("%s says so by itself", async (_what, happen) => {
+  ])("calls onFailure after the directory %s", async (_what, happen) => {
     const directory = await scratchDirectory();
     const { failed } = await watched(directory);
     await happen(directory);
     expect((await failed).code).toBe("DISPLACED");
   });
 
-  it("is named by a link says so when the link leads elsewhere", async () => {
+  it("calls onFailure after the symbolic link to the directory is retargeted", async () => {
     const directory = await scratchDirectory();
     const link = join(dirname(directory), "link");
     await mkdir(directory);
@@ -79,7 +79,7 @@ describe("a store whose directory", () => {
     expect((await failed).code).toBe("DISPLACED");
   });
 
-  it.skipIf(process.getuid?.() !== 0)("is covered by a mount says so", async () => {
+  it.skipIf(process.getuid?.() !== 0)("calls onFailure after a file system is mounted over the directory", async () => {
     const directory = await scratchDirectory();
     const { failed } = await watched(directory);
     await run("mount", ["-t", "tmpfs", "none", directory]);
@@ -88,7 +88,7 @@ describe("a store whose directory", () => {
   });
 });
 
-/** Opens a store, and hears what it says by itself. */
+/** Opens a store, and returns a promise of the error that it passes to `onFailure`. */
 async function watched(directory: string): Promise<{ readonly failed: Promise<StoreError> }> {
   const { promise: failed, resolve: onFailure } = Promise.withResolvers<StoreError>();
   const store = openLevelStore({ directory, onFailure });

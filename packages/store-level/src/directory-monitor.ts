@@ -6,7 +6,7 @@ import { StoreError } from "./error.ts";
 /** How often an open store checks that its files are still in place. */
 export const lookEveryMs = 1_000;
 
-/** Files that LevelDB has open, or relies on, and does not touch while it runs. */
+/** The files that LevelDB keeps open or relies on, and does not replace while it runs. */
 const fixedFiles = ["LOCK", "CURRENT"] as const;
 
 /**

@@ -19,7 +19,7 @@ export async function syncDirectory(path: string): Promise<void> {
 
 /**
  * Checks a locked directory before LevelDB opens it: it must be unused or hold a database with intact files. Resolves
- * with the table names, or rejects with a {@link StoreError}. Tables in `whole` are not read again.
+ * with the table names, or rejects with a {@link StoreError}. Tables in `verified` are not read again.
  */
 export async function inspectDirectory(path: string, whole?: ReadonlySet<string>): Promise<readonly string[]> {
   const names = await readdir(path);
@@ -57,8 +57,9 @@ async function removeUnfinished(path: string, tables: readonly string[]): Promis
 }
 
 /**
- * Whether the first start was interrupted, so that the store can be created again. LevelDB points to its first manifest
- * without syncing it, so a power loss can leave it empty. It switches to a second manifest before storing data.
+ * If the first start was interrupted, removes its files so that the store can be created again, and returns true.
+ * LevelDB points to its first manifest without syncing it, so a power loss can leave it empty. It switches to a second
+ * manifest before storing data.
  */
 async function isUnfinished(path: string, names: readonly string[]): Promise<boolean> {
   if ((await readFile(join(path, "CURRENT"), "latin1")) !== "MANIFEST-000001\n") return false;

@@ -10,7 +10,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** Every write of a batch that was filled record by record. */
+/** Spies on the `write` method of LevelDB's chained batches. */
 async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promise<void>>> {
   const database = new Level(await scratchDirectory());
   await database.open();
@@ -21,13 +21,13 @@ async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promis
   return vi.spyOn(proto, "write");
 }
 
-/** Every batch handed over as an array, as formatting and erasing do. */
+/** Spies on the batches that are passed to LevelDB as arrays, as formatting and erasing do. */
 function spyOnArrays(): MockInstance<(operations: readonly unknown[], options?: unknown) => Promise<void>> {
   return vi.spyOn(Level.prototype, "batch") as unknown as ReturnType<typeof spyOnArrays>;
 }
 
-describe("every batch", () => {
-  it("is synced before it is answered: those of the format, of writes and of erasing", async () => {
+describe("write batches", () => {
+  it("are synced before they are acknowledged, including those for formatting and erasing", async () => {
     const writes = await spyOnWrites();
     const arrays = spyOnArrays();
     const unsynced = [
@@ -41,13 +41,14 @@ describe("every batch", () => {
     await store.write(batchOf([["key", undefined]], 0));
     await store.erase();
     expect(writes.mock.calls).toEqual([[{ sync: true }], [{ sync: true }]]);
-    // The format; the mark, the removal and the format of the erasing. The others are those two.
+    // One array batch for formatting, and three for erasing: its marker, the deletes and the new format. The calls
+    // without arguments created the two chained batches.
     const options = arrays.mock.calls.filter((call) => call.length > 0).map((call) => call.at(1));
     expect(options).toEqual(Array.from({ length: 4 }, () => ({ sync: true })));
     for (const spy of unsynced) expect(spy).not.toHaveBeenCalled();
   });
 
-  it("resolves only after LevelDB answered, and in turn", async () => {
+  it("resolve in order, and only after LevelDB has completed them", async () => {
     const store = storeOn(await scratchDirectory());
     await store.open();
     const release = Promise.withResolvers<void>();
@@ -69,7 +70,7 @@ describe("every batch", () => {
 });
 
 describe("the first storage error", () => {
-  it("ends the store: every later call rejects with it, though the disk recovered", async () => {
+  it("fails the store permanently: every later call rejects with it, even if the disk recovers", async () => {
     const directory = await scratchDirectory();
     const store = storeOn(directory);
     await store.open();
@@ -87,7 +88,7 @@ describe("the first storage error", () => {
     expect((await storeOn(directory).open()).sequence).toBe(1);
   });
 
-  it("withholds the answer of a read that was under way", async () => {
+  it("also rejects a read that was already in progress", async () => {
     const store = storeOn(await scratchDirectory());
     await store.open();
     const read = Promise.withResolvers<void>();
@@ -104,7 +105,7 @@ describe("the first storage error", () => {
 });
 
 describe("a directory in use", () => {
-  it("is refused to a second store of the process, and stays locked to others afterwards", async () => {
+  it("cannot be opened twice in one process, and stays locked against other processes after the attempt", async () => {
     const directory = await scratchDirectory();
     const store = storeOn(directory);
     await store.open();
@@ -119,7 +120,7 @@ describe("a directory in use", () => {
     expect((await storeOn(directory).open()).sequence).toBe(1);
   });
 
-  it("is called locked, not damaged, while another process changes its files", async () => {
+  it("is reported as locked rather than corrupt while another process changes its files", async () => {
     const directory = await scratchDirectory();
     const store = openLevelStore({ directory });
     await store.open();
@@ -144,7 +145,7 @@ describe("a directory in use", () => {
 });
 
 describe("a process killed while it writes", () => {
-  it("leaves every batch it acknowledged, and every batch whole", { timeout: 60_000 }, async () => {
+  it("keeps every acknowledged batch, and leaves no partial batch", { timeout: 60_000 }, async () => {
     const directory = await scratchDirectory();
     let acknowledged = 0;
     for (const killAfter of [1, 40, 150, 400]) {
@@ -172,7 +173,7 @@ describe("a process killed while it writes", () => {
   });
 });
 
-/** Opens a killed writer's store and looks at every batch. */
+/** Opens a killed writer's store and checks that every batch is complete. */
 async function expectWhole(directory: string, acknowledged: number): Promise<void> {
   const store = openLevelStore({ directory });
   const { sequence, registers, counter } = await store.open();

@@ -8,14 +8,14 @@ import { Level } from "level";
 import { onTestFinished } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
 
-/** An absent directory that is removed when the test ends. */
+/** Returns the path of a directory that does not exist yet, and is removed when the test ends. */
 export async function scratchDirectory(): Promise<string> {
   const root = await mkdtemp(join(tmpdir(), "quorate-store-"));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   return join(root, "store");
 }
 
-/** The value, which must be there. */
+/** Returns the value, and throws if it is undefined. */
 export function present<Value>(value: Value | undefined): Value {
   if (value === undefined) throw new Error("it is missing");
   return value;
@@ -28,18 +28,18 @@ export function storeOn(directory: string): AcceptorStore {
   return store;
 }
 
-/** A register accepted at a counter, with a value of some bytes that follow from the counter. */
+/** Returns a register accepted at this ballot counter, with a value of `valueBytes` bytes derived from the counter. */
 export function registerAt(counter: number, valueBytes: number): Register {
   const ballot = { epoch: 1, counter, proposer: "0123456789abcdef" as Register["accepted"]["proposer"] };
   return { promised: ballot, accepted: ballot, value: new Uint8Array(Buffer.alloc(valueBytes, `${counter} `)) };
 }
 
-/** A batch of registers alone. */
+/** Returns a batch that contains only registers. */
 export function batchOf(registers: StoreBatch["registers"], registersTotal: number, counter = 0): StoreBatch {
   return { registers, meta: [], counter, registersTotal };
 }
 
-/** Runs some work on the plain LevelDB database of a store that is not open. */
+/** Runs a function on the raw LevelDB database of a closed store. */
 export async function withDatabase(
   directory: string,
   work: (database: Level<Buffer, Buffer>) => Promise<void>,
@@ -57,7 +57,7 @@ export async function withDatabase(
   }
 }
 
-/** The error a promise rejects with, which must be a store's. */
+/** Returns the error that a promise rejects with, which must be a StoreError. */
 export async function storeErrorOf(promise: Promise<unknown>): Promise<StoreError> {
   const error = await promise.then(
     (value) => new Error(`it resolved with ${JSON.stringify(value)}`),
@@ -67,7 +67,7 @@ export async function storeErrorOf(promise: Promise<unknown>): Promise<StoreErro
   throw error;
 }
 
-/** Copies a closed store. Tables never change in place, so all but those named are shared. */
+/** Copies a closed store. Tables are immutable, so all except `changed` are hard-linked. */
 export async function copyStore(from: string, to: string, changed: string): Promise<void> {
   await mkdir(to, { recursive: true });
   for (const name of await readdir(from)) {
@@ -83,7 +83,7 @@ export interface NodeRun {
 }
 
 export interface NodeRunOptions {
-  /** How many descriptors the process may have. */
+  /** The process's limit on open file descriptors. */
   readonly descriptorsMax?: number;
   /** Differences from this process's environment. */
   readonly env?: NodeJS.ProcessEnv;

@@ -5,7 +5,7 @@ import { acceptorStoreSuite } from "@quorate/replica/testing";
 import { describe, it } from "vitest";
 import { openLevelStore } from "./index.ts";
 
-describe("a LevelDB store keeps the promises of the port", () => {
+describe("LevelDB store conforms to the AcceptorStore contract", () => {
   acceptorStoreSuite({ describe, it }, async () => {
     const directory = await mkdtemp(join(tmpdir(), "quorate-store-"));
     const store = openLevelStore({ directory });

@@ -32,14 +32,14 @@ async function storeWith(batches: number): Promise<string> {
 }
 
 describe("opening a directory", () => {
-  it("formats an absent directory, at any depth, and an empty one", async () => {
+  it("formats an empty directory, or a missing one at any depth", async () => {
     const directory = await scratchDirectory();
     expect((await storeOn(join(directory, "a", "b")).open()).sequence).toBe(0);
     await mkdir(join(directory, "empty"));
     expect((await storeOn(join(directory, "empty")).open()).sequence).toBe(0);
   });
 
-  it("formats again what a crash left of a formatting, and takes an unused database for unformatted", async () => {
+  it("formats a directory left by an interrupted format, and an unused LevelDB database", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
     for (const name of ["LOCK", "LOG", "MANIFEST-000001", "000001.dbtmp"]) await writeFile(join(directory, name), "");
@@ -49,8 +49,8 @@ describe("opening a directory", () => {
     expect((await storeOn(unused).open()).sequence).toBe(0);
   });
 
-  it("begins anew where the first start was cut off, but not where anything was stored", async () => {
-    // LevelDB has not synced the first manifest when it names it, and begins a second one.
+  it("starts over after an interrupted first start, but not if any data was stored", async () => {
+    // LevelDB points CURRENT at the first manifest before syncing it, and then starts a second one.
     const files = { LOCK: "", LOG: "", "MANIFEST-000001": "", CURRENT: "MANIFEST-000001\n" };
     const later = [["000003.log", ""] as const, ["MANIFEST-000002", "begun"] as const, ["000002.dbtmp", ""] as const];
     for (let count = 0; count <= later.length; count++) {
@@ -65,7 +65,7 @@ describe("opening a directory", () => {
     expect((await storeErrorOf(storeOn(member).open())).code).toBe("CORRUPT");
   });
 
-  it("refuses a directory that holds other files, and leaves them alone", async () => {
+  it("rejects a directory that contains other files, and leaves them untouched", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
     await writeFile(join(directory, "thesis.txt"), "mine");
@@ -76,12 +76,12 @@ describe("opening a directory", () => {
     expect((await storeErrorOf(storeOn(join(directory, "thesis.txt")).open())).code).toBe("FOREIGN");
   });
 
-  it.each([true, false])("refuses another program's LevelDB database (compressed: %s)", async (compression) => {
+  it.each([true, false])("rejects another program's LevelDB database (compressed: %s)", async (compression) => {
     const directory = await scratchDirectory();
     const other = new Level(directory, { compression });
     for (let index = 0; index < 100; index++) await other.put(`key ${index}`, "value ".repeat(1000));
     await other.close();
-    // What it wrote reaches a table when it is opened again.
+    // Reopening flushes the written data to a table.
     await other.open();
     await other.close();
     expect((await storeErrorOf(storeOn(directory).open())).code).toBe("FOREIGN");
@@ -90,7 +90,7 @@ describe("opening a directory", () => {
     await again.close();
   });
 
-  it("refuses a database whose keys have another order", async () => {
+  it("rejects a database that uses another key comparator", async () => {
     const directory = await storeWith(1);
     const manifest = (await readdir(directory)).find((name) => name.startsWith("MANIFEST"));
     const bytes = await readFile(join(directory, present(manifest)));
@@ -104,7 +104,7 @@ describe("opening a directory", () => {
     expect([error.code, error.message]).toEqual(["FOREIGN", expect.stringContaining("BitewiseComparator")]);
   });
 
-  it("carries an interrupted erase on to its end", async () => {
+  it("completes an interrupted erase", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) =>
       database.put(formatKey, encodeFormat({ binding: Buffer.alloc(16, 1), erasing: true, level: 1 })),
@@ -114,34 +114,37 @@ describe("opening a directory", () => {
     expect((await store.list(undefined, 10, 1000)).entries).toEqual([]);
   });
 
-  it("opens beside an empty newer log, which a crash during a recovery leaves", async () => {
+  it("accepts an empty newer log, as left by a crash during recovery", async () => {
     const directory = await storeWith(3);
     await writeFile(join(directory, "000099.log"), "");
     expect((await storeOn(directory).open()).sequence).toBe(3);
   });
 });
 
-describe("the records a store needs to open", () => {
-  it.each([1, 63, 64, 65, 200])("are complete after %i batches, across a reopening", async (batches) => {
-    const directory = await storeWith(batches);
-    const store = storeOn(directory);
-    expect(await store.open()).toMatchObject({ sequence: batches, registers: batches });
-    expect(await store.write(batchOf([], batches))).toBe(batches + 1);
-  });
+describe("store metadata on open", () => {
+  it.each([1, 63, 64, 65, 200])(
+    "reports the correct sequence number and register count after %i batches",
+    async (batches) => {
+      const directory = await storeWith(batches);
+      const store = storeOn(directory);
+      expect(await store.open()).toMatchObject({ sequence: batches, registers: batches });
+      expect(await store.write(batchOf([], batches))).toBe(batches + 1);
+    },
+  );
 
   it.each([
     [10, 1],
     [10, 5],
     [200, 137],
     [200, 199],
-  ])("show a batch that was dropped: of %i, number %i", async (batches, dropped) => {
+  ])("detects a lost batch: %i written, number %i missing", async (batches, dropped) => {
     const directory = await storeWith(batches);
     await withDatabase(directory, (database) => database.del(ringKey(dropped)));
     const error = await storeErrorOf(storeOn(directory).open());
     expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
 
-  it("show a dropped batch of the second round by what its ring record still says", async () => {
+  it("detects a lost batch from a stale slot after the ring of batch records has wrapped", async () => {
     const directory = await storeWith(100);
     const old: Buffer[] = [];
     await withDatabase(directory, async (database) => {
@@ -158,7 +161,7 @@ describe("the records a store needs to open", () => {
   it.each([
     ["the format record", "INCOMPLETE", formatKey],
     ["the only ring record", "INCOMPLETE", ringKey(1)],
-  ])("are missed when %s is gone", async (_what, code, key) => {
+  ])("is reported as incomplete if %s is missing", async (_what, code, key) => {
     const directory = await storeWith(1);
     await withDatabase(directory, (database) => database.del(key));
     expect((await storeErrorOf(storeOn(directory).open())).code).toBe(code);
@@ -168,7 +171,7 @@ describe("the records a store needs to open", () => {
     ["format", formatKey],
     ["ring", ringKey(2)],
     ["meta", textKey(kinds.meta, "identity")],
-  ])("are refused when the %s record is damaged", async (_what, key) => {
+  ])("is reported as corrupt if the %s record is damaged", async (_what, key) => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, key));
     const error = await storeErrorOf(storeOn(directory).open());
@@ -176,7 +179,7 @@ describe("the records a store needs to open", () => {
     expect(error.directory).toBe(directory);
   });
 
-  it("keep the level of formats, and are refused where a later release raised it", async () => {
+  it("preserves the format level, and rejects a level that this release does not support", async () => {
     const directory = await storeWith(1);
     const raised = async (level: number): Promise<void> => {
       const store = storeOn(directory);
@@ -196,7 +199,7 @@ describe("the records a store needs to open", () => {
     ]);
   });
 
-  it("are refused when a later version wrote them", async () => {
+  it("is rejected as unsupported if it has a later format version", async () => {
     const directory = await storeWith(1);
     await withDatabase(directory, async (database) => {
       const record = present(await database.get(formatKey));
@@ -207,7 +210,7 @@ describe("the records a store needs to open", () => {
     expect((await storeErrorOf(storeOn(directory).open())).code).toBe("UNSUPPORTED");
   });
 
-  it("are not taken from another store, even one that was copied and erased", async () => {
+  it("binds records to their store, so that one from an erased copy is rejected as corrupt", async () => {
     const directory = await storeWith(3);
     const copy = await scratchDirectory();
     await copyStore(directory, copy, "");
@@ -227,8 +230,8 @@ describe("the records a store needs to open", () => {
   });
 });
 
-describe("a damaged register in a sound database", () => {
-  it("is found when it is read, and ends the store", async () => {
+describe("a corrupt register record in intact LevelDB files", () => {
+  it("is detected on read, and fails the store permanently", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
     const store = storeOn(directory);
@@ -241,7 +244,7 @@ describe("a damaged register in a sound database", () => {
     expect(await storeErrorOf(store.write(batchOf([], 3)))).toBe(error);
   });
 
-  it("is found when it is listed, and never skipped", async () => {
+  it("is detected when listed, and never skipped", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
     const store = storeOn(directory);
@@ -250,7 +253,7 @@ describe("a damaged register in a sound database", () => {
     expect((await storeErrorOf(store.list(undefined, 10, 1000))).code).toBe("CORRUPT");
   });
 
-  it("is found when a record lies under another key", async () => {
+  it("is detected if a valid record is stored under the wrong key", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, async (database) => {
       const record = present(await database.get(textKey(kinds.register, "key 1")));
@@ -262,13 +265,13 @@ describe("a damaged register in a sound database", () => {
   });
 });
 
-describe("files that LevelDB would not miss", () => {
+describe("missing LevelDB files", () => {
   it.each([
     ["CURRENT", "INCOMPLETE"],
     [/\.log$/, "CORRUPT"],
     [/\.ldb$/, "CORRUPT"],
     [/^MANIFEST/, "CORRUPT"],
-  ])("are missed: %s", async (pattern, code) => {
+  ])("make opening fail with an error that names the file: %s", async (pattern, code) => {
     const directory = await storeWith(3);
     const store = openLevelStore({ directory });
     await store.open();

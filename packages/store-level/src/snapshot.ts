@@ -2,7 +2,7 @@ import type { StorePage, StoreSnapshot } from "@quorate/replica";
 import type { Engine } from "./engine.ts";
 import { type PageLimits, type PageRange, rangeAbove } from "./records/page.ts";
 
-/** Runs a read with the engine that is open then. */
+/** Runs a read on whichever engine is open at that time. */
 export type Read = <Result>(task: (opened: { readonly engine: Engine }) => Promise<Result>) => Promise<Result>;
 
 /**

@@ -28,7 +28,7 @@ export interface GrpcPeer {
   readonly address: string;
   readonly transport: GrpcTransport;
   readonly events: TransportEvent[];
-  /** The first event that satisfies the test, now or later; rejects after a while. */
+  /** Resolves with the first past or future event that matches the predicate. Rejects after a timeout. */
   event(test: (event: TransportEvent) => boolean): Promise<TransportEvent>;
   stop(): Promise<void>;
 }
@@ -41,7 +41,7 @@ export interface PeerOptions {
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** Peers with real sockets on loopback. Stop the bed after the test. */
+/** Starts peers with real sockets on loopback. Call `stop` after the test. */
 export class GrpcBed {
   readonly clock: Clock = clock;
   readonly #peers: GrpcPeer[] = [];

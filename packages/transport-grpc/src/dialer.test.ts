@@ -8,16 +8,19 @@ const limits = { handshakeMs: 3_000, backoffMinMs: 50, backoffMaxMs: 3_000 } as 
 const longestMs = 300_000;
 const hello = { protocol: 3, cluster: "c1", node: "n2", store: "s2" as StoreId, process: "p2" as ProposerId };
 
-/** An address that takes a connection after `connectMs`, and greets so long after it; nothing passes before `wholeAtMs`. */
+/**
+ * A peer that accepts a connection after `connectMs`, and completes the handshake `greetMs` later. It is partitioned
+ * until `wholeAtMs`.
+ */
 interface Place {
   readonly connectMs: number;
   readonly greetMs: number;
   readonly wholeAtMs: number;
-  /** Whether a proxy takes connections even then. */
+  /** Whether a proxy accepts connections even during the partition. */
   readonly isProxied?: boolean;
 }
 
-/** How long it takes from the moment that somebody waits for a stream until there is one; infinity if there never is. */
+/** Returns the time from the start of dialing until a stream is established, or infinity if none ever is. */
 function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDoubtful: boolean): number {
   const timers = new Set<{ readonly atMs: number; readonly task: () => void }>();
   let nowMs = 0;
@@ -26,7 +29,7 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
     timers.add(timer);
     return () => void timers.delete(timer);
   };
-  // The network repeats what it lost so late that nobody waits for it.
+  // TCP retransmits so late that a connection attempted during the partition is treated as lost.
   const passes = (): boolean => nowMs >= wholeAtMs;
   const endpoint: Endpoint = {
     open(timeoutMs, hooks: StreamHooks) {
@@ -89,8 +92,8 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
   return reachedAtMs;
 }
 
-describe("an approach", () => {
-  it("comes to its end, however long the peer takes to connect and to greet", () => {
+describe("Dialer", () => {
+  it("eventually connects, however slow the peer's connect and handshake are", () => {
     for (const connectMs of [1, 150, 300, 2_500]) {
       for (const greetMs of [1, 999, 1_500, 2_900, 20_000]) {
         for (const isDoubtful of [false, true]) {
@@ -101,14 +104,14 @@ describe("an approach", () => {
     }
   });
 
-  it("ends soon after a cut, however long that was", () => {
+  it("connects within 500 ms after a partition of any length heals", () => {
     for (const wholeAtMs of [0, 100, 250, 700, 3_100, 60_000]) {
       const reachedAtMs = reach({ connectMs: 5, greetMs: 20, wholeAtMs }, true);
       expect(reachedAtMs - wholeAtMs, `${wholeAtMs} ms`).toBeLessThan(500);
     }
   });
 
-  it("ends soon after a cut behind a proxy that took connections meanwhile", () => {
+  it("connects soon after a partition heals, even if a proxy accepted connections during it", () => {
     for (const wholeAtMs of [0, 500, 3_100, 9_100, 20_000, 60_000]) {
       const reachedAtMs = reach({ connectMs: 5, greetMs: 20, wholeAtMs, isProxied: true }, true);
       expect(reachedAtMs - wholeAtMs, `${wholeAtMs} ms`).toBeLessThan(1_200);

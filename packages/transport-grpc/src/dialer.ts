@@ -9,7 +9,7 @@ import { placeOf } from "./target.ts";
 export interface Endpoint {
   /** Opens a stream whose handshake must complete within `timeoutMs`. */
   open(timeoutMs: number, hooks: StreamHooks): PeerStream;
-  /** See {@link probe}. */
+  /** See {@link startProbing}. */
   probe(listener: ProbeListener): () => void;
 }
 
@@ -18,7 +18,7 @@ const tlsMismatch = /Protocol error/;
 
 /**
  * Returns the endpoint for a peer's URL. A peer may restart with TLS before the others learn its new address, and
- * cannot tell them unless they reach it, so a plaintext URL is retried with TLS after a protocol error. A TLS URL is
+ * cannot notify them unless they reach it, so a plaintext URL is retried with TLS after a protocol error. A TLS URL is
  * never downgraded.
  */
 export function endpointOf(address: string, options: GrpcTransportOptions): Endpoint {
@@ -60,8 +60,8 @@ const aloneMs = 250;
 const pauseMostMs = 200;
 
 /**
- * A connected attempt gets this long for its handshake, or `greetingFactor` times the connect latency, before another
- * attempt starts.
+ * A connected attempt gets this long for its handshake, or `handshakeWaitFactor` times the connect latency, before
+ * another attempt starts.
  */
 const greetingMs = 1_000;
 const greetingFactor = 6;
@@ -73,7 +73,7 @@ const doublingsMax = 3;
  * Opens a stream to an address as soon as it is reachable. TCP retransmits with exponential backoff, so an attempt made
  * during a partition can stay idle long after it heals. Frequent connection probes detect when to start a new attempt.
  *
- * The oldest attempt continues alongside the new one. A busy peer may accept connections at once but answer the
+ * The oldest attempt continues alongside the new one. A busy peer may accept connections immediately but complete the
  * handshake late, and would never be reached if each attempt replaced the previous one.
  */
 export class Dialer {
@@ -104,7 +104,9 @@ export class Dialer {
     return this.#isOn;
   }
 
-  /** Starts dialing, unless it is already under way. With `isDoubtful`, the address is probed first. */
+  /**
+   * Starts dialing, unless it is already under way. With `probeFirst`, the address is probed before a stream is opened.
+   */
   begin(isDoubtful: boolean = this.#failures > 0): void {
     if (this.#isSeeking) return;
     this.#turn(true);

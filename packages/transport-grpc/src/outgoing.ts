@@ -78,7 +78,7 @@ export class OutgoingLink implements Link {
     if (this.#stream === undefined && !this.#queue.isEmpty) this.#dialer.begin();
   }
 
-  /** Whether nothing would be lost by forgetting this link. */
+  /** Whether the link has no streams and no queued frames, and so can be evicted. */
   get isIdle(): boolean {
     return !this.#isBusy && this.#queue.isEmpty;
   }

@@ -16,7 +16,7 @@ export interface End {
   readonly reason: string;
 }
 
-/** A stream's callbacks to its link. None is called after `ended`. */
+/** A stream's callbacks to its link. None is called after `onEnded`. */
 export interface StreamHooks {
   greeted(stream: PeerStream, hello: Hello): void;
   received(stream: PeerStream, bytes: Buffer): void;
@@ -59,7 +59,8 @@ export class PeerStream implements FrameSink {
     });
     // Without this listener, a stream error would crash the process.
     stream.on("error", (error: ServiceError) => {
-      // A revoked stream is reopened at once: this node has usually just learned the new credential, or is about to.
+      // A revoked stream is reopened immediately, because this node has usually just learned the new credential, or is
+      // about to.
       const isRefused = error.code === status.UNAUTHENTICATED && !this.#hasGreeted;
       this.end({ kind: isRefused ? "refused" : "peer-down", reason: reasonOf(error) });
     });

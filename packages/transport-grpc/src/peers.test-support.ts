@@ -28,7 +28,7 @@ const healthMethod = {
 
 const cleanups: (() => unknown)[] = [];
 
-/** Undoes what the helpers of this file opened; to be called after each test. */
+/** Closes everything that the helpers in this file opened. Call it after each test. */
 export async function cleanUp(): Promise<void> {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 }
@@ -39,7 +39,7 @@ export function openBed(): GrpcBed {
   return bed;
 }
 
-/** A stream of raw bytes to a peer, as a broken or foreign node would open it. */
+/** Opens a stream of raw bytes to a peer, as a faulty or incompatible node would. */
 export function openRaw({ address }: GrpcPeer, metadata: Metadata): ClientDuplexStream<Buffer, Buffer> {
   const client = new Client(new URL(address).host, credentials.createInsecure());
   cleanups.push(() => client.close());
@@ -59,7 +59,7 @@ export function question(number: number, value: Uint8Array = new Uint8Array(0)):
   return frameWith([messageOf(number, value)], number);
 }
 
-/** Receives frames, and waits until one satisfies a test. */
+/** Collects received frames, and lets a test wait until they satisfy a predicate. */
 export function openInbox() {
   const frames: Frame[] = [];
   let check = (): void => undefined;
@@ -92,7 +92,7 @@ export function up(peer: GrpcPeer, direction: "incoming" | "outgoing"): Promise<
   return peer.event((event) => event.kind === "peer-up" && event.direction === direction);
 }
 
-/** Repeats `act` until `done`, for what needs several attempts; fails after a while. */
+/** Repeats `act` until `done` returns true. Throws after 5 seconds. */
 export async function insist(act: () => void, done: () => boolean): Promise<void> {
   const deadline = performance.now() + 5_000;
   while (!done()) {
@@ -102,7 +102,7 @@ export async function insist(act: () => void, done: () => boolean): Promise<void
   }
 }
 
-/** A server that accepts connections and never says a word. */
+/** Starts a server that accepts connections but never sends anything. */
 export async function openSilent() {
   let connections = 0;
   let closed = 0;
@@ -125,8 +125,8 @@ export async function openSilent() {
 }
 
 /**
- * A relay on the way to a peer. Frozen, it keeps its connections and carries nothing on them any more. While it holds, it
- * does so with new ones, too; released, it carries those that come from then on.
+ * Starts a TCP proxy in front of a peer. `freeze` keeps the existing connections open but stops forwarding on them.
+ * `hold` also does so for new connections, and `release` resumes forwarding for connections opened afterwards.
  */
 export async function openRelay(target: string) {
   const sockets = new Set<Socket>();
@@ -160,7 +160,7 @@ export async function openRelay(target: string) {
       isHolding = true;
       freeze();
     },
-    /** How many connections came since. */
+    /** The number of connections accepted since `hold`. */
     held: () => held,
     release: (): void => {
       isHolding = false;
@@ -181,8 +181,8 @@ async function listenTcp(server: TcpServer, sockets: Set<Socket>): Promise<strin
 }
 
 /**
- * A server that greets whoever opens a stream as `says`, after `greetingMs`, and otherwise does what `serve` does.
- * `onAsked` is told when somebody asks for a sign of life, which he gets.
+ * Starts a server that responds to each stream with `peerHello` after `handshakeDelayMs`, and passes the stream to
+ * `serve`. It responds to health checks, and calls `onHealthCheck` for each.
  */
 export async function openForeign(
   says: Hello,

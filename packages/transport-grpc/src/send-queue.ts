@@ -25,7 +25,7 @@ export interface SendQueueOptions {
   readonly bytesMax: number;
   readonly clock: { now(): number };
   readonly onDropped: (frames: number) => void;
-  /** Whether what a stream left unanswered is sent again on the next one. */
+  /** Whether frames that got no response on one stream are resent on the next one. */
   readonly repeats: boolean;
 }
 

@@ -25,7 +25,7 @@ function names({ replica }: ServedReplica): readonly string[] {
   return configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).toSorted() : [];
 }
 
-it("hands a value above the default frame size over to a new member", async () => {
+it("copies a value larger than the default frame size to a new member", async () => {
   const limits = { payloadBytesMax: 5 * 2 ** 20, frameBytesMax: 10 * 2 ** 20 };
   const [a, b] = [await start("a", { limits }), await start("b", { limits })];
   await a.replica.form();
@@ -37,7 +37,7 @@ it("hands a value above the default frame size over to a new member", async () =
   expect(names(b)).toEqual(["b"]);
 });
 
-it("rejects member changes that cannot apply", async () => {
+it("rejects invalid member additions and removals with the matching reason", async () => {
   const a = await start("a");
   const rejected = (reason: string): object => ({ reason, outcome: "not-applied" });
   await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejected("NOT_READY"));
@@ -68,7 +68,7 @@ it("calls onFatal when the store fails", async () => {
   expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining("disk failure")]);
 });
 
-it("names the address that is in use", async () => {
+it("fails with an error that names the address if it is already in use", async () => {
   const { address } = await start("a");
   await expect(start("b", { address })).rejects.toThrow(address);
 });
@@ -81,6 +81,6 @@ it.each<[Partial<ServeReplicaOptions>, string]>([
   [{ address: "http://0.0.0.0:0", insecure: true }, "0.0.0.0"],
   [{ address: "http://192.0.2.1:0" }, "insecure"],
   [{ limits: { payloadBytesMax: 2 ** 22 } }, "frameBytesMax"],
-])("rejects %j", async (options, fact) => {
+])("rejects the invalid options %j", async (options, fact) => {
   await expect(start("a", options)).rejects.toThrow(fact);
 });

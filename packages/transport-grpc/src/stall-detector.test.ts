@@ -20,15 +20,15 @@ function listen() {
     defer: (task: () => void) => setImmediate(task),
   };
   const stallDetector = new StallDetector(clock, () => noticed++);
-  /** The clock goes on while the timers of this process do not. */
+  /** Simulates a process pause: the clock advances, but no timers fire. */
   const pause = (ms: number): void => {
     pausedMs += ms;
   };
   return { stallDetector, pause, noticed: () => noticed };
 }
 
-describe("a question without an answer", () => {
-  it("is noticed once, and not while nothing is asked", () => {
+describe("StallDetector", () => {
+  it("reports an unanswered request once, and nothing while no request is outstanding", () => {
     const { stallDetector, noticed } = listen();
     vi.advanceTimersByTime(10_000);
     expect(noticed()).toBe(0);
@@ -40,7 +40,7 @@ describe("a question without an answer", () => {
     expect(noticed()).toBe(1);
   });
 
-  it("is given the time that the peer took of late", () => {
+  it("extends its timeout according to the peer's recent latency", () => {
     const { stallDetector, noticed } = listen();
     stallDetector.asked(100);
     vi.advanceTimersByTime(200);
@@ -52,11 +52,11 @@ describe("a question without an answer", () => {
     expect(noticed()).toBe(1);
   });
 
-  it("is not counted while this process stood still itself", () => {
+  it("does not count a pause of the local process toward the timeout", () => {
     const { stallDetector, pause, noticed } = listen();
     stallDetector.asked(100);
     pause(5_000);
-    // The timer runs late, before what arrived meanwhile is read.
+    // The timer fires late, before the responses that arrived during the pause have been read.
     vi.advanceTimersByTime(260);
     expect(noticed()).toBe(0);
     stallDetector.heard();

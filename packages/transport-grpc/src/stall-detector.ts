@@ -20,7 +20,7 @@ export class StallDetector {
   #dueMs = 0;
   #cancel: (() => void) | undefined;
 
-  /** `onSilent` is called once per stall. */
+  /** `onStall` is called once per stall. */
   constructor(clock: Clock, onSilent: () => void) {
     this.#clock = clock;
     this.#onSilent = onSilent;

@@ -14,7 +14,7 @@ function work(): void {
   while (performance.now() < untilMs);
 }
 
-test("a task runs when its delay has passed by the clock, and not earlier", async () => {
+test("a timer does not fire before its delay has elapsed, even if the event loop's cached time is stale", async () => {
   const startedAtMs = await new Promise<number>((resolve) => {
     setImmediate(() => {
       work();

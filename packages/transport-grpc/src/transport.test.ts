@@ -33,15 +33,15 @@ transportSuite({ describe, it }, async () => {
 
 afterEach(cleanUp);
 
-it("takes a frame from far away without a round trip for every 64 KiB of it", async () => {
+it("raises the HTTP/2 flow control windows of an incoming peer connection to 1 MiB", async () => {
   const peer = await openBed().start();
   const connection = connect(peer.address);
   try {
     const { path } = exchangeMethod;
     const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" };
-    // More than a connection may have settings that wait for an acknowledgement.
+    // Open more streams than the number of unacknowledged SETTINGS frames that a connection allows.
     for (let stream = 0; stream < 20; stream++) connection.request(headers).on("error", () => undefined);
-    // Of each stream, and of all streams of the connection.
+    // Check both the per-stream window and the connection window.
     await vi.waitFor(() => {
       expect(connection.remoteSettings.initialWindowSize).toBe(1024 * 1024);
       expect(connection.state.remoteWindowSize).toBe(1024 * 1024);
@@ -52,7 +52,7 @@ it("takes a frame from far away without a round trip for every 64 KiB of it", as
 });
 
 describe("the handshake", () => {
-  it("tells each end who the other is", async () => {
+  it("gives each end the other's identity", async () => {
     const bed = openBed();
     const [a, b] = [await bed.start({ node: "a" }), await bed.start({ node: "b" })];
     a.transport.connect(b.address).send(question(1));
@@ -62,7 +62,7 @@ describe("the handshake", () => {
     expect(atB).toMatchObject({ direction: "incoming", hello: { ...common, node: "a", process: "process-a" } });
   });
 
-  it("tells each end what the other understands, and takes a peer that names nothing for one of the first release", async () => {
+  it("exchanges the highest supported protocol version, and treats a peer that sends none as release 0.1.0", async () => {
     const bed = openBed();
     const links: Link[] = [];
     const [a, b] = [await bed.start({ node: "a" }), await bed.start({ receive: (_, from) => links.push(from) })];
@@ -80,7 +80,7 @@ describe("the handshake", () => {
     expect(hello.protocol).toBe(3);
   });
 
-  it("refuses a peer that speaks another version, and tells it why", async () => {
+  it("rejects a peer with a different base protocol version, and reports the reason to it", async () => {
     const peer = await openBed().start({ node: "a" });
     const stream = openRaw(peer, helloMetadata({ ...hello, protocol: 99 }));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
@@ -90,7 +90,7 @@ describe("the handshake", () => {
     expect(peer.events).toMatchObject([{ kind: "refused", direction: "incoming", reason: error.details }]);
   });
 
-  it("refuses a stream without a hello, and one with an undecodable hello", async () => {
+  it("rejects a stream whose handshake header is missing or undecodable", async () => {
     const peer = await openBed().start();
     const broken = new Metadata();
     broken.set("quorate-hello-bin", Buffer.of(0xff, 0xff));
@@ -102,7 +102,7 @@ describe("the handshake", () => {
     expect(peer.events.map(({ kind }) => kind)).toEqual(["refused", "refused"]);
   });
 
-  it("sends nothing to a server that speaks another version, and reports it once", async () => {
+  it("sends no frames to a server with a different base protocol version, and reports it once", async () => {
     const bed = openBed();
     const a = await bed.start({ limits: { backoffMaxMs: 20 } });
     let streams = 0;
@@ -123,7 +123,7 @@ describe("the handshake", () => {
 });
 
 describe("malformed frames", () => {
-  it("are dropped and reported while the stream goes on", async () => {
+  it("are dropped and reported without ending the stream", async () => {
     const inbox = openInbox();
     const peer = await openBed().start({ receive: inbox.receive });
     const stream = openRaw(peer, helloMetadata(hello));
@@ -135,7 +135,7 @@ describe("malformed frames", () => {
     expect(peer.events.filter(isKind("malformed"))).toHaveLength(2);
   });
 
-  it("above the size limit end the stream they came on and no other", async () => {
+  it("end only their own stream if they exceed the size limit", async () => {
     const inbox = openInbox();
     const peer = await openBed().start({ receive: inbox.receive, limits: { frameBytesMax: 1_000 } });
     const large = openRaw(peer, helloMetadata(hello));
@@ -162,7 +162,7 @@ describe("large frames", () => {
     expect(Math.max(...inbox.frames.map((frame) => encodeFrame(frame).length))).toBeLessThanOrEqual(2_000);
   });
 
-  it("of a single message are dropped and reported, and the rest of their tick is sent", async () => {
+  it("drop and report a single oversized message, and deliver the other messages", async () => {
     const inbox = openInbox();
     const bed = openBed();
     const a = await bed.start({ limits: { frameBytesMax: 2_000 } });
@@ -174,7 +174,7 @@ describe("large frames", () => {
     expect(a.events.filter(isKind("dropped"))).toMatchObject([{ frames: 1, reason: expect.stringContaining("2000") }]);
   });
 
-  it("with a number that cannot travel are dropped and reported, and send does not throw", async () => {
+  it("are dropped and reported, without throwing, if they contain a number that cannot be encoded", async () => {
     const bed = openBed();
     const [a, b] = [await bed.start(), await bed.start()];
     a.transport.connect(b.address).send({ ...question(1), epoch: 2 ** 53 });
@@ -182,8 +182,8 @@ describe("large frames", () => {
   });
 });
 
-describe("closing", () => {
-  it("ends all streams, and both ends hear of it", async () => {
+describe("closing the transport", () => {
+  it("ends all streams, and both ends report peer-down", async () => {
     const bed = openBed();
     const [a, b] = [await bed.start({ node: "a" }), await bed.start({ node: "b" })];
     a.transport.connect(b.address).send(question(1));
@@ -198,7 +198,7 @@ describe("closing", () => {
     );
   });
 
-  it("takes no longer than its deadline when a peer does not answer", async () => {
+  it("finishes within its timeout if a peer does not respond", async () => {
     const bed = openBed();
     const a = await bed.start({ limits: { closeMs: 100 } });
     const b = await bed.start();
@@ -211,7 +211,7 @@ describe("closing", () => {
     expect(performance.now() - started).toBeLessThan(1_000);
   });
 
-  it("takes no new peers", async () => {
+  it("makes it reject new streams with UNAVAILABLE", async () => {
     const peer = await openBed().start();
     await peer.transport.close();
     const stream = openRaw(peer, helloMetadata(hello));

@@ -17,11 +17,11 @@ import {
 
 afterEach(cleanUp);
 
-/** Whoever waits for one of these waits longer than a test. */
+/** Timeouts that are longer than any test, so that a test cannot pass by waiting for one of them. */
 const patient = { handshakeMs: 60_000, backoffMinMs: 60_000, backoffMaxMs: 60_000, keepaliveMs: 60_000 };
 
-describe("a peer that is slow, silent or gone", () => {
-  it("that does not read holds a bounded number of bytes, loses the oldest frames and delays nobody else", async () => {
+describe("transport with a slow or unreachable peer", () => {
+  it("bounds the queue of a peer that does not read, drops its oldest frames, and delays no other peer", async () => {
     const bed = openBed();
     const queueBytesMax = 4 * 1024 * 1024;
     const a = await bed.start({ limits: { queueBytesMax } });
@@ -40,9 +40,9 @@ describe("a peer that is slow, silent or gone", () => {
     a.transport.connect(b.address).send(question(1));
     await inbox.until((arrived) => arrived.length === 1);
     const dropped = a.events.reduce((sum, event) => sum + (event.kind === "dropped" ? event.frames : 0), 0);
-    // What is neither dropped nor waiting within the bound is in the sockets' buffers and windows.
+    // Frames that were neither dropped nor queued are in socket buffers and flow control windows.
     expect(dropped * value.length).toBeGreaterThan(frames * value.length - queueBytesMax - 6 * 1024 * 1024);
-    // Once it reads again it finds what was sent first, then a gap, then the newest.
+    // When the peer reads again, it receives the first frames, then a gap, then the newest frames.
     const received: number[] = [];
     const last = new Promise<void>((resolve) => {
       for (const call of stuck) {
@@ -60,7 +60,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(received.at(-1)).toBe(frames);
   });
 
-  it("that accepts the connection and says nothing is given up after the handshake's patience", async () => {
+  it("reports peer-down after the handshake timeout if the peer accepts the connection but sends nothing", async () => {
     const a = await openBed().start({ limits: { handshakeMs: 50 } });
     const silent = await openSilent();
     a.transport.connect(silent.address).send(question(1));
@@ -69,7 +69,7 @@ describe("a peer that is slow, silent or gone", () => {
     await silent.untilClosed(1);
   });
 
-  it("whose connection goes dead without a word is noticed by keepalive", async () => {
+  it("detects a silently dead outgoing connection by keepalive", async () => {
     const bed = openBed();
     const a = await bed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
     const b = await bed.start();
@@ -82,7 +82,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(performance.now() - started).toBeLessThan(3_000);
   });
 
-  it("whose connection goes dead is asked again on another one, and for the node above nothing happened", async () => {
+  it("resends on a new connection if the old one stalls, without reporting peer-down", async () => {
     const bed = openBed();
     const inbox = openInbox();
     const a = await bed.start({ limits: patient });
@@ -97,7 +97,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(a.events.filter(({ kind }) => kind !== "peer-up")).toEqual([]);
   });
 
-  it("hears what is asked after a cut as soon as the way is whole, whatever was begun during it", async () => {
+  it("delivers frames as soon as a partition heals, despite connection attempts stuck from before", async () => {
     const bed = openBed();
     const inbox = openInbox();
     const a = await bed.start({ limits: patient });
@@ -118,7 +118,7 @@ describe("a peer that is slow, silent or gone", () => {
     );
   });
 
-  it("that was started again and dials in is dialled anew, though nothing was asked of it", async () => {
+  it("redials a peer that restarted and connected to this node, even with nothing to send", async () => {
     const bed = openBed();
     const a = await bed.start({ node: "n1", limits: patient });
     const b = await bed.start({ node: "n2", limits: patient });
@@ -134,7 +134,7 @@ describe("a peer that is slow, silent or gone", () => {
     );
   });
 
-  it("that only takes long to answer keeps its stream", async () => {
+  it("keeps the stream of a peer that is slow but responds to health checks", async () => {
     const a = await openBed().start({ limits: patient });
     let [ended, asked] = [0, 0];
     const address = await openForeign(
@@ -150,7 +150,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(ended).toBe(0);
   });
 
-  it("that takes connections at once and greets late is reached", async () => {
+  it("reaches a peer that accepts connections immediately but completes the handshake late", async () => {
     const a = await openBed().start({ limits: patient });
     const nothing = (): void => undefined;
     const link = a.transport.connect(await openForeign(hello, nothing, nothing, 1_300));
@@ -160,7 +160,7 @@ describe("a peer that is slow, silent or gone", () => {
     );
   });
 
-  it("that dials in and goes dead is noticed by the server's keepalive", async () => {
+  it("detects a silently dead incoming connection by the server's keepalive", async () => {
     const bed = openBed();
     const a = await bed.start();
     const b = await bed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
@@ -171,7 +171,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(await b.event(isKind("peer-down"))).toMatchObject({ direction: "incoming" });
   });
 
-  it("is reported down once, however often it is tried, and up when it is back", async () => {
+  it("reports peer-down once despite repeated attempts, and peer-up when the peer returns", async () => {
     const bed = openBed();
     const a = await bed.start();
     const b = await bed.start();
@@ -194,7 +194,7 @@ describe("a peer that is slow, silent or gone", () => {
     expect(changes).toEqual(["peer-up", "peer-down", "peer-up"]);
   });
 
-  it("gets what was asked shortly before it was there, without a further send", async () => {
+  it("delivers frames that were queued shortly before the peer came up", async () => {
     const inbox = openInbox();
     const bed = openBed();
     const a = await bed.start({ limits: patient });
@@ -209,19 +209,19 @@ describe("a peer that is slow, silent or gone", () => {
     expect(inbox.frames).toEqual([question(1), question(2)]);
   });
 
-  it("is left alone once nobody waits for an answer of it", async () => {
+  it("stops dialing once all queued frames have expired", async () => {
     const a = await openBed().start({ limits: { handshakeMs: 20, backoffMaxMs: 20 } });
     const silent = await openSilent();
     a.transport.connect(silent.address);
     a.transport.connect(silent.address).send(question(1));
     await a.event(isKind("dropped"));
     const tried = silent.connections();
-    // Several times the longest pause: a link that tried by itself would have shown up.
+    // Wait for several times the maximum backoff, so that any further connection attempt would be seen.
     await new Promise((resolve) => setTimeout(resolve, 500));
     expect([silent.connections(), tried > 0]).toEqual([tried, true]);
   });
 
-  it("or an address that is none: frames are dropped and the reason is reported", async () => {
+  it("reports peer-down with the reason if the address is not a valid URL", async () => {
     const a = await openBed().start();
     for (const address of ["", "nonsense", "ftp://127.0.0.1:1", "http://127.0.0.1:1/path"]) {
       a.transport.connect(address).send(question(1));

@@ -24,76 +24,132 @@ function failed(node: string, ageMs: number): AutopilotView["attempts"][number] 
   return { action: { cause: "dead", add: candidateOf({ name: node }) }, epoch: 1, outcome: "failed", ageMs };
 }
 
-describe("autopilot", () => {
+describe("autopilot decisions", () => {
   const three = ["n1", "n2", "n3"];
   const broken = ["n1", "n2", dead("n3")];
   const shrink = { settings: { mayShrink: true } };
   it.each<[string, AutopilotView, string]>([
     ["does nothing in a healthy cluster", viewOf(three, ["s1"]), "healthy"],
-    ["waits for reports", viewOf(three, ["s1"], { observations: [] }), "observing"],
+    ["waits until members have reported their observations", viewOf(three, ["s1"], { observations: [] }), "observing"],
     ["replaces a dead voter", viewOf(broken, ["s1"]), "dead -n3 +s1"],
-    ["waits for a reboot", viewOf(["n1", "n2", dead("n3", 59_000)], ["s1"]), "voter-unreachable 1000 dead -n3 +s1"],
-    ["ignores a minority", viewOf(["n1", "n2", { ...dead("n3"), missedBy: ["n1"] }], ["s1"]), "degraded"],
-    ["needs a quorum", viewOf(["n1", dead("n2"), dead("n3")], ["s1"]), "observing"],
-    ["keeps a dead voter without a standby", viewOf(broken, []), "no-standby dead -n3"],
-    ["keeps a dead voter above the target", viewOf([...broken, "n4"], []), "no-standby dead -n3"],
     [
-      "skips a standby that a majority does not reach",
+      "does not replace a voter that has been unreachable for less than replaceAfterMs",
+      viewOf(["n1", "n2", dead("n3", 59_000)], ["s1"]),
+      "voter-unreachable 1000 dead -n3 +s1",
+    ],
+    [
+      "does not replace a voter that only a minority cannot reach",
+      viewOf(["n1", "n2", { ...dead("n3"), missedBy: ["n1"] }], ["s1"]),
+      "degraded",
+    ],
+    [
+      "does nothing while a majority of the voters is down",
+      viewOf(["n1", dead("n2"), dead("n3")], ["s1"]),
+      "observing",
+    ],
+    ["keeps a dead voter if no standby is available", viewOf(broken, []), "no-standby dead -n3"],
+    [
+      "keeps a dead voter if no standby is available, even with more voters than the target",
+      viewOf([...broken, "n4"], []),
+      "no-standby dead -n3",
+    ],
+    [
+      "skips a standby that a majority cannot reach",
       viewOf(broken, [{ ...dead("s1"), missedBy: ["n2"] }, "s2"]),
       "dead -n3 +s2",
     ],
-    ["skips a standby without the machines", viewOf(broken, ["s1"], { machines: ["m"] }), "no-standby dead -n3"],
-    ["limits the rate", viewOf(broken, ["s1"], { settledMs: 1_000 }), "rate-limited 59000 dead -n3 +s1"],
-    ["shows its plan while paused", viewOf(broken, ["s1"], { settings: { isPaused: true } }), "paused dead -n3 +s1"],
-    ["prefers an empty zone", viewOf(["n1@a", "n2@b", dead("n3@c")], ["s1@a", "s2", "s3@d"]), "dead -n3 +s3"],
     [
-      "doubles the backoff",
+      "skips a standby that does not run the required state machines",
+      viewOf(broken, ["s1"], { machines: ["m"] }),
+      "no-standby dead -n3",
+    ],
+    [
+      "postpones a replacement that follows a recent membership change",
+      viewOf(broken, ["s1"], { settledMs: 1_000 }),
+      "rate-limited 59000 dead -n3 +s1",
+    ],
+    [
+      "reports the planned action without starting it while paused",
+      viewOf(broken, ["s1"], { settings: { isPaused: true } }),
+      "paused dead -n3 +s1",
+    ],
+    [
+      "prefers a standby in a zone that has no voter",
+      viewOf(["n1@a", "n2@b", dead("n3@c")], ["s1@a", "s2", "s3@d"]),
+      "dead -n3 +s3",
+    ],
+    [
+      "doubles the backoff after each consecutive failed promotion",
       viewOf(broken, ["s1"], { attempts: [failed("s1", 1e6), failed("s1", 1_000)] }),
       "backoff 19000 dead -n3",
     ],
-    ["tries another standby", viewOf(broken, ["s1", "s2"], { attempts: [failed("s1", 1_000)] }), "dead -n3 +s2"],
     [
-      "backs off across standbys",
+      "tries another standby after a failed promotion",
+      viewOf(broken, ["s1", "s2"], { attempts: [failed("s1", 1_000)] }),
+      "dead -n3 +s2",
+    ],
+    [
+      "backs off after consecutive failures with different standbys",
       viewOf(broken, ["s3"], { attempts: [failed("s1", 1e6), failed("s2", 100)] }),
       "backoff 400 dead -n3 +s3",
     ],
-    ["hands over immediately", viewOf(three, ["s1"], { leaving: stores("n2"), settledMs: 0 }), "leaving -n2 +s1"],
-    ["keeps a leaving voter without a standby", viewOf(three, [], { leaving: stores("n2") }), "no-standby leaving -n2"],
-    ["repairs before a handover", viewOf(broken, ["s1"], { leaving: stores("n1") }), "dead -n3 +s1"],
-    ["grows", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
-    ["does not grow to an even number", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
-    ["keeps an operator's voters", viewOf([...three, "n4"], []), "above-target"],
-    ["shrinks the most crowded zone", viewOf(["n1@a", "n2@a", "n3@b", "n4@c"], [], shrink), "shrink -n2"],
-    ["shrinks by a dead voter first", viewOf([...broken, "n4"], ["s1"], shrink), "shrink -n3"],
-    ["spreads over zones", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b", "s2@c"]), "spread -n2 +s2"],
-    ["makes no move that only mirrors the spread", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b"]), "healthy"],
-    ["moves no voter without a zone", viewOf(three, ["s1@a"]), "healthy"],
     [
-      "keeps two voters with a witness",
+      "replaces a leaving voter without waiting for the rate limit",
+      viewOf(three, ["s1"], { leaving: stores("n2"), settledMs: 0 }),
+      "leaving -n2 +s1",
+    ],
+    [
+      "keeps a leaving voter if no standby is available",
+      viewOf(three, [], { leaving: stores("n2") }),
+      "no-standby leaving -n2",
+    ],
+    ["replaces a dead voter before a leaving one", viewOf(broken, ["s1"], { leaving: stores("n1") }), "dead -n3 +s1"],
+    ["grows", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
+    ["does not grow to an even number of voters", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
+    ["keeps voters that an operator added beyond the target", viewOf([...three, "n4"], []), "above-target"],
+    [
+      "removes a voter from the most crowded zone when shrinking",
+      viewOf(["n1@a", "n2@a", "n3@b", "n4@c"], [], shrink),
+      "shrink -n2",
+    ],
+    ["removes a dead voter first when shrinking", viewOf([...broken, "n4"], ["s1"], shrink), "shrink -n3"],
+    [
+      "swaps a voter for a standby to improve the spread over zones",
+      viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b", "s2@c"]),
+      "spread -n2 +s2",
+    ],
+    ["makes no swap that leaves the zone spread equally uneven", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b"]), "healthy"],
+    ["does not move a voter that has no zone", viewOf(three, ["s1@a"]), "healthy"],
+    [
+      "keeps two voters in a cluster with a witness, regardless of the target",
       viewOf(["n1", "n2", witness], ["s1", "s2"], { settings: { voters: 5 } }),
       "healthy",
     ],
     [
-      "avoids the witness's zone",
+      "avoids promoting a standby in the witness's zone",
       viewOf(["n1@a", { ...dead("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
       "dead -n2 +s2",
     ],
     [
-      "never replaces a sole voter",
+      "never replaces the only active voter",
       viewOf([dead("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
       "degraded",
     ],
     [
-      "skips a standby that the remaining voter does not reach",
+      "skips a standby that the remaining voter cannot reach",
       viewOf(["n1", "n2", witness], [{ ...dead("s1"), missedBy: ["n1"] }, "s2"], { leaving: stores("n2") }),
       "leaving -n2 +s2",
     ],
-    ["reports a dead witness", viewOf(["n1", "n2", { ...witness, silentMs: 1e6 }], ["s1"]), "witness-unreachable"],
+    [
+      "reports an unreachable witness",
+      viewOf(["n1", "n2", { ...witness, silentMs: 1e6 }], ["s1"]),
+      "witness-unreachable",
+    ],
   ])("%s", (_, view, expected) => {
     expect(summaryOf(view)).toBe(expected);
   });
 
-  it("makes one change at a time", () => {
+  it("starts no change while another one is in progress", () => {
     const view = viewOf(broken, ["s1"]);
     const joint = enterJoint(
       { ...view.configuration, joined: [1, 1, 1] },
@@ -106,14 +162,14 @@ describe("autopilot", () => {
     );
   });
 
-  it("requests an ordinary change in the epoch of its decision", () => {
+  it("builds a change request that is valid only in the epoch of the decision", () => {
     const view = viewOf(broken, ["s1"]);
     const request = autopilotRequestOf(decideAutopilot(view).next as AutopilotAction, view.configuration);
     expect(request).toMatchObject({ expectedEpoch: 1, allowDegraded: false, replace: ["s1"] });
     expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "s1"]);
   });
 
-  it("derives the outcome of an attempt whose coordinator is gone", () => {
+  it("derives an attempt's outcome from the configuration if its coordinator recorded none", () => {
     const attempt = { ...failed("s1", 0), outcome: "running" } as const;
     const [before, after] = [viewOf(three, []).configuration, viewOf(["n1", "s1"], []).configuration];
     expect(attemptOutcomeOf(attempt, before, 1_000)).toBe("running");
@@ -123,7 +179,7 @@ describe("autopilot", () => {
   });
 });
 
-describe("in any cluster, autopilot", () => {
+describe("autopilot on randomly generated clusters", () => {
   const node = fc.record({
     zone: fc.constantFrom("a", "a", "b", "c", undefined),
     silentMs: fc.constantFrom(undefined, undefined, undefined, undefined, 1_000, replaceAfterMs),
@@ -162,7 +218,7 @@ describe("in any cluster, autopilot", () => {
       { seed, numRuns: 400 },
     );
 
-  it("has fewer voters only down to a lowered target", () => {
+  it("reduces the number of voters only if the target was lowered, and never below it", () => {
     check(({ settings }, { steps }) => {
       for (const { before, after } of steps) {
         const mayShrink = settings.mayShrink && before.length > settings.voters;
@@ -181,7 +237,7 @@ describe("in any cluster, autopilot", () => {
     });
   });
 
-  it("comes to rest without oscillating, with no zone two voters ahead of a zone that has a standby", () => {
+  it("converges, leaving no zone with two more voters than a zone that has a standby", () => {
     check((_, { voters, others, reason }) => {
       if (reason !== "healthy") return;
       const sizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;

@@ -44,7 +44,7 @@ export function voterCountOf(configuration: Configuration): number {
 function plan(view: AutopilotView, members: readonly Member[]): AutopilotDecision {
   const { configuration, settings } = view;
   const voters = members.filter(({ role }) => role !== "witness");
-  // A witness fixes the layout, which only an operator converts.
+  // A cluster with a witness always has two voters. Only an operator can change that layout.
   const target = hasWitness(configuration) ? 2 : settings.voters;
   const shrinks = settings.mayShrink && voters.length > target;
   const removals = voters.flatMap((voter) => removalOf(view, voter, shrinks) ?? []);
@@ -70,7 +70,7 @@ function plan(view: AutopilotView, members: readonly Member[]): AutopilotDecisio
   });
 }
 
-/** Decides on a voter that is unreachable or leaving; undefined for any other. */
+/** Plans the removal of a voter that is unreachable or leaving. Returns undefined for any other voter. */
 function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): AutopilotDecision | undefined {
   const { configuration, settings } = view;
   const health = nodeHealthOf(view, remove.store);
@@ -92,7 +92,10 @@ function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): Autop
   return after(settings.replaceAfterMs - view.settledMs, "rate-limited", decision);
 }
 
-/** A change that no failure or departure forces waits until all members reach each other. */
+/**
+ * Returns the reason to postpone an optional change, if any. Only a failure or a departure justifies a change while
+ * some members cannot reach each other.
+ */
 function whyUnhealthy(view: AutopilotView, members: readonly Member[]): AutopilotDecision | undefined {
   const states = members.map(({ store }) => nodeHealthOf(view, store).state);
   if (members.some(({ role }, index) => role === "witness" && states[index] === "unreachable")) {
@@ -108,7 +111,10 @@ function whyUnhealthy(view: AutopilotView, members: readonly Member[]): Autopilo
   return { state: "waiting", reason: "degraded" };
 }
 
-/** An even number of voters tolerates no more failures than one fewer, so a step to it needs the next step to be possible. */
+/**
+ * Plans the addition of a voter. An even number of voters tolerates no more failures than one voter fewer, so growing
+ * to an even number requires a second standby for the following step.
+ */
 function growth(view: AutopilotView, members: readonly Member[], needsTwo: boolean): AutopilotDecision {
   const decision = promotion(view, members, { cause: "grow" });
   if (decision.state !== "ready" || !needsTwo || rankCandidates(view, members).length > 1) return decision;

@@ -4,7 +4,10 @@ import { type Observation, recordSurvey } from "./observations.ts";
 
 const [observer, target] = ["n1", "n3"] as [StoreId, StoreId];
 
-/** The silence after surveys with a timeout of 1 s. Each is given by its time, and misses the target by default. */
+/**
+ * Returns the target's recorded downtime after surveys with a timeout of 1 s. Each survey is given by its time, and by
+ * default fails to reach the target.
+ */
 function silenceAfter(
   ...surveys: readonly (number | { atMs: number; process?: string; isReached?: true })[]
 ): number | undefined {
@@ -17,20 +20,20 @@ function silenceAfter(
   return observations[0]?.contacts.get(target)?.forMs;
 }
 
-it("counts silence from the first missed probe, and restarts at any answer", () => {
+it("counts a store's downtime from the first failed probe, and resets it on any response", () => {
   expect(silenceAfter(0, 1_000, 2_000)).toBe(2_000);
   expect(silenceAfter(0, 1_000, { atMs: 2_000, isReached: true }, 3_000, 4_000)).toBe(1_000);
 });
 
-it("does not count the time between probes", () => {
+it("counts at most one probe timeout of downtime per survey", () => {
   expect(silenceAfter(0, 3_000, 6_000)).toBe(2_000);
   expect(silenceAfter(0, 100, 200)).toBe(200);
 });
 
-it("restarts the count after the observer's pause", () => {
+it("resets a store's downtime after the observer was paused", () => {
   expect(silenceAfter(0, 1_000, 2_000, 60_000, 61_000)).toBe(1_000);
 });
 
-it("restarts the count after the observer's restart", () => {
+it("resets a store's downtime after the observer restarts", () => {
   expect(silenceAfter(0, 1_000, { atMs: 2_000, process: "second" })).toBe(0);
 });

@@ -13,7 +13,7 @@ export interface SurveyReport {
   readonly full?: readonly StoreId[];
 }
 
-/** For how long, without interruption, an observer has reached or missed a store. */
+/** How long an observer has continuously reached, or failed to reach, a store. */
 interface Contact {
   readonly isReachable: boolean;
   readonly forMs: number;
@@ -28,7 +28,7 @@ export interface Observation {
   readonly contacts: ReadonlyMap<StoreId, Contact>;
 }
 
-/** What a majority of the members agrees on about one store, and for how long it has. */
+/** The state of one store according to a majority of the members, and how long it has been in that state. */
 export interface NodeHealth {
   readonly state: "reachable" | "unreachable" | "unknown";
   readonly forMs: number;
@@ -40,9 +40,9 @@ export function surveyIntervalMs(replaceAfterMs: number): number {
 }
 
 /**
- * Adds the reports of one survey to the observations (G6). A missed probe counts for its timeout and no more, so time
- * in which an observer was not probing never counts as silence. The count restarts if the observer restarts, or if
- * several of its reports are missing: the store may have been back in the meantime.
+ * Adds the reports of one survey to the observations (G6). A failed probe counts for at most its timeout, so time in
+ * which an observer was not probing never counts as downtime. The count restarts if the observer restarts, or if
+ * several of its reports are missing, because the store may have recovered in the meantime.
  */
 export function recordSurvey(
   observations: readonly Observation[],

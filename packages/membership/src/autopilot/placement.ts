@@ -28,7 +28,8 @@ export function obstacleTo(
   const { state } = nodeHealthOf(view, candidate.store);
   if (state !== "reachable") return { kind: state === "unknown" ? "unobserved" : state };
   if (view.full?.includes(candidate.store)) return { kind: "disk-full" };
-  // A remaining voter coordinates the change. With a witness, a majority need not include one.
+  // One of the remaining voters coordinates the change, so it must reach the standby. With a witness, the majority that
+  // reaches the standby need not include such a voter.
   const coordinators = remaining.filter(({ role }) => role === undefined);
   const isMissed = ({ store }: Member): boolean => !hasReached(view.observations, store, candidate.store);
   if (coordinators.length > 0 && coordinators.every(isMissed)) return { kind: "unreachable" };

@@ -6,7 +6,10 @@ import type { Observation } from "./observations.ts";
 export interface AutopilotSettings {
   /** The target number of voters. */
   readonly voters: number;
-  /** How long a majority must have missed a voter before it is replaced, and the minimum time between replacements (G6). */
+  /**
+   * How long a voter must be unreachable from a majority before it is replaced. Also the minimum time between
+   * replacements (G6).
+   */
   readonly replaceAfterMs: number;
   readonly isPaused: boolean;
   /** Whether the operator set a target below the number of voters. Nothing else lets autopilot reduce that number (G5). */
@@ -46,7 +49,7 @@ export interface AutopilotView {
   readonly candidates: readonly Candidate[];
   /** The names of the state machines that a candidate must run (G2). */
   readonly machines: readonly string[];
-  /** The members that are leaving for good. */
+  /** The members that are leaving permanently. */
   readonly leaving: readonly StoreId[];
   /** The members and standbys whose disks were full in the latest survey. */
   readonly full?: readonly StoreId[];
@@ -85,7 +88,7 @@ export type AutopilotReason =
 export type AutopilotDecision =
   | { readonly state: "ready"; readonly next: AutopilotAction }
   | {
-      /** `waiting` ends without an operator, and `blocked` does not. */
+      /** A `waiting` state resolves by itself, whereas `blocked` requires an operator. */
       readonly state: "paused" | "idle" | "waiting" | "blocked" | "changing";
       readonly reason: AutopilotReason;
       /** The action that is running or planned. It has no `add` if it lacks a standby. */

@@ -10,9 +10,9 @@ export interface TestNode {
   readonly name: string;
   readonly zone?: string | undefined;
   readonly role?: Exclude<Role, "voter">;
-  /** How long every live member has missed it. */
+  /** How long the node has been unreachable from every live member. */
   readonly silentMs?: number | undefined;
-  /** Only these members miss it. */
+  /** If set, the node is unreachable only from these members. */
   readonly missedBy?: readonly string[] | undefined;
 }
 

@@ -66,7 +66,7 @@ function isComplete(task: JointTask): boolean {
   return task.kind === "copy" && task.bound === undefined && task.waiting.length === 0 && task.copying.size === 0;
 }
 
-/** Where the range being caught up starts. */
+/** Returns the start of the key range that is being caught up, if any. */
 function rangeOf(task: JointTask): { readonly cursor: string | undefined } | undefined {
   return task.kind === "list" || task.kind === "copy" || task.kind === "fill" ? { cursor: task.cursor } : undefined;
 }

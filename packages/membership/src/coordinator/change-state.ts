@@ -71,7 +71,7 @@ export interface Batch {
   readonly bytes: number;
   /** The copies that each store in the new set is missing. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
-  /** The stores in the new set that have the whole batch on disk (R6). */
+  /** The stores in the new set that have the entire batch on disk (R6). */
   readonly holders: ReadonlySet<StoreId>;
   /** The number of keys that a store rejected. Each needs an identity round. */
   readonly refused: number;
@@ -255,7 +255,10 @@ export interface ChangeState {
   readonly ids: ConfigurationIds;
   /** The timeouts and rate limits. */
   readonly limits: ChangeLimits;
-  /** Whether to commit even if a new member lacks data, or if one more failure would then cost the quorum (R31). */
+  /**
+   * Whether to commit even if a new member lacks data, or if the cluster would then lose its quorum on one more failure
+   * (R31).
+   */
   readonly allowDegraded: boolean;
   /** The latest time that the host passed in. */
   readonly nowMs: number;

@@ -44,7 +44,9 @@ const actions: fc.Arbitrary<readonly Action[]> = fc.array(
   { maxLength: 400, size: "max" },
 );
 
-/** Runs one coordinator after another in a world, and judges their effects by what they were told. */
+/**
+ * Runs successive coordinators against a simulated cluster, and checks their effects against the events they received.
+ */
 class Judge {
   readonly #world: World;
   #state: ChangeState;
@@ -54,7 +56,7 @@ class Judge {
   #coordinators = 0;
   #joint: Joint | undefined;
   #emittedMs = new Map<string, number>();
-  // What this coordinator was told; a later one starts from nothing (R9).
+  // The events that the current coordinator has received. Its successor starts without them (R9).
   #pages: (readonly [store: StoreId, after: string | undefined, page: Page])[] = [];
   #copied = new Set<string>();
   #installed = new Set<StoreId>();
@@ -113,7 +115,7 @@ class Judge {
     }
   }
 
-  /** From now on everything answers. */
+  /** Brings all stores up and runs the change to its end without further faults. */
   finish(): void {
     for (const store of this.#world.stores.values()) store.isUp = true;
     for (let round = 0; round < 200 && this.result === undefined; round++) {
@@ -185,7 +187,7 @@ class Judge {
     for (const effect of effects) this.#judge(effect, entered);
     this.#effects.push(...effects);
     const { configuration } = this.#world.register;
-    // A watcher can only resume what it learnt to be chosen.
+    // A member can resume a change only after it has learned that the joint configuration was chosen.
     if (configuration.kind === "joint") this.#joint = configuration;
   }
 
@@ -210,7 +212,10 @@ class Judge {
     }
   }
 
-  /** The dumb twin of the catch-up: for every key, who of the old set was heard about it, and was it copied. */
+  /**
+   * Checks the catch-up independently: a majority of the old set listed each key's range, and each chosen key was
+   * copied.
+   */
   #judgeCommit(): void {
     const old = storesIn(this.#joint!.old);
     for (const key of universe) {
@@ -220,9 +225,10 @@ class Judge {
           (after === undefined || utf8(after) < utf8(key)) &&
           (page.last || utf8(page.keys.at(-1)!) >= utf8(key)),
       );
-      expect(new Set(covering.map(([store]) => store)).size, `stores heard about ${key} (R5)`).toBeGreaterThan(
-        old.length / 2,
-      );
+      expect(
+        new Set(covering.map(([store]) => store)).size,
+        `old stores that listed the range of ${key} (R5)`,
+      ).toBeGreaterThan(old.length / 2);
       const holders = old.filter((store) => this.#world.stores.get(store)!.keys.includes(key));
       const isChosen = holders.length > old.length / 2;
       expect(!isChosen || this.#copied.has(key), `${key} is copied before the commit`).toBe(true);
@@ -273,8 +279,8 @@ const strays: readonly ChangeEvent[] = [
   },
 ];
 
-describe(`a coordinator under random orders, losses, repeats and crashes (seed ${seed})`, () => {
-  it("never throws, commits only after a complete catch-up, and ends when everything answers", () => {
+describe(`coordinator under random reordering, loss, duplication and crashes (seed ${seed})`, () => {
+  it("never throws, commits only after a complete catch-up, and finishes once all stores respond", () => {
     const ends = new Map<string, number>();
     const property = fc.property(
       fc.constantFrom(...shapes),
@@ -294,7 +300,7 @@ describe(`a coordinator under random orders, losses, repeats and crashes (seed $
       },
     );
     fc.assert(property, { seed, numRuns: 1_000 });
-    // The runs are worth little if they do not end in every way.
+    // Guards against a vacuous test: the runs must include both commits and aborts.
     expect([...ends.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
   });
 });

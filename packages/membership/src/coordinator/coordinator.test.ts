@@ -4,7 +4,7 @@ import type { Link } from "../configuration.ts";
 import { Script } from "./script.test-support.ts";
 import { World, member, members, stable } from "./world.test-support.ts";
 
-// Each scenario is a text beside the sources: `vitest -u` rewrites them, the difference is the review.
+// Each scenario's transcript is a file snapshot in `scenarios/`. Update them with `vitest -u` and review the diff.
 
 const someKeys = ["apple", "banana", "cherry", "date", "elder"];
 
@@ -21,7 +21,7 @@ function membersInForce({ register }: World): string {
   return configuration.kind === "joint" ? "joint" : configuration.members.map(({ store }) => store).join(" ");
 }
 
-describe("a change that succeeds", () => {
+describe("successful membership change", () => {
   it("adds one member to a cluster of one", async () => {
     const on = world("1", "2");
     const script = new Script(on, "Add one", "A cluster of one grows to two; five keys, three to a page.");
@@ -44,7 +44,7 @@ describe("a change that succeeds", () => {
     await matches(script, "remove-one");
   });
 
-  it("removes the coordinator itself, last of all", async () => {
+  it("removes the coordinator's own store, which adopts the new configuration last", async () => {
     const on = world("1 2 3", "");
     const prose =
       "n1 coordinates its own removal. Its store adopts the new set with the last step, so that\n" +
@@ -76,7 +76,7 @@ describe("a change that succeeds", () => {
     await matches(script, "three-to-five");
   });
 
-  it("replaces all members by others", async () => {
+  it("replaces all members in one change", async () => {
     const on = world("1 2 3", "4 5 6");
     const script = new Script(on, "Full replacement", "No member stays. The old ones are told at the very end.");
     script.begin("4 5 6").run();
@@ -85,7 +85,7 @@ describe("a change that succeeds", () => {
     await matches(script, "full-replacement");
   });
 
-  it("goes on without a member that is down and stays so", async () => {
+  it("completes while one existing member stays down", async () => {
     const on = world("1 2 3", "4 5");
     on.store("2").isUp = false;
     const prose =
@@ -96,7 +96,7 @@ describe("a change that succeeds", () => {
     await matches(script, "member-down");
   });
 
-  it("leaves a newcomer behind only where that is allowed", async () => {
+  it("commits without a dead joining member if allowDegraded is set", async () => {
     const on = world("1 2 3", "4 5");
     const prose = "n5 dies in the joint phase. Majorities of both sets go on without it, as they were asked to (R31).";
     const script = new Script(on, "A newcomer may be left behind", prose)
@@ -108,7 +108,7 @@ describe("a change that succeeds", () => {
     await matches(script, "newcomer-left-behind");
   });
 
-  it("moves a member to a new address when its store answers there", async () => {
+  it("changes a member's address if its store responds at the new one", async () => {
     const on = world("1 2 3", "");
     const moved = { ...member("3"), address: "http://elsewhere" };
     on.stores.set(moved.store, { ...on.store("3"), member: moved });
@@ -119,8 +119,8 @@ describe("a change that succeeds", () => {
   });
 });
 
-describe("a change to what is in force already", () => {
-  it("succeeds once a majority adopted it, whichever node made the change", async () => {
+describe("request for the current members", () => {
+  it("succeeds only once a majority has adopted the current configuration", async () => {
     const on = world("1 2 3", "");
     for (const name of ["2", "3"]) on.store(name).epoch = 6;
     const prose = "n2 and n3 have not adopted the members in force. No success is reported before n2 has (R11).";
@@ -132,7 +132,7 @@ describe("a change to what is in force already", () => {
     await matches(script, "unchanged");
   });
 
-  it("is refused when no majority of it can be reached", async () => {
+  it("is rejected with NO_QUORUM if no majority is reachable", async () => {
     const on = world("1 2 3", "");
     for (const name of ["2", "3"]) on.store(name).isUp = false;
     const script = new Script(on, "Unchanged, no quorum", "Two of three members are down (R11).");
@@ -142,8 +142,8 @@ describe("a change to what is in force already", () => {
   });
 });
 
-describe("a change that is refused before anything changed", () => {
-  it("names the newcomer that does not answer", async () => {
+describe("membership change that leaves the configuration unchanged", () => {
+  it("is rejected with MEMBER_UNREACHABLE if a joining node does not respond", async () => {
     const on = world("1 2 3", "4");
     on.store("4").isUp = false;
     const script = new Script(
@@ -157,7 +157,7 @@ describe("a change that is refused before anything changed", () => {
     await matches(script, "newcomer-unreachable");
   });
 
-  it("does not cost the cluster its majority", async () => {
+  it("is rejected if the new members would have no live majority", async () => {
     const on = world("1 2 3", "");
     on.store("3").isUp = false;
     const script = new Script(on, "Unsafe removal", "n3 is down: without n2 the rest would have no majority.");
@@ -166,7 +166,7 @@ describe("a change that is refused before anything changed", () => {
     await matches(script, "unsafe-removal");
   });
 
-  it("does not take a living member away while a silent one stays and no other is to spare", async () => {
+  it("is rejected if removing a healthy member while another is down leaves no fault tolerance", async () => {
     const on = world("1 2 3 4", "");
     on.store("4").isUp = false;
     const prose = "n4 is down. Without n3 one more failure would stop the rest (R31).";
@@ -177,7 +177,7 @@ describe("a change that is refused before anything changed", () => {
     expect(next.result?.kind).toBe("done");
   });
 
-  it("does not begin without a majority of the old set", async () => {
+  it("is rejected with NO_QUORUM if a majority of the old members is down", async () => {
     const on = world("1 2 3", "4");
     on.store("2").isUp = false;
     on.store("3").isUp = false;
@@ -189,7 +189,7 @@ describe("a change that is refused before anything changed", () => {
     await matches(script, "no-quorum");
   });
 
-  it("loses the race with another coordinator", async () => {
+  it("is rejected if another coordinator's change is chosen first", async () => {
     const on = world("1 2 3", "4 5");
     const script = new Script(on, "Lost race", "Another coordinator's change is chosen while this one probes.");
     script.begin("1 2 3 4").run("reconfig-decide-joint");
@@ -199,7 +199,7 @@ describe("a change that is refused before anything changed", () => {
     await matches(script, "lost-race");
   });
 
-  it("probes only in a dry run", async () => {
+  it("only probes the nodes in a dry run", async () => {
     const on = world("1 2 3", "4");
     const script = new Script(on, "Dry run", "Everything that the probe can tell, and nothing else.");
     script.begin("1 2 3 4", { dryRun: true }).run();
@@ -209,8 +209,8 @@ describe("a change that is refused before anything changed", () => {
   });
 });
 
-describe("a joint configuration nobody knows of", () => {
-  it("is asked for again until it is decided", async () => {
+describe("joint configuration proposal with an unknown outcome", () => {
+  it("is retried until it is chosen", async () => {
     const on = world("1 2 3", "4");
     on.reachesRegister = false;
     const script = new Script(on, "Undecided, then decided", "The register's rounds fail for two seconds.");
@@ -221,7 +221,7 @@ describe("a joint configuration nobody knows of", () => {
     await matches(script, "undecided-then-decided");
   });
 
-  it("is reported as unknown when the register does not answer in time", async () => {
+  it("is reported as unknown if the configuration register does not respond in time", async () => {
     const on = world("1 2 3", "4");
     on.answersRegister = false;
     const prose =
@@ -232,7 +232,7 @@ describe("a joint configuration nobody knows of", () => {
     await matches(script, "undecided-joint");
   });
 
-  it("is looked for before an abort is reported", async () => {
+  it("is resolved by reading the configuration register before an abort is reported", async () => {
     const on = world("1 2 3", "4");
     on.answersRegister = false;
     const script = new Script(
@@ -249,8 +249,8 @@ describe("a joint configuration nobody knows of", () => {
   });
 });
 
-describe("a change that is aborted", () => {
-  it("when the new set falls silent after the joint configuration was chosen", async () => {
+describe("aborting a membership change", () => {
+  it("aborts if the new members stop responding after the joint configuration is chosen", async () => {
     const on = world("1 2 3", "4 5 6");
     const prose = "All newcomers die. A majority of the old set alone abandons the change after reachMs (R10).";
     const script = new Script(on, "The new set dies", prose).begin("4 5 6").run("reconfig-adopt-joint");
@@ -262,7 +262,7 @@ describe("a change that is aborted", () => {
   });
 
   it.each(["reconfig-adopt-joint", "reconfig-copy", "reconfig-decide-stable"])(
-    "when one newcomer of two dies at %s, though majorities remain",
+    "aborts if one of two joining members dies at %s, although majorities remain",
     async (step) => {
       const on = world("1 2 3", "4 5");
       const prose =
@@ -277,7 +277,7 @@ describe("a change that is aborted", () => {
     },
   );
 
-  it("not when a newcomer is away for less than reachMs", async () => {
+  it("does not abort if a joining member is down for less than reachMs", async () => {
     const on = world("1 2 3", "4");
     const prose = "n4 is away for nine seconds of ten, and caught up when it is back (R31).";
     const script = new Script(on, "A newcomer pauses", prose).begin("1 2 4").run("reconfig-adopt-joint");
@@ -289,7 +289,7 @@ describe("a change that is aborted", () => {
     await matches(script, "newcomer-pauses");
   });
 
-  it("on request in the middle of copying", async () => {
+  it("aborts on request while keys are being copied", async () => {
     const on = world("1 2 3", "4");
     const script = new Script(on, "Abort while copying", "The administrator changes their mind during catch-up.");
     script.begin("1 2 3 4").run("reconfig-copy").note("abort on request").send({ kind: "abort" }).run();
@@ -298,7 +298,7 @@ describe("a change that is aborted", () => {
     await matches(script, "abort-while-copying");
   });
 
-  it("on request before anything was decided, at once", async () => {
+  it("aborts immediately on request if nothing has been proposed yet", async () => {
     const on = world("1 2 3", "4");
     const script = new Script(on, "Abort while probing", "Nothing was changed, so nothing has to be undone.");
     script.begin("1 2 3 4").note("abort on request").send({ kind: "abort" });
@@ -306,7 +306,7 @@ describe("a change that is aborted", () => {
     await matches(script, "abort-while-probing");
   });
 
-  it("too late, when the commit was chosen first", async () => {
+  it("ignores an abort request if the commit was chosen first", async () => {
     const on = world("1 2 3", "4");
     const prose = "The commit is under way when the abort is asked for. The register decides between them.";
     const script = new Script(on, "Abort against commit", prose).begin("1 2 3 4");
@@ -318,14 +318,14 @@ describe("a change that is aborted", () => {
   });
 });
 
-describe("a coordinator that dies", () => {
+describe("coordinator crash", () => {
   const crashes = stepNames.filter(
     (name) =>
       !["reconfig-probe", "reconfig-decide-joint", "reconfig-consult", "reconfig-done"].includes(name) &&
       !name.endsWith("abort"),
   );
 
-  it.each(crashes)("before the effects of %s is followed by one that finishes", async (step) => {
+  it.each(crashes)("another member finishes the change after a crash before the effects of %s", async (step) => {
     const on = world("1 2 3", "4");
     const prose =
       `n1 dies before it carries out anything of ${step}. n2 consults the register first; unless the\n` +
@@ -341,7 +341,7 @@ describe("a coordinator that dies", () => {
   });
 
   it.each(["reconfig-decide-abort", "reconfig-adopt-abort"])(
-    "before the effects of %s is followed too",
+    "another member aborts the change after a crash before the effects of %s",
     async (step) => {
       const on = world("1 2 3", "4");
       const prose = `n1 dies before it carries out anything of ${step}. n2 is asked to abort what it finds.`;
@@ -356,7 +356,7 @@ describe("a coordinator that dies", () => {
     },
   );
 
-  it("leaves a commit that a resumer only has to finish", async () => {
+  it("a resuming coordinator finishes an already chosen commit, even if asked to abort", async () => {
     const on = world("1 2 3", "4");
     const prose = "Asked to abort, n2 finds the commit and finishes it.";
     const script = new Script(on, "The successor is chosen already", prose);
@@ -367,7 +367,7 @@ describe("a coordinator that dies", () => {
     await matches(script, "resume-finds-the-successor");
   });
 
-  it("does not keep a resumer from finding that another one finished", async () => {
+  it("a resuming coordinator detects that another one has committed the change", async () => {
     const on = world("1 2 3", "4");
     const prose =
       "n2 resumes while n3 finishes the same change. n4 tells n2 that it adopted the successor, so n2\n" +

@@ -300,9 +300,9 @@ function identityOf(state: ChangeState, effect: Effect): string {
 }
 
 /**
- * Returns the identity of a `copy` effect, which stays the same as a batch's keys complete. During a catch-up by
- * copying, it changes when rounds are added and after every `roundsPart` completions, so that new keys need not wait
- * for stragglers.
+ * Returns the key of a `copy` effect, which stays the same as a batch's keys complete. During a catch-up by copying, it
+ * changes when rounds are added and after every `roundsPerRefill` completions, so that new keys need not wait for
+ * stragglers.
  */
 function copiesAsked(state: ChangeState): string {
   const { stage } = state;

@@ -42,7 +42,7 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   const { current, joint, aborting } = stage;
   if (configuration.epoch < current.configuration.epoch) return stage;
   if (configuration.id === current.configuration.id) {
-    // The consultation's ballot is higher than those of the earlier rounds, so the proposal can no longer be chosen.
+    // The read used a higher ballot than the earlier rounds, so the proposal can no longer be chosen.
     const detail = "aborted on request; nothing was changed";
     return aborting ? end(state, { kind: "aborted", link: current, detail }) : stage;
   }
@@ -59,7 +59,7 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   return refuse(state, lostTo(configuration));
 }
 
-/** Returns the refusal for a change that lost to a concurrent one. */
+/** Returns the rejection for a change that lost to a concurrent one. */
 export function lostTo(configuration: Link["configuration"]): Refusal {
   if (configuration.kind === "joint") {
     const target = configuration.new.map(({ node }) => node).join(", ");

@@ -13,7 +13,10 @@ export function heard({ nowMs }: ChangeState, stage: InJoint, store: StoreId): I
   return { ...stage, heardMs: new Map(stage.heardMs).set(store, nowMs) };
 }
 
-/** Discounts a pause of the coordinator itself from the members' silence, because it sent no requests meanwhile. */
+/**
+ * Excludes a pause of the coordinator itself from the members' response timeouts, because it sent no requests
+ * meanwhile.
+ */
 export function excused(stage: ChangeStage, awayMs: number, { reachMs }: ChangeState["limits"]): ChangeStage {
   if (stage.kind !== "joint" || awayMs < reachMs / 2) return stage;
   const heardMs = new Map([...stage.heardMs].map(([store, atMs]) => [store, atMs + awayMs]));

@@ -23,7 +23,7 @@ function tell(event: ChangeEvent): void {
   take(stepChange(state, event, nowMs));
 }
 
-/** Takes over a joint phase in which everybody adopted, up to the first question of the catch-up. */
+/** Resumes a joint configuration that all members have adopted, and runs until the catch-up's first request. */
 function begin(old: string, target: string, more: Partial<ChangeLimits> = {}, allowDegraded = false): Joint {
   const { configuration } = stable(old);
   const joint = enterJoint(configuration, members(target), "j8" as never);
@@ -50,7 +50,7 @@ beforeEach(() => {
   nowMs = 0;
 });
 
-/** Returns the effects of a kind since the last call, in words, and forgets those of all kinds. */
+/** Removes the emitted effects of one kind, and returns their descriptions. */
 function asked(kind: Effect["kind"]): readonly string[] {
   const found = emitted.flatMap((effect): string[] => {
     if (effect.kind !== kind) return [];
@@ -85,14 +85,14 @@ function filled(store: string, batch: number, ...refused: string[]): void {
   tell({ kind: "filled", store: member(store).store, batch, refused });
 }
 
-describe("a catch-up by copies", () => {
-  it("asks its own store for values and a smallest majority of the old set for digests", () => {
+describe("bulk copy catch-up", () => {
+  it("requests values from the local store and digests from the rest of a minimal old majority", () => {
     begin("1 2 3", "1 2 3 4");
     expect(asked("scan")).toEqual(["values @s1", "digest @s2"]);
     expect(stepName(state)).toBe("reconfig-list");
   });
 
-  it("sends the newcomer what both show, and commits once it is there: those that stay have it already", () => {
+  it("copies keys only to the joining member if the scanned members have them, then commits", () => {
     begin("1 2 3", "1 2 3 4");
     scanned("1", "a b", { values: true });
     expect(asked("fill")).toEqual([]);
@@ -104,7 +104,7 @@ describe("a catch-up by copies", () => {
     expect(progressOf(state)).toMatchObject({ keysDone: 2, keysTotal: 5, bytesDone: 22 });
   });
 
-  it("does not count a store of both sets that showed less, before it acknowledged (R6)", () => {
+  it("does not count a remaining store that lacks keys until it acknowledges them (R6)", () => {
     begin("1 2 3", "1 2 4");
     scanned("1", "a b", { values: true });
     scanned("2", "a");
@@ -115,10 +115,10 @@ describe("a catch-up by copies", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("does not commit on the pages of a majority of the old set that is none of the new one (R6)", () => {
+  it("does not commit while the keys are on an old majority but not on a new majority (R6)", () => {
     begin("1 2 3", "3 4 5");
     scanned("1", "a", { values: true });
-    // n3 stays in the cluster, so it is asked rather than n2.
+    // n3 stays in the cluster, so it is scanned rather than n2.
     expect(asked("scan")).toEqual(["values @s1", "digest @s3"]);
     scanned("3", "a");
     nowMs += limits.reachMs - 1;
@@ -131,7 +131,7 @@ describe("a catch-up by copies", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("gives what a store refused a round of its own (R7)", () => {
+  it("runs an identity round for a key whose copy a store rejected (R7)", () => {
     begin("1 2 3", "1 2 3 4");
     scanned("1", "a b", { values: true, epoch: 8 });
     scanned("2", "a b", { epoch: 8 });
@@ -143,7 +143,7 @@ describe("a catch-up by copies", () => {
     expect(progressOf(state)).toMatchObject({ keysDone: 2 });
   });
 
-  it("gives a key that only a digest shows a round, and copies the others", () => {
+  it("runs an identity round for a key that appears only in a digest, and copies the others", () => {
     begin("1 2 3", "1 2 3 4");
     scanned("1", "a", { values: true });
     scanned("2", "a b");
@@ -155,8 +155,8 @@ describe("a catch-up by copies", () => {
   });
 });
 
-describe("copies that are not acknowledged", () => {
-  /** The times at which each batch is sent from now until `endMs`, while everybody gives signs of life. */
+describe("unacknowledged copy batches", () => {
+  /** Returns the times at which each batch is sent from now until `endMs`, while all members respond to heartbeats. */
   function sentUntil(endMs: number): ReadonlyMap<string, readonly number[]> {
     const sent = new Map<string, number[]>();
     for (; ; nowMs += 125) {
@@ -166,7 +166,7 @@ describe("copies that are not acknowledged", () => {
     }
   }
 
-  it("are sent again after pauses that double up to reachMs", () => {
+  it("are resent with exponential backoff, capped at reachMs", () => {
     begin("1", "1 2", unpaced);
     scanned("1", "a", { values: true });
     const times = [0, 500, 1_500, 3_500, 7_500, 15_500, 25_500, 35_500];
@@ -174,11 +174,11 @@ describe("copies that are not acknowledged", () => {
     expect(sentUntil(40_000)).toEqual(new Map([["0: a@s2", times]]));
   });
 
-  it("make the next ones of that store wait a little less than they do, and never less than retryMs", () => {
+  it("give the next batch a slightly shorter retry interval than their own, but at least retryMs", () => {
     begin("1", "1 2", unpaced);
     scanned("1", "a", { values: true, end: "a" });
     sentUntil(2_000);
-    // The pause of the first batch is 2 s by now.
+    // The retry interval of the first batch is now 2 s.
     scanned("1", "b", { values: true, end: "b", after: "a" });
     expect(sentUntil(3_625).get("1: b@s2")).toEqual([2_000, 3_500]);
     for (const batch of [0, 1]) filled("2", batch);
@@ -188,7 +188,7 @@ describe("copies that are not acknowledged", () => {
   });
 });
 
-describe("identity rounds of a catch-up by copies", () => {
+describe("identity rounds during a bulk copy", () => {
   const keys = Array.from({ length: 1_000 }, (_, index) => `k${String(index).padStart(4, "0")}`);
   let running: Set<string>;
 
@@ -205,13 +205,13 @@ describe("identity rounds of a catch-up by copies", () => {
   beforeEach(() => {
     running = new Set();
     begin("1 2 3", "1 2 3 4");
-    // Only a digest shows the keys, so that each takes a round.
+    // The keys appear only in a digest, so each needs an identity round.
     scanned("1", "", { values: true });
     scanned("2", keys.join(" "));
     ask();
   });
 
-  it("follow one another at once, though no more than 256 run at a time", () => {
+  it("run back to back, at most 256 at a time", () => {
     const done: string[] = [];
     while (stepName(state) === "reconfig-copy" && nowMs < 60_000) {
       expect(running.size).toBeLessThanOrEqual(256);
@@ -227,7 +227,7 @@ describe("identity rounds of a catch-up by copies", () => {
     expect(nowMs).toBeLessThan(limits.retryMs);
   });
 
-  it("do not wait for one of them that is slow", () => {
+  it("are not blocked by one slow round", () => {
     const [slow = ""] = keys;
     for (let left = keys.length; left > 1; left--) copied([...running].find((key) => key !== slow) ?? "none");
     expect([...running]).toEqual([slow]);
@@ -235,7 +235,7 @@ describe("identity rounds of a catch-up by copies", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("that fail are asked for again after retryMs and not before", () => {
+  it("are retried after retryMs, and no earlier, if they fail", () => {
     expect([...running]).toEqual(keys.slice(0, 256));
     copied("k0003");
     running.clear();
@@ -250,12 +250,12 @@ describe("identity rounds of a catch-up by copies", () => {
   });
 });
 
-describe("a catch-up by copies that begins anew", () => {
-  it("takes no acknowledgement of the first one's copies for one of its own", () => {
+describe("restarted bulk copy", () => {
+  it("ignores late acknowledgements of batches sent before the restart", () => {
     const configuration = begin("1", "1 2");
     scanned("1", "a", { values: true });
     expect(asked("fill")).toEqual(["0: a@s2"]);
-    // One store tells of a successor that the register does not confirm.
+    // One store reports a later epoch that the configuration register does not confirm.
     tell({ kind: "adopted", store: member("2").store, epoch: 9 });
     tell({ kind: "decided", link: { configuration, ballot: ballot(7, 1) } });
     scanned("1", "a b", { values: true });
@@ -267,8 +267,8 @@ describe("a catch-up by copies that begins anew", () => {
   });
 });
 
-describe("ranges of a catch-up by copies", () => {
-  it("are scanned while what those before showed is on its way, four at most (R5)", () => {
+describe("bulk copy scans", () => {
+  it("continue while earlier batches are in flight, up to four batches (R5)", () => {
     begin("1", "1 2", unpaced);
     for (const [index, key] of ["a", "b", "c", "d"].entries()) {
       const after = ["", "a", "b", "c"][index];
@@ -279,7 +279,7 @@ describe("ranges of a catch-up by copies", () => {
     expect(asked("scan")).toEqual([]);
     filled("2", 1);
     expect(asked("scan")).toEqual(["values d@s1"]);
-    // A page of an earlier range changes nothing any more.
+    // A late page of an earlier range is ignored.
     scanned("1", "a b c d e", { values: true });
     scanned("1", "", { values: true, after: "d" });
     for (const batch of [0, 3]) filled("2", batch);
@@ -288,7 +288,7 @@ describe("ranges of a catch-up by copies", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("wait for the pace that is set", () => {
+  it("respect the limit on keys per second", () => {
     begin("1", "1 2", { copyKeysPerSecond: 20 });
     asked("scan");
     scanned("1", "a b", { values: true, end: "b" });
@@ -302,15 +302,15 @@ describe("ranges of a catch-up by copies", () => {
     expect(asked("scan")).toEqual(["values b@s1"]);
   });
 
-  it("wait for the pace in bytes too", () => {
+  it("respect the limit on bytes per second", () => {
     begin("1", "1 2", { copyKeysPerSecond: 1_000_000, copyBytesPerSecond: 220 });
     scanned("1", "a b", { values: true, end: "b" });
     expect(emitted.find(({ kind }) => kind === "wake")).toEqual({ kind: "wake", atMs: 100 });
   });
 });
 
-describe("a store that is silent", () => {
-  it("is asked again, and the rest of the old set in its place, which then comes first", () => {
+describe("bulk copy with an unresponsive store", () => {
+  it("retries the scan on all old members, and then prefers those that responded", () => {
     begin("1 2 3", "1 2 3 4", unpaced);
     asked("scan");
     scanned("1", "a", { values: true, end: "a" });
@@ -321,14 +321,14 @@ describe("a store that is silent", () => {
     expect(asked("scan")).toEqual(["values a@s1", "digest a@s3"]);
   });
 
-  /** n1, n2 and n3 give signs of life, every second until `endMs`. */
+  /** Delivers heartbeat responses from n1, n2 and n3 every second until `endMs`. */
   function aliveUntil(endMs: number): void {
     for (; nowMs < endMs; nowMs += 1_000) {
       for (const name of ["1", "2", "3"]) tell({ kind: "reached", store: member(name).store });
     }
   }
 
-  it("is waited for as a newcomer, though the others are a majority, until it is given up with the change (R31)", () => {
+  it("waits for a joining member even if a majority has the batch, and aborts after reachMs (R31)", () => {
     begin("1 2 3", "1 2 3 4 5");
     scanned("1", "a", { values: true });
     scanned("2", "a");
@@ -341,7 +341,7 @@ describe("a store that is silent", () => {
     expect(state.stage).toMatchObject({ task: { reason: expect.stringContaining("n5 at http://n5 did not answer") } });
   });
 
-  it("is waited for no longer than it gives signs of life where it may be left behind", () => {
+  it("stops waiting for a joining member after graceMs if allowDegraded is set", () => {
     begin("1 2 3", "1 2 3 4 5", {}, true);
     scanned("1", "a", { values: true });
     scanned("2", "a");
@@ -351,7 +351,7 @@ describe("a store that is silent", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("as a newcomer that may be left behind, but whose copy a majority needs, gives way to a member that stays", () => {
+  it("copies to an existing member instead to reach a majority if allowDegraded is set", () => {
     begin("1 2 3", "1 2 3 4", {}, true);
     scanned("1", "a", { values: true });
     scanned("2", "a");
@@ -364,7 +364,7 @@ describe("a store that is silent", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("that answers, but takes nothing over, ends the change in the end", () => {
+  it("eventually aborts if a joining member responds to heartbeats but stores no copies", () => {
     begin("1 2 3", "1 2 3 4");
     scanned("1", "a", { values: true });
     scanned("2", "a");
@@ -376,8 +376,8 @@ describe("a store that is silent", () => {
   });
 });
 
-describe("pages that are not counted", () => {
-  it("of a store that is not of the old set, of another range, and unsound ones", () => {
+describe("scan page filtering", () => {
+  it("ignores pages from stores outside the old set, pages of another range, and malformed pages", () => {
     begin("1 2 3", "1 2 4");
     scanned("1", "a", { values: true });
     scanned("4", "a");

@@ -15,7 +15,7 @@ import {
 import { type Joint, type Link, memberWith, membersOf, storesIn } from "../configuration.ts";
 import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
 
-/** Returns the link if it commits or aborts this joint configuration. */
+/** Returns the entry if it commits or aborts this joint configuration. */
 export function successorOf(joint: Joint, { configuration, ballot }: Link): StableLink | undefined {
   return configuration.kind === "stable" && follows(joint, configuration) ? { configuration, ballot } : undefined;
 }
@@ -124,8 +124,8 @@ function end(state: ChangeState, stage: Leaving): ChangeStage {
 }
 
 /**
- * Whether the stores that adopted the successor can serve data (R11). Of two voters with a witness one is enough, because
- * it fails over if the other is down. Waiting for both would then never end.
+ * Returns whether the stores that adopted the successor can serve data (R11). In a cluster of two voters and a witness,
+ * one voter is enough because it fails over if the other is down. Waiting for both could block forever.
  */
 function canServe({ link, adopted }: Leaving): boolean {
   const { members } = link.configuration;

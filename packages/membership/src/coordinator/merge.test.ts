@@ -3,7 +3,9 @@ import { describe, expect, it } from "vitest";
 import type { ScanPage } from "../change.ts";
 import { isSoundScan, merge } from "./merge.ts";
 
-/** `a1 b2` are the keys a and b, accepted with the counters 1 and 2 in epoch 6; `a1@7` in epoch 7. */
+/**
+ * Builds a scan page. `a1 b2` means keys a and b, accepted at ballot counters 1 and 2 in epoch 6; `a1@7` is in epoch 7.
+ */
 function page(text: string, end?: string, { digest = false }: { digest?: boolean } = {}): ScanPage {
   const entries = text.split(" ").filter((each) => each !== "");
   const ballots = entries.map((each): Ballot => {
@@ -23,13 +25,13 @@ function merged(pages: Readonly<Record<string, ScanPage>>) {
 
 const digest = { digest: true };
 
-describe("R6: pages are merged by highest ballot", () => {
-  it("copies what all show, and says that nobody lacks it", () => {
+describe("merging scan pages by highest ballot (R6)", () => {
+  it("reports no missing copies if all stores have the same ballots", () => {
     const result = merged({ s1: page("a1 b2"), s2: page("a1 b2", undefined, digest) });
     expect(result).toEqual({ bound: undefined, copies: "a1 b2", lacking: ["s1: ", "s2: "], rounds: [], bytes: 24 });
   });
 
-  it("copies the highest, and says who has only a lower one, or none", () => {
+  it("picks the highest ballot, and reports the stores that have a lower one or lack the key", () => {
     const result = merged({
       s1: page("a3 b2 c1"),
       s2: page("a1 c1", undefined, digest),
@@ -38,7 +40,7 @@ describe("R6: pages are merged by highest ballot", () => {
     expect(result).toMatchObject({ copies: "a3 b2 c1", lacking: ["s1: ", "s2: a3 b2", "s3: a3 c1"], rounds: [] });
   });
 
-  it("leaves to a round whatever only a digest has, or has higher than any value", () => {
+  it("schedules an identity round for a key whose highest ballot appears only in a digest", () => {
     const result = merged({ s1: page("a1 b2"), s2: page("a3 b2 c1", undefined, digest) });
     expect(result).toMatchObject({ copies: "b2", lacking: ["s1: ", "s2: "], rounds: ["a", "c"] });
   });
@@ -49,35 +51,35 @@ describe("R6: pages are merged by highest ballot", () => {
   });
 });
 
-describe("R5: a range ends where the first of its pages ends", () => {
-  it("leaves what lies beyond for the next range", () => {
+describe("upper bound of a merged range (R5)", () => {
+  it("is the lowest page end, leaving later keys to the next range", () => {
     const result = merged({ s1: page("a1 b1 c1", "c"), s2: page("a1 b1", "b", digest) });
     expect(result).toMatchObject({ bound: "b", copies: "a1 b1" });
   });
 
-  it("goes by the end and not by the last key: bare promises have no entry", () => {
+  it("is the page's end rather than its last key, because promise-only registers are not listed", () => {
     const result = merged({ s1: page("a1", "d"), s2: page("a1 b1 c1 d1", undefined, digest) });
     expect(result).toMatchObject({ bound: "d", copies: "a1", rounds: ["b", "c", "d"] });
   });
 });
 
-describe("a page is not counted", () => {
+describe("scan page validation", () => {
   it.each([
-    ["has a key that is not above its beginning", page("a1"), "a"],
-    ["is not in order", page("b1 a1"), undefined],
-    ["has a key twice", page("a1 a2"), undefined],
+    ["has a key that is not above the cursor", page("a1"), "a"],
+    ["has unsorted keys", page("b1 a1"), undefined],
+    ["has a duplicate key", page("a1 a2"), undefined],
     ["ends before its last key", page("a1 c1", "b"), undefined],
-    ["ends where it begins", page("", "a"), "a"],
-    ["shows a ballot of a later epoch", page("a1@8"), undefined],
-    ["shows a ballot of no epoch", page("a1@0"), undefined],
+    ["ends at the cursor", page("", "a"), "a"],
+    ["has a ballot from a later epoch", page("a1@8"), undefined],
+    ["has a ballot with epoch 0", page("a1@0"), undefined],
     ["has fewer values than keys", { ...page("a1 b1"), values: [] }, undefined],
     ["has fewer ballots than keys", { ...page("a1 b1"), ballots: [] }, undefined],
-    ["has a total that is no count", { ...page("a1"), total: -1 }, undefined],
-  ])("that %s", (_, wrong, after) => {
+    ["has a negative total", { ...page("a1"), total: -1 }, undefined],
+  ])("rejects a page that %s", (_, wrong, after) => {
     expect(isSoundScan(wrong, after, 7)).toBe(false);
   });
 
-  it("unless it is sound: of the epoch in force too, empty, or without values", () => {
+  it("accepts empty pages, digests, and ballots of the current epoch", () => {
     for (const sound of [page("b1 c2@7"), page("", "b"), page("b1", "c", digest), page("")]) {
       expect(isSoundScan(sound, "a", 7)).toBe(true);
     }

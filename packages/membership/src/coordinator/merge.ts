@@ -8,7 +8,7 @@ export interface Merged {
   readonly bound: string | undefined;
   /** For each key the value accepted at the highest ballot, if a page has that value (R6). */
   readonly copies: Copies;
-  /** Those of the copies that each scanned store lacks. */
+  /** For each scanned store, the copies that it lacks. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /** The keys whose highest ballot appeared only in digests. They need an identity round. */
   readonly rounds: readonly string[];
@@ -86,7 +86,7 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   let lowest: string | undefined;
   for (const { page, at } of cursors) {
     const key = page.keys[at];
-    // Most often all stores hold the same keys.
+    // In the common case, all stores hold the same keys.
     if (key === undefined || key === lowest) continue;
     if (lowest === undefined || compareByCodePoint(key, lowest) < 0) lowest = key;
   }

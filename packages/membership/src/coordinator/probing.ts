@@ -79,7 +79,10 @@ function withDisk(stage: Probing, { store, isFull }: { readonly store: StoreId; 
   return isFull === true ? { ...stage, full: new Set(stage.full).add(store) } : stage;
 }
 
-/** Returns the refusal if an added or returning member cannot write. Writes would need it until the change aborts. */
+/**
+ * Returns a rejection if an added or returning member has a full disk. Writes would depend on it until the change
+ * aborts.
+ */
 function lackOfSpace(stage: Probing, members: readonly Member[]): Refusal | undefined {
   const newcomers = newcomersIn({ old: stage.current.configuration.members, new: members });
   const full = newcomers.filter(({ store }) => stage.full?.has(store));
@@ -88,7 +91,7 @@ function lackOfSpace(stage: Probing, members: readonly Member[]): Refusal | unde
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
-/** Returns the refusal if a required response is missing, or undefined if the change may start. */
+/** Returns a rejection if a required response is missing, or undefined if the change may start. */
 function whoIsMissing(stage: Probing): Refusal | undefined {
   const old = stage.current.configuration.members;
   const reached = [...stage.reached];
@@ -122,7 +125,7 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
 }
 
 /**
- * Returns the refusal if the change removes a healthy member, keeps an unresponsive one, and could tolerate no further
+ * Returns a rejection if the change removes a healthy member, keeps an unresponsive one, and could tolerate no further
  * failure (R31).
  */
 function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
@@ -135,8 +138,8 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
 }
 
 /**
- * The same for members with full disks. They still vote on the change, so a cluster whose disks are all full can replace
- * its members one at a time.
+ * Like `checkFaultTolerance`, but for members with full disks. They still vote on the change, so a cluster whose disks
+ * are all full can replace its members one at a time.
  */
 function whoIsFull(stage: Probing, sets: Sets, { answered, isOver }: RollCall): Refusal | undefined {
   const isFull = ({ store }: Member): boolean => stage.full?.has(store) === true;
@@ -154,7 +157,7 @@ function isInForce({ entries, current }: Probing): boolean {
   return keepsAll(current.configuration.members, entries);
 }
 
-/** Success may not be reported before a majority has adopted the target (R11). */
+/** Explains that success cannot be reported before a majority has adopted the requested members (R11). */
 function unconfirmed({ current }: Probing): string {
   const { epoch } = current.configuration;
   return `the requested members are already configured at epoch ${epoch}, but no majority of them has confirmed it; try again`;

@@ -6,12 +6,12 @@ import { type World, cluster, idsOf, limits, member, request } from "./world.tes
 
 const stepsMax = 5_000;
 
-/** A scenario as text: what is done to the world, each event the coordinator hears and each effect it answers with. */
+/** Drives a coordinator against a fake cluster, and records a text transcript of its events and effects. */
 export class Script {
   readonly #lines: string[] = [];
   readonly #world: World;
   #state: ChangeState | undefined;
-  /** Effects not yet carried out. */
+  /** Effects that have not been performed yet. */
   #queue: Effect[] = [];
   #nowMs = 0;
   #steps = 0;
@@ -62,7 +62,7 @@ export class Script {
     );
   }
 
-  /** Another coordinator, on the store of `self`, takes over the joint link. */
+  /** Starts another coordinator on the store of `self`, which takes over the joint configuration. */
   resume(joint: Link, self: string, abort = false): this {
     this.#queue = [];
     this.note(`${member(self).node} ${abort ? "aborts" : "resumes"} ${described(joint.configuration)}`);
@@ -70,7 +70,10 @@ export class Script {
     return this.#take(resumeChange(options));
   }
 
-  /** Delivers answers until none is left, or until the change is at a step, whose effects are not carried out. */
+  /**
+   * Performs effects and delivers their events until none remain, or until step `until` is reached. That step's effects
+   * are not performed.
+   */
   run(until?: string): this {
     while (this.#ended === undefined && stepName(this.state) !== until) {
       const effect = this.#queue.shift();
@@ -80,7 +83,7 @@ export class Script {
     return this;
   }
 
-  /** Delivers answers until an effect of a kind waits, which is not carried out. */
+  /** Performs effects until one of the given kind is queued, and leaves that one pending. */
   runTo(kind: Effect["kind"]): this {
     while (!this.#queue.some((effect) => effect.kind === kind)) {
       const effect = this.#queue.shift();
@@ -90,7 +93,7 @@ export class Script {
     return this;
   }
 
-  /** Lets time pass with a tick every `retryMs`, delivering all answers. */
+  /** Advances the clock with a tick every `retryMs`, delivering all responses. */
   pass(ms: number): this {
     const end = this.#nowMs + ms;
     this.#lines.push("", `# ${ms} ms pass`);
@@ -106,7 +109,7 @@ export class Script {
     return this.#step(event);
   }
 
-  /** The first effect of a kind that was not carried out yet. */
+  /** Returns the first pending effect of the given kind. */
   waiting(kind: Effect["kind"]): Effect {
     const found = this.#queue.find((effect) => effect.kind === kind);
     if (found === undefined) throw new Error(`no ${kind} is waiting`);
@@ -120,10 +123,10 @@ export class Script {
   }
 
   #step(event: ChangeEvent): this {
-    // A coordinator that talks for ever would hang the test rather than fail it.
+    // Without this limit, a coordinator that loops forever would hang the test rather than fail it.
     if (++this.#steps > stepsMax) throw new Error(`no end after ${stepsMax} events`);
     const step = stepChange(this.state, event, this.#nowMs);
-    // An event that changes nothing is not worth a line.
+    // Ticks that have no effect are omitted from the transcript.
     const isNews = step.effects.length > 0 || stepName(step.state) !== stepName(this.state);
     if (isNews || event.kind !== "tick") this.#lines.push(`> ${said(event)}`);
     return this.#take(step);

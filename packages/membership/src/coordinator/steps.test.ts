@@ -5,7 +5,7 @@ import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordi
 import { type ConfigurationId, type Link, enterJoint, leaveJoint } from "../configuration.ts";
 import { ballot, cluster, idsOf, limits, member, members, request, stable } from "./world.test-support.ts";
 
-// Single steps that the scenarios do not show well.
+// Tests of individual coordinator steps that the scenario transcripts do not cover well.
 
 const current = stable("1 2 3");
 const joint: Link = {
@@ -19,7 +19,7 @@ function begin(names: string): ChangeStep {
   return beginChange({ ...common, current, request: request(names), cluster, version: 1 });
 }
 
-/** A resumed change whose joint configuration was found in the register and adopted by these stores. */
+/** Resumes a change whose joint configuration is chosen, and has the named stores adopt it. */
 function resumed(names: string): ChangeStep {
   const step = resumeChange({ ...common, joint, abort: false });
   return adopted(stepChange(step.state, { kind: "decided", link: joint }, 0), names);
@@ -41,25 +41,25 @@ function copies(effects: readonly Effect[]): readonly (readonly string[])[] {
   return effects.flatMap((effect) => (effect.kind === "copy" ? [effect.keys] : []));
 }
 
-describe("R5, the catch-up", () => {
-  it("begins only after majorities of both sets and the coordinator itself adopted", () => {
+describe("catch-up by identity rounds (R5)", () => {
+  it("starts only after majorities of both sets and the coordinator have adopted the joint configuration", () => {
     expect(stepName(resumed("1 2").state)).toBe("reconfig-adopt-joint");
     expect(stepName(resumed("2 3 4").state)).toBe("reconfig-adopt-joint");
     expect(stepName(resumed("1 2 4").state)).toBe("reconfig-list");
   });
 
-  it("copies only as far as every page of the majority reaches", () => {
+  it("copies keys only up to the lowest end of the majority's pages", () => {
     const half = paged(resumed("1 2 3 4"), "1", { keys: ["a", "d"], last: false, total: 9 });
     const step = paged(half, "2", { keys: ["b", "c", "e"], last: false, total: 9 });
     expect(copies(step.effects)).toEqual([["a", "b", "c", "d"]]);
   });
 
-  it("copies everything when the pages are the last", () => {
+  it("copies all listed keys if every page is its store's last", () => {
     const step = paged(paged(resumed("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
     expect(copies(step.effects)).toEqual([["a", "b", "c"]]);
   });
 
-  it("counts no page of a newcomer, of another range, out of order, or a second one of a store", () => {
+  it("ignores pages from joining members, pages of another range, unsorted pages and duplicates", () => {
     let step = paged(resumed("1 2 3 4"), "1", { keys: ["a"] });
     step = paged(step, "4", { keys: ["x"] });
     step = paged(step, "2", { keys: ["x"] }, "a");
@@ -80,7 +80,7 @@ describe("R5, the catch-up", () => {
     expect(stepName(step.state)).toBe("reconfig-decide-stable");
   });
 
-  it("asks again, after retryMs and not before, only for the keys that are missing", () => {
+  it("retries only the unfinished keys, and only after retryMs", () => {
     let step = paged(paged(resumed("1 2 3 4"), "1", { keys: ["a", "b"] }), "2", { keys: ["a", "b"] });
     step = stepChange(step.state, { kind: "copied", key: "a" }, 100);
     expect(copies(step.effects)).toEqual([]);
@@ -89,8 +89,8 @@ describe("R5, the catch-up", () => {
   });
 });
 
-describe("R31, the decision", () => {
-  it("waits until the newcomer answers what it was asked after the catch-up", () => {
+describe("commit proposal (R31)", () => {
+  it("waits until the joining member responds to a heartbeat sent after the catch-up", () => {
     const decides = ({ effects }: ChangeStep) => effects.some(({ kind }) => kind === "decide");
     const { store } = member("4");
     let caughtUp = paged(paged(resumed("1 2 3 4"), "1", {}), "2", {});
@@ -105,8 +105,8 @@ describe("R31, the decision", () => {
   });
 });
 
-describe("R10, a silent new set", () => {
-  it("is abandoned when no majority of it was heard for reachMs, one member heard or not", () => {
+describe("unresponsive new members (R10)", () => {
+  it("cause an abort if only a minority of them responds for reachMs", () => {
     let step = resumed("1 2 3");
     const wide: Link = {
       ...joint,
@@ -121,7 +121,7 @@ describe("R10, a silent new set", () => {
     expect(stepName(step.state)).toBe("reconfig-decide-abort");
   });
 
-  it("is not abandoned as long as a majority of it is heard", () => {
+  it("cause no abort while a majority of them responds", () => {
     let step = resumed("1 2 4");
     for (let now = 0; now <= 3 * limits.reachMs; now += limits.reachMs - 1) {
       for (const name of ["1", "2", "4"])
@@ -131,7 +131,7 @@ describe("R10, a silent new set", () => {
   });
 });
 
-describe("R9, what the register says", () => {
+describe("handling the value chosen in the configuration register (R9)", () => {
   const deciding = ((): ChangeStep => {
     let step = begin("1 2 3 4");
     const answer = {
@@ -148,7 +148,7 @@ describe("R9, what the register says", () => {
   })();
   const finish = ({ effects }: ChangeStep): Effect | undefined => effects.find(({ kind }) => kind === "finish");
 
-  it("is finished when another coordinator already decided the successor of our joint configuration", () => {
+  it("installs the successor if another coordinator already committed this joint configuration", () => {
     const link = {
       configuration: leaveJoint(joint.configuration, "stable-x" as ConfigurationId),
       ballot: ballot(8, 1),
@@ -157,13 +157,13 @@ describe("R9, what the register says", () => {
     expect(stepName(step.state)).toBe("reconfig-install");
   });
 
-  it("is a lost race when another change went through", () => {
+  it("rejects with EPOCH_MISMATCH if another change was committed", () => {
     const configuration = { ...current.configuration, epoch: 9, id: "s-x", parent: "j-x" } as Link["configuration"];
     const step = stepChange(deciding.state, { kind: "decided", link: { configuration, ballot: ballot(8, 1) } }, 0);
     expect(finish(step)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
   });
 
-  it("is a lost race after any number of epochs if the members have not changed since, and else unknown (T4)", () => {
+  it("rejects with EPOCH_MISMATCH many epochs later if the members are unchanged, else reports unknown (T4)", () => {
     const resultAfter = (since: number) => {
       const lineage = { level: 4, since, joined: [7, 7, 7] };
       const configuration = { ...current.configuration, ...lineage, epoch: 500, id: "s-x" as ConfigurationId };
@@ -174,7 +174,7 @@ describe("R9, what the register says", () => {
     expect(resultAfter(9)).toMatchObject({ result: { kind: "unknown" } });
   });
 
-  it("is unknown when the cluster is further than a change of ours explains", () => {
+  it("reports an unknown outcome if the cluster is past the last epoch of this change", () => {
     const configuration = { ...current.configuration, epoch: 11, id: "s-x", parent: "j-x" } as Link["configuration"];
     const link = { configuration, ballot: ballot(10, 1) };
     expect(finish(stepChange(deciding.state, { kind: "decided", link }, 0))).toMatchObject({
@@ -185,7 +185,7 @@ describe("R9, what the register says", () => {
     });
   });
 
-  it("does not end the change by still holding the configuration it starts from, unless it is aborted", () => {
+  it("continues if the starting configuration is still chosen, unless an abort was requested", () => {
     expect(stepChange(deciding.state, { kind: "decided", link: current }, 0).effects).toEqual([]);
     const aborting = stepChange(deciding.state, { kind: "abort" }, 0);
     expect(aborting.effects).toEqual([{ kind: "consult", epoch: 7 }]);
@@ -194,8 +194,8 @@ describe("R9, what the register says", () => {
   });
 });
 
-describe("a change", () => {
-  it("ends at once when it is the dry run of what is in force, and when it is refused without asking", () => {
+describe("membership change coordinator", () => {
+  it("finishes immediately for a dry run of the current members, or if another change is in progress", () => {
     const dryRun = beginChange({
       ...common,
       current,
@@ -208,17 +208,17 @@ describe("a change", () => {
     expect(second.effects).toMatchObject([{ kind: "finish", result: { refusal: { reason: "RECONFIG_IN_PROGRESS" } } }]);
   });
 
-  it("does nothing any more once it has ended", () => {
+  it("ignores events after it has finished", () => {
     const { state } = stepChange(begin("1 2").state, { kind: "abort" }, 0);
     expect(stepName(state)).toBe("reconfig-done");
     expect(stepChange(state, { kind: "tick" }, 99_999)).toEqual({ state, effects: [] });
   });
 
-  it("names each of its steps once", () => {
+  it("has a unique name for each step", () => {
     expect(new Set(stepNames).size).toBe(stepNames.length);
   });
 
-  it("is not resumed from a stable configuration", () => {
+  it("throws if resumed from a stable configuration", () => {
     expect(() => resumeChange({ ...common, joint: current, abort: false })).toThrow(
       "only a change in a joint configuration can be resumed",
     );

@@ -18,8 +18,8 @@ function notedIn({ stores }: World): readonly number[] {
   return [...stores.values()].map(({ noted }) => noted);
 }
 
-describe("R26: the level of formats", () => {
-  it("is raised by an epoch with the same members, once all of them know and noted it", async () => {
+describe("format level upgrade (R26)", () => {
+  it("commits an epoch with the same members once all of them support and have recorded the level", async () => {
     const on = world();
     const prose =
       "All builds know the newest formats. Every store notes their level before the epoch is decided that uses it.";
@@ -30,7 +30,7 @@ describe("R26: the level of formats", () => {
     await expect(script.text()).toMatchFileSnapshot("../../scenarios/upgrade.txt");
   });
 
-  it("stays, and nobody notes anything, while a member is missing or too old: each is named", () => {
+  it("changes nothing if a member is down or outdated, and names those members", () => {
     const on = world();
     on.store("2").isUp = false;
     on.store("3").level = 1;
@@ -41,7 +41,7 @@ describe("R26: the level of formats", () => {
     expect([levelIn(on), ...notedIn(on)]).toEqual([1, 1, 1, 1]);
   });
 
-  it("is not decided on before the last member has noted it", () => {
+  it("is not proposed until every member has recorded the level", () => {
     const on = world();
     const script = new Script(on, "", "").begin("1 2 3", upgrade).run("upgrade-note");
     on.store("3").isUp = false;
@@ -55,7 +55,7 @@ describe("R26: the level of formats", () => {
   });
 
   it.each(["upgrade-ask", "upgrade-note", "upgrade-decide"])(
-    "is raised by whoever asks again after a coordinator died at %s",
+    "succeeds on retry after a coordinator crashed at %s",
     (step) => {
       const on = world();
       new Script(on, "", "").begin("1 2 3", upgrade).run(step);
@@ -65,7 +65,7 @@ describe("R26: the level of formats", () => {
     },
   );
 
-  it("is adopted from another coordinator that was faster", () => {
+  it("adopts the same upgrade if another coordinator committed it first", () => {
     const on = world();
     const script = new Script(on, "", "").begin("1 2 3", upgrade).run("upgrade-note");
     const configuration = withLevel(on.register.configuration, newestLevel, "other" as ConfigurationId);
@@ -74,7 +74,7 @@ describe("R26: the level of formats", () => {
     expect(script.result).toEqual({ kind: "done", link: on.register });
   });
 
-  it("is in force without a member that fell silent after the decision, which is named", () => {
+  it("succeeds if a member stops responding after the commit, and names that member", () => {
     const on = world();
     const script = new Script(on, "", "").begin("1 2 3", upgrade).run("upgrade-adopt");
     on.store("3").isUp = false;
@@ -83,7 +83,7 @@ describe("R26: the level of formats", () => {
     expect(script.state.stage).toMatchObject({ progress: { phase: "DONE", epoch: 8, silent: ["n3"] } });
   });
 
-  it("is left alone by a dry run, by an abort before the decision, and with other members than those in force", () => {
+  it("leaves the level unchanged after a dry run, an early abort, or a request that also changes members", () => {
     const on = world();
     expect(new Script(on, "", "").begin("1 2 3", { ...upgrade, dryRun: true }).run().result?.kind).toBe("done");
     expect(notedIn(on)).toEqual([1, 1, 1]);
@@ -94,7 +94,7 @@ describe("R26: the level of formats", () => {
     expect(levelIn(on)).toBe(1);
   });
 
-  it("loses to a change of the members that is decided first", () => {
+  it("does not succeed if a membership change is chosen first", () => {
     const on = world();
     const deciding = () => new Script(on, "", "").begin("1 2 3", upgrade).run("upgrade-decide");
     const joint = enterJoint(on.register.configuration, members("1 2"), "j8" as ConfigurationId);
@@ -105,7 +105,7 @@ describe("R26: the level of formats", () => {
     expect(deciding().send({ kind: "decided", link: later }).result).toMatchObject({ kind: "unknown" });
   });
 
-  it("keeps a newcomer out whose build does not know it, and goes on with every change of the members", () => {
+  it("rejects joining nodes that do not support the level, and keeps the level across membership changes", () => {
     const on = new World(stable("1 2 3"), members("4"), [], 1);
     new Script(on, "", "").begin("1 2 3", upgrade).run();
     on.store("4").level = 1;

@@ -127,7 +127,7 @@ function answered(
   return { ...task, silences: new Map(task.silences).set(address, detail) };
 }
 
-/** Returns a refusal naming the members that cannot use the new level, or undefined if all can. */
+/** Returns a rejection that names the members that cannot use the new level, or undefined if all can. */
 function unfit({ current, next }: Upgrading, { known, silences }: Task<"ask">): Refusal | undefined {
   const { members } = current.configuration;
   const level = levelOf(next);

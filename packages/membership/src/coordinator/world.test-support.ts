@@ -12,7 +12,7 @@ import {
 import { compareByCodePoint } from "../keys.ts";
 import { newestLevel } from "../level.ts";
 
-// A small honest world for the tests of the coordinator: stores that answer as real ones do, and one register.
+// A fake cluster for the coordinator's tests: stores that respond as real ones do, and one configuration register.
 
 export const limits: ChangeLimits = {
   probeMs: 5_000,
@@ -37,7 +37,7 @@ export function members(names: string): readonly Member[] {
   return names.split(" ").map(member);
 }
 
-/** A stable link at epoch 7. */
+/** Returns the history entry of a stable configuration at epoch 7. */
 export function stable(names: string): Link {
   const configuration: Stable = {
     kind: "stable",
@@ -53,7 +53,7 @@ export function ballot(epoch: number, counter: number): Ballot {
   return { epoch, counter, proposer: "p" as ProposerId };
 }
 
-/** Ids of one coordinator. */
+/** Returns the configuration ids for one coordinator. */
 export function idsOf(name: string): ConfigurationIds {
   const id = (kind: string): ConfigurationId => `${kind}-${name}` as ConfigurationId;
   return { joint: id("joint"), stable: id("stable"), aborted: id("aborted") };
@@ -69,7 +69,7 @@ export interface FakeStore {
   stage: ProbeAnswer["stage"];
   cluster: string | undefined;
   version: number;
-  /** The newest level of formats that its build knows, and the one that it has noted. */
+  /** The newest format level that the store's release supports. The next field is the level that it has recorded. */
   level: number;
   noted: number;
   epoch: number;
@@ -84,7 +84,7 @@ export class World {
   readonly #pageKeysMax: number;
   /** The register's chosen value. */
   register: Link;
-  /** Whether the register's rounds get their answers back; they may be chosen all the same. */
+  /** Whether rounds on the register receive their responses. A proposal may be chosen even if they do not. */
   answersRegister = true;
   /** Whether the register's rounds reach a quorum. */
   reachesRegister = true;
@@ -116,7 +116,7 @@ export class World {
     return found;
   }
 
-  /** Carries out an effect and returns what the host hears of it. */
+  /** Performs an effect and returns the events that the host receives as a result. */
   answers(effect: Effect): readonly ChangeEvent[] {
     switch (effect.kind) {
       case "probe":
@@ -184,7 +184,7 @@ export class World {
   }
 
   #probe(address: string): readonly ChangeEvent[] {
-    // The last store with an address lives there: a newcomer may have taken a dead member's place.
+    // The last store added at an address is the one that responds, because it may have replaced a dead member.
     const found = [...this.stores.values()].findLast((store) => store.member.address === address);
     if (found?.isUp !== true) return [{ kind: "unreachable", address, detail: "connection refused" }];
     const { node, store } = found.member;
@@ -192,7 +192,7 @@ export class World {
     return [{ kind: "probed", address, answer: { node, store, stage, cluster: own, version, level } }];
   }
 
-  /** While probing, a store that is behind the configuration in force does not answer. */
+  /** During probing, a store that has not adopted the current configuration does not respond. */
   #announced({ member: { store: id }, progress }: Effect & { readonly kind: "announce" }): readonly ChangeEvent[] {
     const store = this.stores.get(id);
     const isBehind = progress.phase === "PROBING" && (store?.epoch ?? 0) < progress.epoch;

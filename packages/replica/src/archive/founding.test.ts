@@ -20,8 +20,8 @@ const optionsOn = (store: AcceptorStore): FoundingOptions => ({
   random: { uint32: () => ++drawn },
 });
 
-describe("a cluster that is founded on contents", () => {
-  it("leaves a blank store behind if anything goes wrong before its birth", async () => {
+describe("restoreCluster", () => {
+  it("leaves the store blank if it fails before the configuration is written", async () => {
     const disk = createMemoryDisk();
     const options = optionsOn(createMemoryStore(disk));
     const beforeBirth = () => Promise.reject(new Error("crash"));
@@ -29,7 +29,7 @@ describe("a cluster that is founded on contents", () => {
     expect(await createMemoryStore(disk).open()).toMatchObject({ registers: 0, meta: new Map() });
   });
 
-  it("is refused by a store that belongs to a cluster, and by one without room", async () => {
+  it("rejects a store that already belongs to a cluster, and a store that is low on disk space", async () => {
     const disk = createMemoryDisk();
     const { registers } = await foundCluster(optionsOn(createMemoryStore(disk)), pagesOf([kept("a", "1")]));
     expect(registers).toBe(1);

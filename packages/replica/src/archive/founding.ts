@@ -12,7 +12,7 @@ import { newId } from "../content/ids.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Kept } from "./kept.ts";
 
-/** Options for {@link foundCluster}. */
+/** Options for {@link restoreCluster}. */
 export interface FoundingOptions {
   /** The name of the cluster's first member. */
   readonly node: NodeId;
@@ -24,11 +24,11 @@ export interface FoundingOptions {
   readonly random: Random;
   /** The cluster's initial format level (R26). Default: the newest level. */
   readonly firstLevel?: number;
-  /** Awaited after all data is written, and before the cluster's configuration is. */
+  /** A hook that is awaited after all data is written, and before the cluster's configuration is written. */
   readonly beforeBirth?: () => Promise<void>;
 }
 
-/** The result of {@link foundCluster}. */
+/** The result of {@link restoreCluster}. */
 export interface Founded {
   /** The new cluster's id. */
   readonly cluster: string;
@@ -60,7 +60,7 @@ export async function foundCluster(options: FoundingOptions, pages: AsyncIterabl
   }
 }
 
-/** Writes the contents into a store that is blank until the last batch. */
+/** Writes the restored registers. The store remains blank until the final batch, which writes the configuration. */
 async function fill(
   store: AcceptorStore,
   { identity }: DurableState,
@@ -87,7 +87,7 @@ async function fill(
 
 const firstEpoch = 1;
 
-/** The birth of the cluster, in one batch. */
+/** Creates the cluster by writing its first configuration in one atomic batch, and returns its id. */
 async function bear(
   { node, address, store, random, firstLevel }: FoundingOptions,
   state: DurableState,

@@ -7,7 +7,7 @@ import { foundCluster } from "./founding.ts";
 import { mergedRegisters } from "./merging.ts";
 import type { Remains } from "./survey.ts";
 
-it("large values come in pages that the memory has room for", async () => {
+it("splits large values into pages of bounded size when merging stores", async () => {
   const disk = createMemoryDisk();
   const payload = new Uint8Array(200_000);
   let drawn = 0;
@@ -28,9 +28,9 @@ it("large values come in pages that the memory has room for", async () => {
   expect(Math.max(...lengths)).toBeLessThan(10);
 });
 
-it("each register comes once, in the order of the keys, with its highest ballot, however different the stores are", async () => {
+it("merging stores yields each register once, in key order, with its highest ballot", async () => {
   const highest = new Map<string, number>();
-  /** Has every `step`th key, and of some only a promise. */
+  /** Creates a store that has every `step`th key. Some of its registers hold only a promise. */
   const storeOf = (step: number, proposer: string): Remains => {
     const registers = Array.from({ length: Math.ceil(5_000 / step) }, (_, at): readonly [string, Register] => {
       const [key, counter] = [`k${at * step}`, 1 + ((at * 7919) % 1_000)];

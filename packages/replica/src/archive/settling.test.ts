@@ -19,22 +19,22 @@ const noted = (transaction: string, rest: readonly Finish[]): Marks => ({
   note: { transaction, rest },
 });
 
-describe("what is kept of registers", () => {
-  it("is the content, with its version and tag, and nothing of a deleted key", () => {
+describe("BackupResolver", () => {
+  it("returns a key's payload, version and tag, and omits deleted keys", () => {
     const settling = new Settling();
     expect(settling.settle("a", stored("1"))).toEqual({ key: "a", payload: encodeText("1"), version: 3 });
     expect(settling.settle("b", stored("2", undefined, { tag: "t" }))).toMatchObject({ tag: "t" });
     expect(settling.settle("c", stored(undefined))).toBeUndefined();
   });
 
-  it("has the version that a group assigned to a key that is still locked", () => {
+  it("uses the version that a group commit assigned to a key that is still locked", () => {
     const settling = new Settling();
     const write = { payload: encodeText("new"), assigned: { ballot, index: 4, version: 7 } };
     settling.settle("a", stored("home", noted("t", [{ key: "b", write }])));
     expect(settling.settle("b", stored("old", heldBy("t")))).toEqual({ key: "b", payload: write.payload, version: 7 });
   });
 
-  it("has a decided transaction as a whole: what it wrote, deleted and only read, in keys that still wait for it", () => {
+  it("applies a committed transaction's writes and deletes to locked keys, and keeps keys that it only read", () => {
     const settling = new Settling();
     const write = (text: string) => ({ payload: encodeText(text) });
     const rest = [
@@ -55,17 +55,17 @@ describe("what is kept of registers", () => {
       payload: encodeText("read"),
       version: 3,
     });
-    // It was not there before.
+    // This key did not exist before the transaction.
     expect(settling.settle("e", stored(undefined, heldBy("t")))).toMatchObject({
       payload: encodeText("new"),
       version: 1,
     });
-    // It is finished, and was written again since.
+    // This key was already unlocked, and has been overwritten since.
     expect(settling.settle("f", stored("later"))).toMatchObject({ payload: encodeText("later") });
     expect(settling.undecided).toBe(0);
   });
 
-  it("has nothing of a transaction that was not decided", () => {
+  it("discards the locks of a transaction that has no commit record", () => {
     const settling = new Settling();
     expect(settling.settle("a", stored("1", heldBy("t")))).toMatchObject({ payload: encodeText("1") });
     expect(settling.settle("b", stored("2", heldBy("t")))).toMatchObject({ payload: encodeText("2") });

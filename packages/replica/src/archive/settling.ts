@@ -4,8 +4,8 @@ import { copyOf } from "../content/slab.ts";
 import type { Kept } from "./kept.ts";
 
 /**
- * Converts the registers of a cut, or of rescued stores, to backup entries, and resolves unfinished transactions. A
- * committed transaction is applied entirely, and any other is discarded (R23, R25).
+ * Converts the registers of a backup snapshot, or of rescued stores, to backup entries, and resolves unfinished
+ * transactions. A committed transaction is applied entirely, and any other is discarded (R23, R25).
  *
  * Pass each register once, in key order, with the value of its highest ballot. The order matters because a
  * transaction's commit record is on its lowest key.
@@ -24,7 +24,7 @@ export class Settling {
   settle(key: string, value: Uint8Array): Kept | undefined {
     const { payload, version, tag, marks } = decodeContent(value);
     for (const { key: other, write } of marks?.note?.rest ?? []) {
-      // A page of a store is not to stay in memory for one of its values.
+      // Copy the payload, so that one retained value does not keep the store's entire page in memory.
       const kept = write?.payload && { ...write, payload: copyOf(write.payload) };
       this.#writes.set(placeOf(marks?.note?.transaction, other), kept ?? write);
     }

@@ -80,7 +80,10 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
   };
 }
 
-/** Whether a store that the configuration names was left out of an earlier one, which retires it (R12, T3). */
+/**
+ * Returns whether a store that the configuration names was removed by an earlier configuration, which retires it (R12,
+ * T3).
+ */
 function wasLeftOut(state: DurableState, configuration: Configuration): boolean {
   const epoch = adoptedIn(state)?.epoch ?? 0;
   return stageOf(state).kind === "retired" || rejoinedAfter(configuration, state.identity.store, epoch);

@@ -7,12 +7,12 @@ import type { Link } from "../api/ports.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-// R14 among whole replicas, on the in-memory store and network.
+// Tests garbage collection (R14) with complete replicas, on the in-memory store and network.
 
 const seed = Number(process.env["SEED"]);
 console.info(`collection tests: SEED=${seed}`);
 
-// Shorter than a round's patience: a retry meets what was collected before it.
+// The settle time is shorter than the round timeout, so a retry can find that its key was already collected.
 const limits = { settleMs: 100 };
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
@@ -39,7 +39,7 @@ function pick(nodes: readonly TestNode[], index: number): TestNode {
   return node;
 }
 
-/** Every store holds this many registers of data, and nothing waits any more. */
+/** Waits until every store holds this many data registers and no tombstone awaits collection. */
 async function settled(nodes: readonly TestNode[], registers: number): Promise<void> {
   await cluster.until(`every store holds ${registers} registers and waits for none`, () =>
     nodes.every((node) => registersOf(node) === registers + 1 && node.replica.status().collection.waiting === 0),
@@ -51,8 +51,8 @@ async function startThree(): Promise<readonly [TestNode, TestNode, TestNode]> {
   return cluster.nodes as [TestNode, TestNode, TestNode];
 }
 
-describe("R14: deleted and missing keys", () => {
-  it("leave no trace in any store, whatever was asked of them", async () => {
+describe("garbage collection of deleted and absent keys (R14)", () => {
+  it("removes all registers left by deletes, no-op changes and reads of absent keys", async () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "kept", "value");
     const keys = Array.from({ length: 150 }, (_, index) => `key-${index}`);
@@ -68,7 +68,7 @@ describe("R14: deleted and missing keys", () => {
     await settled(cluster.nodes, 1);
   });
 
-  it("come back with a greater revision and their first version", async () => {
+  it("gives a key that is recreated after collection a higher revision and version 1", async () => {
     const [a, b, c] = await startThree();
     const revisions: string[] = [];
     for (const node of [a, b, c, a]) {
@@ -82,12 +82,12 @@ describe("R14: deleted and missing keys", () => {
     expect(new Set(revisions).size).toBe(revisions.length);
   });
 
-  it("stay, with what names the member, while one is down, and go when it is back", async () => {
+  it("keeps tombstones and reports the blocking member while it is down, and collects them when it returns", async () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "key", "v");
     c.crash();
     await cluster.remove(b, "key");
-    await cluster.until("somebody says whom it waits for", () =>
+    await cluster.until("a node reports the blocking member", () =>
       [a, b].some(({ replica }) => replica.status().collection.blockedBy.includes(c.node)),
     );
     expect([a, b].map(registersOf)).toEqual([2, 2]);
@@ -99,8 +99,8 @@ describe("R14: deleted and missing keys", () => {
   });
 });
 
-describe("R14: a collection that was cut off half way", () => {
-  it("is finished by whoever is there after a restart of all", async () => {
+describe("interrupted garbage collection (R14)", () => {
+  it("is completed after all nodes restart", async () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "key", "v");
     let accepted = 0;
@@ -110,7 +110,7 @@ describe("R14: a collection that was cut off half way", () => {
       return holds(frame, "collect") ? "drop" : "deliver";
     });
     await cluster.remove(b, "key");
-    await cluster.until("step (a) was taken", () => accepted > 0);
+    await cluster.until("all members were asked to accept the tombstone", () => accepted > 0);
     await cluster.change(c, "missing", () => ({ kind: "keep", output: undefined }));
     for (const node of [a, b, c]) node.crash();
     for (const node of [a, b, c]) await node.restart();
@@ -119,7 +119,7 @@ describe("R14: a collection that was cut off half way", () => {
     expect(await cluster.get(c, "key")).toBeUndefined();
   });
 
-  it("is no matter to readers and writers where one store still has the tombstone", async () => {
+  it("does not affect reads and writes while one store still has the tombstone", async () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "key", "v");
     await cluster.put(a, "again", "old");
@@ -135,7 +135,7 @@ describe("R14: a collection that was cut off half way", () => {
     for (const node of [c, a, b]) expect(await cluster.get(node, "again")).toBe("new");
   });
 
-  it("brings nothing back when the members change meanwhile", async () => {
+  it("does not resurrect deleted keys after a membership change", async () => {
     const [a, b, c] = await startThree();
     for (const key of ["x", "y", "z"]) await cluster.put(a, key, "old");
     cluster.network.filter((frame, _, to) => (holds(frame, "collect") && to !== a.address ? "drop" : "deliver"));
@@ -153,8 +153,8 @@ describe("R14: a collection that was cut off half way", () => {
   });
 });
 
-describe("R14: late copies of everything a collection and the rounds before it sent", () => {
-  it("change nothing, neither before the key is created again nor after", async () => {
+describe("replayed prepare, accept and collect messages (R14)", () => {
+  it("have no effect, either before or after the key is recreated", async () => {
     const sent: (readonly [Link, Frame])[] = [];
     let isRecording = true;
     const recorded = (link: Link): Link => ({
@@ -182,7 +182,7 @@ describe("R14: late copies of everything a collection and the rounds before it s
     expect(sent.filter(([, frame]) => holds(frame, "collect")).length).toBeGreaterThan(0);
     const replay = async () => {
       for (const [link, frame] of sent) link.send(frame);
-      // Frames arrive in order: when this write is answered, everything sent before it was stepped.
+      // Frames arrive in order, so once this write is acknowledged, all replayed frames have been processed.
       await cluster.put(b, "after", "");
     };
     await replay();
@@ -194,11 +194,11 @@ describe("R14: late copies of everything a collection and the rounds before it s
   });
 });
 
-describe("R17: an operation in doubt whose key is deleted, collected and created again", () => {
-  it("is never applied a second time, though the register that is there now does not know it", async () => {
+describe("an in-doubt operation whose key is deleted, collected and recreated (R17)", () => {
+  it("is not applied twice, although the new register has no record of it", async () => {
     const [a, b, c] = await startThree();
     const isA = (address: string) => address === a.address;
-    // The change of a is applied, and a does not hear of it; nor does anything of its later rounds arrive anywhere.
+    // Node a's change is applied, but a receives no acknowledgement, and its later requests are all dropped.
     let isSilenced = false;
     cluster.network.filter((frame, from, to) => {
       if (isA(to) && (isSilenced ? holdsOf(frame, "answer") : holds(frame, "accepted"))) return "drop";

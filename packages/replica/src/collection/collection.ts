@@ -83,7 +83,10 @@ export class Collection {
     };
   }
 
-  /** Names the members that waiting tombstones depend on: a suspended voter (W6), or unresponsive voters. */
+  /**
+   * Returns the members that block the collection of waiting tombstones: a suspended voter (W6), or unresponsive
+   * voters.
+   */
   #blockedBy(): readonly NodeId[] {
     const { configuration, role } = this.#options.inForce;
     if (role !== "voter" || configuration === undefined || this.#tombstones.size === 0) return [];

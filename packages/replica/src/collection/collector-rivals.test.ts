@@ -15,12 +15,13 @@ import {
 import { encodeEnvelope } from "../content/envelope.ts";
 import type { Sent } from "../test-support/scripted.test-support.ts";
 
-// R14 as one member drives it, while others use the key, change the members or keep the register.
+// Tests one member's tombstone collection (R14) while other members use the key, change the membership or keep the
+// register.
 
 let node: Collecting;
 afterEach(() => node.replica.close());
 
-describe("R14: a collection and operations of the key", () => {
+describe("tombstone collection with concurrent operations on the key (R14)", () => {
   const write = (key: string) =>
     node.replica.change(
       key,
@@ -29,7 +30,7 @@ describe("R14: a collection and operations of the key", () => {
     );
 
   it.each(["prepare", "accept"] as const)(
-    "go one after the other (R15): one that arrives in the %s of a try ends it, and its member waits on",
+    "yields to a local operation that arrives during its %s phase, without reporting a blocked member (R15)",
     async (phase) => {
       node = await startCollecting();
       const key = node.keyOfRank(0);
@@ -48,7 +49,7 @@ describe("R14: a collection and operations of the key", () => {
     },
   );
 
-  it("does not begin while an operation is under way", async () => {
+  it("does not start while an operation on the key is in progress", async () => {
     node = await startCollecting();
     const key = node.keyOfRank(0);
     await node.stored(key, deleted(9));
@@ -59,7 +60,7 @@ describe("R14: a collection and operations of the key", () => {
     expect(await node.take("prepare")).toEqual([]);
   });
 
-  it("drops the promise that the last operation left (R15)", async () => {
+  it("discards the cached promise from the key's last operation (R15)", async () => {
     node = await startCollecting();
     const key = node.keyOfRank(0);
     const remove = node.replica.change(key, () => ({ kind: "delete", output: "gone" }), node.clock.now() + 9_000);
@@ -72,12 +73,12 @@ describe("R14: a collection and operations of the key", () => {
     await node.answered("prepare", promised(tombstone));
     await node.answered("accept", accepted);
     void write(key).catch(() => undefined);
-    // With the promise it had, the node would have skipped the prepare, at a ballot below the one that all members
-    // accepted since.
+    // With its cached promise, the node would have skipped the prepare and used a ballot below the one that all members
+    // have since accepted.
     expect(await node.take("prepare")).toHaveLength(2);
   });
 
-  it("drops that promise too where the try ends before this member's own store gave it away", async () => {
+  it("discards the cached promise even if the attempt fails before the local store has promised", async () => {
     node = await startCollecting();
     const key = node.keyOfRank(0);
     const remove = node.replica.change(key, () => ({ kind: "delete", output: "gone" }), node.clock.now() + 9_000);
@@ -96,7 +97,7 @@ describe("R14: a collection and operations of the key", () => {
     ]);
   });
 
-  it("gives way to a higher ballot and tries again later", async () => {
+  it("yields to a higher ballot and retries later", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB] = await node.next("prepare");
@@ -110,8 +111,8 @@ describe("R14: a collection and operations of the key", () => {
   });
 });
 
-describe("R14: a collection and a change of configuration", () => {
-  it("goes on at once when the member that did not answer is none any more", async () => {
+describe("tombstone collection during a configuration change (R14)", () => {
+  it("resumes promptly once the unresponsive member is removed", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.clock.advance(60_000);
@@ -125,7 +126,7 @@ describe("R14: a collection and a change of configuration", () => {
     expect(sent.map(({ frame }) => frame.to)).toEqual([node.b.store]);
   });
 
-  it("names nobody for a try that the change ended", async () => {
+  it("reports no blocking member for an attempt that the change interrupted", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.next("prepare");
@@ -135,7 +136,7 @@ describe("R14: a collection and a change of configuration", () => {
     expect(node.collection()).toMatchObject({ waiting: 1, blockedBy: [] });
   });
 
-  it("is not tried while joint", async () => {
+  it("does not run in a joint configuration", async () => {
     node = await startCollecting();
     const { joint } = changeTo(node.last, [node.self, node.b]);
     node.ask(node.b, joint, { kind: "adopt", links: [node.last, joint] });
@@ -148,7 +149,7 @@ describe("R14: a collection and a change of configuration", () => {
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
   });
 
-  it("removes nothing that was accepted under the configuration before", async () => {
+  it("does not remove a tombstone that was accepted in the previous configuration", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.answered("prepare", promised(deleted(9)));
@@ -161,8 +162,8 @@ describe("R14: a collection and a change of configuration", () => {
   });
 });
 
-describe("R14: step (b)", () => {
-  /** A key that is about to be removed; resolves with the questions to do so. */
+describe("the collect request that removes a tombstone (R14)", () => {
+  /** Runs the collection of one key up to its removal, and resolves with the collect requests. */
   async function ripe(): Promise<readonly Sent[]> {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
@@ -171,7 +172,7 @@ describe("R14: step (b)", () => {
     return node.next("collect");
   }
 
-  it("is asked for again where an answer is missing, a few times", async () => {
+  it("is sent up to three times if responses are missing", async () => {
     expect(await ripe()).toHaveLength(2);
     let asked = 1;
     for (let passedMs = 0; passedMs < 5 * settleMs; passedMs += 100) {
@@ -181,7 +182,7 @@ describe("R14: step (b)", () => {
     expect(asked).toBe(3);
   });
 
-  it("is asked for no more when another configuration is in force", async () => {
+  it("is not retried after a configuration change", async () => {
     await ripe();
     const { joint } = changeTo(node.last, [node.self, node.b]);
     node.ask(node.b, joint, { kind: "adopt", links: [node.last, joint] });
@@ -190,7 +191,7 @@ describe("R14: step (b)", () => {
     expect(await node.take("collect")).toEqual([]);
   });
 
-  it("leaves a key that a member kept to that member", async () => {
+  it("is not retried if a member responds that it kept the register", async () => {
     const [toB, toC] = await ripe();
     node.answer(toB, collected);
     node.answer(toC, { kind: "kept" });

@@ -7,10 +7,10 @@ import { type ScriptedMember, type Sent, startScriptedMember } from "../test-sup
 
 export const settleMs = 1_000;
 
-/** A round. */
+/** The round timeout. */
 export const timeoutMs = 300;
 
-/** A ballot of another member's. */
+/** Returns a ballot of another member's proposer. */
 export const rival = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
 
 export const deleted = (counter: number): Envelope => ({ ...emptyEnvelope, ballot: rival(counter) });
@@ -32,22 +32,22 @@ export const accepted: AnswerBody = { kind: "accepted", nextPromised: false };
 
 export const collected: AnswerBody = { kind: "collected" };
 
-/** A member that collects; the other two are played by the test. */
+/** A member that collects tombstones. The test scripts the other two members. */
 export interface Collecting extends ScriptedMember {
-  /** A key of which this member is the `rank`th to collect it. */
+  /** Returns a key for which this member has the given rank in the collection order. */
   readonly keyOfRank: (rank: number, prefix?: string) => string;
-  /** This member's store gets a register, by a round of another member. */
+  /** Writes a register to this member's store, through an accept from another member. */
   readonly stored: (key: string, envelope: Envelope) => Promise<void>;
-  /** Lets time pass until questions of this kind are sent, and takes them; none if `withinMs` is over. */
+  /** Advances the clock until requests of this kind are sent, and returns them. Returns none after `withinMs`. */
   readonly next: (kind: QuestionBody["kind"], withinMs?: number) => Promise<readonly Sent[]>;
-  /** Answers every question of this kind as soon as there are any; resolves with the questions. */
+  /** Waits for the next requests of this kind, responds to each with `body`, and resolves with the requests. */
   readonly answered: (kind: QuestionBody["kind"], body: AnswerBody) => Promise<readonly Sent[]>;
   readonly collection: () => CollectionStatus;
 }
 
 export async function startCollecting(): Promise<Collecting> {
   const node = await startScriptedMember({ settleMs });
-  // The store is scanned after its opening; nothing is found yet.
+  // Let the initial scan of the store finish. It finds nothing.
   await node.clock.advance(settleMs);
   await node.take("prepare");
   const stores = [node.self, node.b, node.c].map(({ store }) => store);

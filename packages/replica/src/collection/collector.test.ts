@@ -14,13 +14,13 @@ import {
 } from "./collector.test-support.ts";
 import { encodeEnvelope } from "../content/envelope.ts";
 
-// R14 as one member drives it.
+// Tests tombstone collection (R14) as driven by one member.
 
 let node: Collecting;
 afterEach(() => node.replica.close());
 
-describe("R14: collecting a deleted key", () => {
-  it("has all members promise, accept what they show at one ballot, and remove it when it has settled", async () => {
+describe("tombstone collection (R14)", () => {
+  it("has all members accept the tombstone at one ballot, and removes it after the settle time", async () => {
     node = await startCollecting();
     const key = node.keyOfRank(0);
     await node.stored(key, deleted(9));
@@ -44,7 +44,7 @@ describe("R14: collecting a deleted key", () => {
     expect(await node.take("prepare", "accept", "collect")).toEqual([]);
   });
 
-  it("re-accepts the highest tombstone that any member shows", async () => {
+  it("re-accepts the highest tombstone that any member reports", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB, toC] = await node.next("prepare");
@@ -54,7 +54,7 @@ describe("R14: collecting a deleted key", () => {
     expect(accept?.question.body).toMatchObject({ value: encodeEnvelope(deleted(20)) });
   });
 
-  it.each([1, 2])("waits longer where %d other members come before it", async (rank) => {
+  it.each([1, 2])("waits longer if %d other members rank before it for the key", async (rank) => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(rank), deleted(9));
     await node.clock.advance(settleMs * (rank + 0.9));
@@ -63,7 +63,7 @@ describe("R14: collecting a deleted key", () => {
     expect(await node.take("prepare")).toHaveLength(2);
   });
 
-  it("leaves a key alone that was created again, before the try or as the try finds", async () => {
+  it("skips a key that was recreated, whether that is seen locally or in the prepare phase", async () => {
     node = await startCollecting();
     const [early, late] = [node.keyOfRank(0), node.keyOfRank(0, "late")];
     await node.stored(early, deleted(9));
@@ -79,8 +79,8 @@ describe("R14: collecting a deleted key", () => {
   });
 });
 
-describe("R14: a member that does not answer", () => {
-  it("keeps everything where it is: a majority is not enough to promise", async () => {
+describe("tombstone collection with an unresponsive member (R14)", () => {
+  it("keeps the tombstone if only a majority responds to the prepare", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB] = await node.next("prepare");
@@ -90,7 +90,7 @@ describe("R14: a member that does not answer", () => {
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [node.c.node], collected: 0 });
   });
 
-  it("nor to accept", async () => {
+  it("keeps the tombstone if a member does not respond to the accept", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.answered("prepare", promised(deleted(9)));
@@ -103,11 +103,11 @@ describe("R14: a member that does not answer", () => {
     expect(node.collection().waiting).toBe(1);
   });
 
-  it("is asked with one key at a time, ever more seldom, and named", async () => {
+  it("retries one key at a time with increasing backoff, and reports the blocking members", async () => {
     node = await startCollecting();
     for (let index = 0; index < 30; index++) await node.stored(node.keyOfRank(0, `k${index}-`), deleted(9 + index));
     await node.clock.advance(settleMs * 1.2);
-    // These tries were under way together when the member fell silent.
+    // These attempts were already running concurrently when the members stopped responding.
     expect(await node.answered("prepare", promised(deleted(9)))).not.toEqual([]);
     await node.take("accept");
     await node.clock.advance(timeoutMs + 1);
@@ -122,7 +122,7 @@ describe("R14: a member that does not answer", () => {
     expect(node.collection()).toMatchObject({ waiting: 30, blockedBy: [node.b.node, node.c.node] });
   });
 
-  it("is asked again soon when anything is heard of it, and then everything goes on", async () => {
+  it("retries sooner after any message from the member, and then resumes at full speed", async () => {
     node = await startCollecting();
     for (let index = 0; index < 5; index++) await node.stored(node.keyOfRank(0, `k${index}-`), deleted(9 + index));
     await node.clock.advance(30_000);
@@ -138,7 +138,7 @@ describe("R14: a member that does not answer", () => {
     expect(await node.answered("prepare", promised(deleted(9)))).toHaveLength(8);
   });
 
-  it("that refuses is named alone", async () => {
+  it("reports only the member that rejected the prepare as blocking", async () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [, toC] = await node.next("prepare");
@@ -148,8 +148,8 @@ describe("R14: a member that does not answer", () => {
   });
 });
 
-describe("R14: registers that hold only a promise", () => {
-  it("leave the store when no value followed for a while, and a value keeps them", async () => {
+describe("garbage collection of promise-only registers (R14)", () => {
+  it("drops them after a delay unless a value was accepted, and still rejects lower ballots", async () => {
     node = await startCollecting();
     for (let index = 0; index < 50; index++) {
       node.ask(node.b, node.last, { kind: "prepare", key: `k${index}`, ballot: rival(10 + index) });

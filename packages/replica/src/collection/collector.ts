@@ -19,10 +19,10 @@ export interface CollectorOptions {
   readonly onBroken: (error: unknown) => void;
 }
 
-/** The maximum number of keys in each of steps (a) and (b) at a time. */
+/** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
 const keysMax = 64;
 
-/** The maximum number of attempts at step (b) while replies are missing. */
+/** The maximum number of times that a removal request is sent while responses are missing. */
 const askingsMax = 3;
 
 /** The bounds of the backoff while a member does not answer. */
@@ -140,8 +140,8 @@ export class Collector {
       case "settled":
         if (this.#blockage !== undefined) tombstones.restart(nowMs);
         this.#blockage = undefined;
-        // Waits once more, so that operations in doubt are resolved before the floor rises above them (R17). Safety
-        // does not depend on it.
+        // Wait for the settle time again, so that in-doubt operations are resolved before the store's floor ballot
+        // rises above them (R17). Safety does not depend on this wait.
         this.#ripening.set(tombstone.key, { ...settling, tombstone, ripeAtMs: nowMs + settleMs });
         return;
       case "no-tombstone":
@@ -184,7 +184,10 @@ export class Collector {
     }
   }
 
-  /** Step (b) of R14. Members that miss it collect the tombstone later by themselves. */
+  /**
+   * Asks all members to remove the tombstone (R14, step b). Members that miss the request collect it later by
+   * themselves.
+   */
   async #remove({ tombstone, ballot, electorate }: Ripening): Promise<void> {
     const { rounds, inForce, tombstones, clock } = this.#options;
     for (let asking = 0; asking < askingsMax; asking++) {

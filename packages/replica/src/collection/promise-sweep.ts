@@ -4,14 +4,14 @@ import type { Clock } from "../api/ports.ts";
 export interface PromiseSweepOptions {
   readonly clock: Clock;
   readonly settleMs: number;
-  /** The most promises to remember. */
+  /** The maximum number of promises to track. */
   readonly max: number;
   /** Whether the disk has space for a write. */
   readonly mayDrop: () => boolean;
   readonly drop: (promises: ReadonlyMap<string, Ballot>) => Promise<void>;
 }
 
-/** The most promises dropped in one batch. */
+/** The maximum number of promises dropped in one batch. */
 const batchMax = 1024;
 
 /**
@@ -20,7 +20,7 @@ const batchMax = 1024;
  */
 export class PromiseSweep {
   readonly #options: PromiseSweepOptions;
-  /** Oldest first. */
+  /** The tracked promises, oldest first. */
   readonly #known = new Map<string, { readonly promised: Ballot; readonly sinceMs: number }>();
   #cancelTick: (() => void) | undefined;
   #stopped = false;
@@ -71,7 +71,7 @@ export class PromiseSweep {
     for (let due = this.#due(); due.size > 0 && !this.#stopped; due = this.#due()) {
       // If the host stops meanwhile, it reports the reason itself.
       await this.#options.drop(due).catch(() => this.stop());
-      // Promises that changed meanwhile were noted again, with a later time, and stay.
+      // Promises that changed meanwhile were tracked again with a later time, so they stay.
       for (const [key, promised] of due) if (this.#known.get(key)?.promised === promised) this.#known.delete(key);
     }
   }

@@ -2,8 +2,8 @@ import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { rendezvous } from "./rendezvous.ts";
 
-describe("rendezvous", () => {
-  it("gives every key each rank at one of the stores, and every store its share", () => {
+describe("rendezvous hashing", () => {
+  it("gives each store a distinct rank for a key, and distributes first ranks evenly", () => {
     const stores = ["s1", "s2", "s3", "s4"] as StoreId[];
     const ranks = stores.map((store) => rendezvous(stores, store));
     const firsts = stores.map(() => 0);

@@ -5,7 +5,7 @@ import { createManualClock } from "../test-support/manual-clock.test-support.ts"
 import { createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import { StoreScan } from "./store-scan.ts";
 
-/** A scan of a store with ten registers, three to a page. */
+/** Creates a scan of a store that has ten registers, with three per page. */
 async function start() {
   const clock = createManualClock();
   const store = createMemoryStore(createMemoryDisk());
@@ -33,8 +33,8 @@ async function start() {
   return { clock, store, scan, keys, found, fatal, room };
 }
 
-describe("the look through a store", () => {
-  it("begins when it is asked to, and shows every register once, page by page", async () => {
+describe("StoreScan", () => {
+  it("starts after the requested delay, and reports every register once, page by page", async () => {
     const { clock, scan, keys, found } = await start();
     scan.begin(100);
     await clock.advance(99);
@@ -59,7 +59,7 @@ describe("the look through a store", () => {
     expect(found).toEqual(keys.filter((key) => key !== "k1"));
   });
 
-  it("waits while there is no room, and goes on where it was", async () => {
+  it("pauses while no more keys can be tracked, and resumes at the same position", async () => {
     const { clock, scan, keys, found, room } = await start();
     scan.begin(0);
     await clock.advance(0);
@@ -71,7 +71,7 @@ describe("the look through a store", () => {
     expect(found).toEqual(keys);
   });
 
-  it("is followed by another one that was asked for meanwhile", async () => {
+  it("runs again if another scan is requested while one is in progress", async () => {
     const { clock, scan, keys, found } = await start();
     scan.begin(0);
     await clock.advance(0);
@@ -83,7 +83,7 @@ describe("the look through a store", () => {
     expect(found).toHaveLength(30);
   });
 
-  it("tells of a store that fails, and stops when it is told to", async () => {
+  it("reports a store failure as fatal, and reads nothing after it is stopped", async () => {
     const { clock, store, scan, fatal, found } = await start();
     scan.begin(0);
     await clock.advance(0);

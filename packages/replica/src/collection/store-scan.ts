@@ -15,7 +15,7 @@ export interface StoreScanOptions {
 /** The delay between pages, which leaves disk bandwidth for clients. */
 const pauseMs = 250;
 
-/** The pause before `hasRoom` is asked again. */
+/** The delay before `hasCapacity` is checked again. */
 const roomMs = 500;
 
 /** Scans a store page by page, when it opens and on request. */
@@ -64,7 +64,10 @@ export class StoreScan {
     });
   }
 
-  /** Reads the next page. Resolves with the time to the one after it; undefined when no other one is wanted. */
+  /**
+   * Reads the next page. Resolves with the delay until the following page, or undefined if there is nothing more to
+   * scan.
+   */
   async #read(): Promise<number | undefined> {
     const { store, pageEntriesMax, pageBytesMax, hasRoom, onFound } = this.#options;
     if (!hasRoom()) return roomMs;

@@ -19,7 +19,7 @@ export type Settling =
   | { readonly kind: "no-tombstone" }
   /** The key is in use: a local operation is waiting, or a higher ballot exists. */
   | { readonly kind: "contested" }
-  /** These members did not answer, or refused. */
+  /** These members did not respond, or rejected the request. */
   | { readonly kind: "blocked"; readonly by: readonly Member[] }
   /** The current configuration is joint, has a suspended voter, or does not name this store as a voter. */
   | { readonly kind: "suspended" };
@@ -75,6 +75,6 @@ function unsettled(
 ): Settling {
   if (isWanted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };
   const refusing = members.filter(({ store }) => stores.get(store) === false);
-  // The first refusal ends a phase, so members that have not replied by then may be healthy.
+  // The first rejection ends a phase, so members that have not replied by then may be healthy.
   return { kind: "blocked", by: refusing.length > 0 ? refusing : members.filter(({ store }) => !stores.has(store)) };
 }

@@ -5,22 +5,22 @@ import { Tombstones } from "./tombstones.ts";
 const ballot = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" as ProposerId });
 const settleMs = 100;
 
-/** Tombstones whose key says which rank this node has for it: "0/…", "1/…". */
+/** Creates a tracker in which each key's prefix gives this node's rank for it: "0/…", "1/…". */
 function start(max = 10): Tombstones {
   const tombstones = new Tombstones({ max, settleMs, turnMs: settleMs });
   tombstones.rank((key) => Number(key[0]), 0);
   return tombstones;
 }
 
-/** Notes these keys and releases or forgets nothing. */
+/** Tracks a tombstone for each key, and returns whether each was accepted. */
 function noted(tombstones: Tombstones, nowMs: number, ...keys: readonly string[]): readonly boolean[] {
   return keys.map((key) => tombstones.note(key, ballot(nowMs + 1), nowMs));
 }
 
 const due = (tombstones: Tombstones, nowMs: number) => tombstones.takeDue(nowMs)?.key;
 
-describe("the deleted keys of a store", () => {
-  it("are due in the end though younger ones of the same rank keep leaving: other members may not know of the oldest", () => {
+describe("tracked tombstones", () => {
+  it("become due even while other members keep collecting newer tombstones of the same rank", () => {
     const tombstones = start();
     noted(tombstones, 0, "1/old");
     const taken: (string | undefined)[] = [];
@@ -32,14 +32,14 @@ describe("the deleted keys of a store", () => {
     expect(taken).toContain("1/old");
   });
 
-  it("wait for the turns of the members that come before, however short the settle time is", () => {
+  it("wait one turn for each higher-ranked member, even if the settle time is shorter", () => {
     const tombstones = new Tombstones({ max: 10, settleMs, turnMs: 7 * settleMs });
     tombstones.rank((key) => Number(key[0]), 0);
     noted(tombstones, 0, "1/a", "0/a");
     expect([100, 799, 800].map((nowMs) => due(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
   });
 
-  it("wait for the settle time, and one more for each member that comes before", () => {
+  it("become due after the settle time plus one turn per higher-ranked member", () => {
     const tombstones = start();
     noted(tombstones, 0, "2/a", "1/a", "0/a");
     expect([99, 100, 199, 200, 299, 300].map((nowMs) => due(tombstones, nowMs))).toEqual([
@@ -52,14 +52,14 @@ describe("the deleted keys of a store", () => {
     ]);
   });
 
-  it("are this node's own first, then the oldest", () => {
+  it("are taken in order of this node's rank, then oldest first", () => {
     const tombstones = start();
     noted(tombstones, 0, "1/a", "0/a");
     noted(tombstones, 5, "0/b", "1/b");
     expect([1, 2, 3, 4, 5].map(() => due(tombstones, 1_000))).toEqual(["0/a", "0/b", "1/a", "1/b", undefined]);
   });
 
-  it("of other members are left to them as long as they move", () => {
+  it("are left to higher-ranked members while those make progress", () => {
     const tombstones = start();
     noted(tombstones, 0, "1/a", "1/b");
     tombstones.forget("1/a", 190);
@@ -69,7 +69,7 @@ describe("the deleted keys of a store", () => {
     expect([699, 700].map((nowMs) => due(tombstones, nowMs))).toEqual([undefined, "1/c"]);
   });
 
-  it("wait anew after a later tombstone, not after a later promise", () => {
+  it("restart their wait after a newer tombstone, but not after a newer promise", () => {
     const tombstones = start();
     tombstones.note("0/a", ballot(1), 0);
     tombstones.note("0/a", ballot(1), 90);
@@ -78,7 +78,7 @@ describe("the deleted keys of a store", () => {
     expect([100, 189, 190].map((nowMs) => due(tombstones, nowMs))).toEqual(["0/a", undefined, "0/b"]);
   });
 
-  it("are held by one try at a time, and wait again after it unless they left the store", () => {
+  it("are taken by one attempt at a time, and requeued on release unless they left the store", () => {
     const tombstones = start();
     noted(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
@@ -91,7 +91,7 @@ describe("the deleted keys of a store", () => {
     expect(tombstones.size).toBe(1);
   });
 
-  it("are dismissed when they turn out to be none, but not a later one of the key", () => {
+  it("are dropped when dismissed, unless the key has a newer tombstone", () => {
     const tombstones = start();
     noted(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
@@ -102,7 +102,7 @@ describe("the deleted keys of a store", () => {
     expect(due(tombstones, 300)).toBe("0/b");
   });
 
-  it("are bounded: what there is no room for is not remembered, and is said so", () => {
+  it("are limited in number, and tracking returns false at the limit", () => {
     const tombstones = start(2);
     expect(noted(tombstones, 0, "0/a", "0/b", "0/c")).toEqual([true, true, false]);
     expect(noted(tombstones, 5, "0/a")).toEqual([true]);
@@ -110,7 +110,7 @@ describe("the deleted keys of a store", () => {
     expect(noted(tombstones, 20, "0/c")).toEqual([true]);
   });
 
-  it("have other ranks when other members are in force", () => {
+  it("use the new ranks after a membership change", () => {
     const tombstones = start();
     noted(tombstones, 0, "2/a");
     tombstones.rank(() => 0, 50);

@@ -1,10 +1,10 @@
 import { type Ballot, sameBallot } from "@quorate/synod";
 
-/** A deleted key in this node's store. A later tombstone of the key is another object. */
+/** A deleted key in this node's store. A later tombstone of the same key is a different object. */
 export interface Tombstone {
   readonly key: string;
   readonly accepted: Ballot;
-  /** When its wait began. */
+  /** When the tombstone began waiting for collection. */
   readonly sinceMs: number;
 }
 
@@ -39,7 +39,7 @@ class Lane {
 
 /**
  * The tombstones in this node's store that await garbage collection, up to a limit. Each waits for the settle time,
- * plus one turn for each member that ranks before this one for the key. The wait is extended while those members make
+ * plus `turnMs` for each member that ranks before this one for the key. The wait is extended while those members make
  * progress.
  */
 export class Tombstones {
@@ -94,8 +94,8 @@ export class Tombstones {
   }
 
   /**
-   * Takes a due tombstone, preferring keys for which this node ranks first. It is held until it is released or
-   * dismissed.
+   * Takes a due tombstone, preferring keys for which this node ranks first. The caller must later release or dismiss
+   * it.
    */
   takeDue(nowMs: number): Tombstone | undefined {
     for (const [rank, lane] of this.#lanes.entries()) {
@@ -110,14 +110,14 @@ export class Tombstones {
     return undefined;
   }
 
-  /** Requeues a held tombstone with a wait that starts at `sinceMs`, if the store still has it. */
+  /** Requeues a taken tombstone with a wait that starts at `sinceMs`, if the store still has it. */
   release({ key }: Tombstone, sinceMs: number): void {
     this.#held.delete(key);
     const known = this.#known.get(key);
     if (known !== undefined) this.#wait({ ...known, sinceMs });
   }
 
-  /** Drops a held tombstone because the cluster has none for its key. A newer tombstone of the key is requeued. */
+  /** Drops a taken tombstone because the cluster has none for its key. A newer tombstone of the key is requeued. */
   dismiss(tombstone: Tombstone, nowMs: number): void {
     this.#held.delete(tombstone.key);
     const known = this.#known.get(tombstone.key);

@@ -47,13 +47,13 @@ async function keysOf(cut: Cut): Promise<readonly string[]> {
   return keys;
 }
 
-describe("concurrent cuts (R25)", () => {
-  it.each([1, 2, 3, 4])("all succeed when five members request four each at once (seed %i)", async (seed) => {
+describe("concurrent backup snapshots (R25)", () => {
+  it.each([1, 2, 3, 4])("all succeed when five members each request four concurrently (seed %i)", async (seed) => {
     const { allFreed } = await start(["a", "b", "c", "d", "e"], seed);
     await cluster.put(cluster.node("a"), "key", "1");
     const cuts = await Promise.all(cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => cutAt(node))));
     expect(new Set(cuts.map(({ epoch }) => epoch)).size).toBeLessThanOrEqual(10);
-    // Closing a shared cut must not affect its other readers.
+    // Closing a shared snapshot must not affect its other readers.
     for (const cut of cuts) {
       expect(await keysOf(cut)).toEqual(["key"]);
       await cut.close();
@@ -62,7 +62,7 @@ describe("concurrent cuts (R25)", () => {
     await allFreed();
   });
 
-  it("a request never shares a cut that was proposed before it", async () => {
+  it("a request never shares a snapshot that was proposed before the request arrived", async () => {
     await start(["a", "b"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const c = await cluster.add("c", async (name) => {
@@ -80,7 +80,7 @@ describe("concurrent cuts (R25)", () => {
     expect(await keysOf(await second)).toEqual(["acknowledged"]);
   });
 
-  it("a cut is not confirmed by the snapshots of a later cut", async () => {
+  it("a snapshot is not confirmed by the store snapshots of a later epoch", async () => {
     const { allFreed } = await start(["a"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const b = await cluster.add("b", async (name) => {
@@ -113,7 +113,7 @@ describe("concurrent cuts (R25)", () => {
     await allFreed();
   });
 
-  it("cancelled requests leave the queue and take no cut later", async () => {
+  it("cancelled requests leave the queue and cause no snapshot later", async () => {
     const { snapshots } = await start(["a", "b"]);
     const [a, b] = [cluster.node("a"), cluster.node("b")];
     const epoch = epochOf(a);
@@ -130,7 +130,7 @@ describe("concurrent cuts (R25)", () => {
     expect([epochOf(a), snapshots.open]).toEqual([epoch, 0]);
   });
 
-  it("a cut whose request expired meanwhile is released", async () => {
+  it("a snapshot is released if its request timed out while it was being taken", async () => {
     const { allFreed } = await start(["a", "b"]);
     const resume = Promise.withResolvers<void>();
     const c = await cluster.add("c", async (name) => (name === "cut-confirm" ? await resume.promise : undefined));
@@ -140,7 +140,7 @@ describe("concurrent cuts (R25)", () => {
     await expect(allFreed()).resolves.toBeUndefined();
   });
 
-  it("a cut is released only after its pages were answered, because members on 0.2.0 exit otherwise", async () => {
+  it("a snapshot is released only after pending page reads finish, because 0.2.0 members exit otherwise", async () => {
     const { snapshots, allFreed } = await start(["a", "b", "c"]);
     const a = cluster.node("a");
     await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));

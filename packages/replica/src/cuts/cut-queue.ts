@@ -12,16 +12,19 @@ export class NoCut extends Error {
   }
 }
 
-/** A confirmed cut, which any number of backups may read. */
+/** A confirmed snapshot, which any number of backups may read. */
 export interface TakenCut {
   /** Opens a reader, which calls `onClosed` once. */
   readonly open: (onClosed: () => void) => Cut;
-  /** Tells the members to close their snapshots. */
+  /** Notifies the members to close their store snapshots. */
   readonly release: () => void;
 }
 
 export interface CutQueueOptions {
-  /** Makes one attempt, which ends in bounded time. Rejects with {@link NoCut} if another attempt may succeed. */
+  /**
+   * Makes one attempt, which ends in bounded time. Rejects with {@link SnapshotAttemptError} if another attempt may
+   * succeed.
+   */
   readonly attempt: () => Promise<TakenCut>;
   readonly clock: Clock;
   readonly random: Random;
@@ -34,7 +37,7 @@ interface Request {
   readonly reject: (error: unknown) => void;
 }
 
-/** The most requests that may wait for a cut on one node. */
+/** The maximum number of requests that may wait for a snapshot on one node. */
 export const waitingMax = 256;
 
 /** The first and the longest backoff, in round timeouts. */
@@ -42,8 +45,9 @@ const backoffMin = 1 / 32;
 const backoffMax = 4;
 
 /**
- * Queues this node's requests for a cut (R25). One attempt runs at a time, and the requests that were waiting when it began
- * share its cut. Cuts of different nodes compete for the next epoch, so failed attempts are retried with randomized backoff.
+ * Queues this node's requests for a backup snapshot (R25). One attempt runs at a time, and the requests that were
+ * waiting when it began share its snapshot. Snapshots of different nodes compete for the next epoch, so failed attempts
+ * are retried with randomized backoff.
  */
 export class CutQueue {
   readonly #options: CutQueueOptions;
@@ -82,7 +86,8 @@ export class CutQueue {
   async #run(): Promise<void> {
     this.#isRunning = true;
     for (let failures = 0; this.#waiting.size > 0; this.#dropCancelled()) {
-      // A later request must wait for the next attempt: this cut may lack a write that was acknowledged before it.
+      // A later request must wait for the next attempt, because this snapshot may lack a write that was acknowledged
+      // before that request.
       const requests = [...this.#waiting];
       try {
         this.#share(await this.#options.attempt(), requests);

@@ -12,7 +12,7 @@ console.info(`cut tests: SEED=${seed}`);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-/** What a cut has: each key with its text, or `deleted`. */
+/** Returns each key of a snapshot with its text, or with `deleted` for a tombstone. */
 async function contentsOf(cut: Cut): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
   for await (const page of cut.pages()) {
@@ -24,8 +24,8 @@ async function contentsOf(cut: Cut): Promise<Record<string, string>> {
   return contents;
 }
 
-describe("a cut through all registers (R25)", () => {
-  it("has what was written before it, and nothing that is written later, while clients go on", async () => {
+describe("backup snapshot (R25)", () => {
+  it("contains all earlier writes and no later ones, while clients keep writing", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b] = [cluster.node("a"), cluster.node("b")] as [TestNode, TestNode];
     for (let number = 0; number < 300; number++) await cluster.put(b, `key ${String(number).padStart(3, "0")}`, "1");
@@ -44,7 +44,7 @@ describe("a cut through all registers (R25)", () => {
     await expect(contentsOf(cut)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
   });
 
-  it("costs the next read of a key no write", async () => {
+  it("does not force the next read of a key to write", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
@@ -56,7 +56,7 @@ describe("a cut through all registers (R25)", () => {
     expect(batches()).toEqual(before);
   });
 
-  it("has what the member that takes it has missed", async () => {
+  it("includes writes that the coordinating member missed while it was down", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b] = [cluster.node("a"), cluster.node("b")] as [TestNode, TestNode];
     await cluster.put(a, "old", "1");
@@ -70,7 +70,7 @@ describe("a cut through all registers (R25)", () => {
     expect(await contentsOf(cut)).toEqual({ changed: "2", new: "2", old: "1" });
   });
 
-  it("does not keep a change of members from going on", async () => {
+  it("does not prevent a concurrent membership change from completing", async () => {
     cluster = await startVirtualCluster(["a", "b"], seed);
     const [a, b] = [cluster.node("a"), cluster.node("b")] as [TestNode, TestNode];
     const [begun, taken] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -90,7 +90,7 @@ describe("a cut through all registers (R25)", () => {
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
   });
 
-  it("does not let a change of members go on that expects another epoch than there was", async () => {
+  it("does not let a membership change with a wrong expected epoch proceed", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, c] = [cluster.node("a"), cluster.node("c")];
     const { epoch } = c.replica.status().configuration ?? { epoch: 0 };
@@ -103,7 +103,7 @@ describe("a cut through all registers (R25)", () => {
     await expect(changed).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
   });
 
-  it("lets no change of members begin anew beside another one", async () => {
+  it("does not let an interrupted membership change restart while another one is running", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = [cluster.node("a"), cluster.node("b"), cluster.node("c")];
     cluster.network.filter((_, __, to) => (to === c.address ? "drop" : "deliver"));
@@ -116,7 +116,7 @@ describe("a cut through all registers (R25)", () => {
       );
     let second: Promise<unknown> | undefined;
     cluster.network.filter(() => {
-      // The first change was told of the cut, and looks for it.
+      // The first change has learned of the snapshot's epoch, and is fetching its configuration.
       if (c.replica.status().lastChange !== undefined) second ??= change([b, c]);
       return "deliver";
     });
@@ -126,7 +126,7 @@ describe("a cut through all registers (R25)", () => {
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
   });
 
-  it("is given up if a member is silent that it names, though whoever wanted it is dead", async () => {
+  it("is abandoned by the other members if its coordinator dies before taking its own store snapshot", async () => {
     cluster = await startVirtualCluster(["a"], seed);
     const [a, b] = [cluster.node("a"), await cluster.add("b")];
     const c = await cluster.add("c", async (name) => {
@@ -138,19 +138,19 @@ describe("a cut through all registers (R25)", () => {
     const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch ?? 0;
     const before = epochOf(a);
     c.replica.cut(cluster.now() + 5_000).catch(() => undefined);
-    await cluster.until("a and b have heard of the cut", () => epochOf(a) > before && epochOf(b) > before);
+    await cluster.until("a and b have adopted the snapshot's epoch", () => epochOf(a) > before && epochOf(b) > before);
     await cluster.put(a, "meanwhile", "1");
     expect(await cluster.get(b, "meanwhile")).toBe("1");
     expect([epochOf(a), epochOf(b)]).toEqual([before + 2, before + 2]);
   });
 
-  it("waits for the level of formats that every member has to know", async () => {
+  it("is rejected with MEMBER_OUTDATED below format level 3", async () => {
     cluster = await startVirtualCluster(["a"], seed, { firstLevel: 2 });
     const taking = cluster.node("a").replica.cut(cluster.now() + 5_000);
     await expect(taking).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
   });
 
-  it.each(cutFailpoints)("costs clients nothing but a moment if its coordinator dies at %s", async (step) => {
+  it.each(cutFailpoints)("delays clients by less than a second if its coordinator dies at %s", async (step) => {
     cluster = await startVirtualCluster(["a"], seed);
     const dead = Promise.withResolvers<void>();
     const [a, b] = [cluster.node("a"), await cluster.add("b")];

@@ -27,7 +27,10 @@ export interface CutterOptions extends Omit<GatekeeperOptions, "onFatal" | "phas
 /** The failpoints that a node reaches while it takes a backup snapshot. */
 export const cutFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
 
-/** How many round timeouts an attempt waits for the named members. The gatekeepers give a cut up well before that. */
+/**
+ * How many round timeouts an attempt waits for the snapshotting members. The write barriers abandon a snapshot well
+ * before that.
+ */
 const gateRoundsMax = 10;
 
 /** How many failed proposals are remembered. The stores free the snapshots of any others after their idle timeout. */
@@ -35,7 +38,7 @@ const abandonedMax = 16;
 
 type Stable = Extract<Configuration, { readonly kind: "stable" }>;
 
-/** Takes cuts: consistent snapshots of all registers, for backups (R25). */
+/** Takes consistent snapshots of all registers, for backups (R25). */
 export class Cutter {
   readonly #options: CutterOptions;
   readonly #queue: CutQueue;
@@ -48,7 +51,7 @@ export class Cutter {
     options.inForce.onAdopted(() => this.#releaseAbandoned());
   }
 
-  /** How many requests wait for a cut. */
+  /** The number of requests that are waiting for a snapshot. */
   get waiting(): number {
     return this.#queue.waiting;
   }
@@ -94,7 +97,7 @@ export class Cutter {
     await this.#confirm(next);
   }
 
-  /** Returns the active configuration, if a cut can follow it. */
+  /** Returns the current configuration, and throws unless a snapshot epoch can follow it. */
   #stable(): Stable {
     const { inForce, self } = this.#options;
     const { configuration } = inForce;
@@ -129,8 +132,8 @@ export class Cutter {
   }
 
   /**
-   * Confirms that a majority is still in the cut's epoch after all its stores adopted it, and has its snapshots.
-   * Otherwise a later epoch may have started rounds that only some of the snapshots contain.
+   * Confirms that a majority is still in the snapshot's epoch after all snapshotting stores adopted it, and still has
+   * its store snapshots. Otherwise a later epoch may have started rounds that only some of the snapshots contain.
    */
   async #confirm(next: Stable): Promise<void> {
     if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();
@@ -182,7 +185,10 @@ export class Cutter {
     for (const cut of chosen) this.#release(cut);
   }
 
-  /** Needs no reply: a store that misses the message frees its snapshot after the idle timeout. */
+  /**
+   * Asks the members to release a snapshot. No reply is needed: a store that misses the message frees its snapshot
+   * after the idle timeout.
+   */
   #release(cut: Stable): void {
     const { exchange, inForce } = this.#options;
     const forget = exchange.ask(
@@ -195,7 +201,7 @@ export class Cutter {
   }
 }
 
-/** The members that keep a snapshot for a cut. */
+/** Returns the members that take a store snapshot in this configuration. */
 function namedIn({ members, cut = [] }: Stable): readonly Member[] {
   return members.filter(({ store }) => cut.includes(store));
 }

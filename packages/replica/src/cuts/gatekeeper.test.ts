@@ -11,7 +11,7 @@ const [a, b] = ["a", "b"].map((name) => ({ node: name as NodeId, store: name as 
   { readonly node: NodeId; readonly store: StoreId; readonly address: string },
 ];
 
-it("a node that is alone after a cut for a day keeps no more questions than at first, and none when it stops", async () => {
+it("the write barrier bounds its outstanding requests while isolated after a snapshot, and cancels them on stop", async () => {
   const clock = createManualClock();
   const first = formed(a, "c1" as ConfigurationId);
   const configuration: Configuration = withCut(

@@ -35,9 +35,9 @@ const timeoutFactorMax = 2;
 const questionsMax = (2 * timeoutFactorMax) / askShare;
 
 /**
- * Opens the gate for data rounds in a cut's epoch once all its stores have adopted it. If one does not answer, advances
- * the cluster to an epoch that is not a cut (R25). Every voter does this, because the node that requested the cut may
- * have failed.
+ * Allows data rounds in a backup snapshot's epoch once all snapshotting stores have adopted it. If one does not
+ * respond, advances the cluster to an epoch without a snapshot (R25). Every voter does this, because the node that
+ * requested the snapshot may have failed.
  */
 export class Gatekeeper {
   readonly #options: GatekeeperOptions;
@@ -76,7 +76,7 @@ export class Gatekeeper {
     // Only voters run data rounds, so no other store needs an open gate.
     if (rank < 0) return;
     this.#ask();
-    // Stagger the timeouts by rank, so that usually only one member abandons the cut.
+    // Stagger the timeouts by rank, so that usually only one member abandons the snapshot.
     const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
     const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
     this.#cancelLeave = clock.after(timeoutMs, () => this.#leave(adopted));
@@ -100,7 +100,7 @@ export class Gatekeeper {
     this.#cancelAsk = clock.after(roundMs * askShare, () => this.#ask());
   }
 
-  /** Abandons the cut because a member has not answered. */
+  /** Abandons the snapshot because a member has not responded. */
   #leave(from: Link): void {
     const { inForce, narrate, onFatal, clock, roundMs } = this.#options;
     const { configuration } = from;
@@ -129,7 +129,7 @@ export async function spread(
   { self, inForce, exchange }: Pick<GatekeeperOptions, "self" | "inForce" | "exchange">,
   link: Link,
 ): Promise<void> {
-  // Include the previous link, which a member may be missing.
+  // Include the previous history entry, which a member may be missing.
   const links = inForce.adopted === undefined ? [link] : [inForce.adopted, link];
   for (const member of membersOf(link.configuration)) {
     if (member.store !== self) exchange.tell(member, inForce.context(), { kind: "adopt", links });

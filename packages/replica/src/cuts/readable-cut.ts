@@ -15,7 +15,7 @@ export interface ReadableCutOptions extends Pick<Cut, "epoch" | "level" | "regis
   readonly inForce: Pick<ConfigurationInForce, "context">;
   readonly clock: Clock;
   readonly roundMs: number;
-  /** Those that keep something for it. */
+  /** The members that hold a store snapshot for this backup. */
   readonly kept: readonly Member[];
   /** Called once, when this reader is closed and none of its requests is outstanding. */
   readonly onClosed: () => void;
@@ -23,7 +23,7 @@ export interface ReadableCutOptions extends Pick<Cut, "epoch" | "level" | "regis
 
 type Question = Omit<Extract<ControlBody, { readonly kind: "cut" }>, "kind" | "epoch">;
 
-/** A page of this node's own store, and what the other members have there. */
+/** A page of this node's own store, and the other members' pages for the same key range. */
 interface Begun {
   readonly page: ScanPage;
   readonly parts: Promise<readonly KeptPart[]>;
@@ -48,7 +48,7 @@ const pageMs = 8;
 /** The number of attempts for an unresponsive member. Each waits for one round timeout. */
 const triesMax = 10;
 
-/** A cut that was taken, read from the members that keep it (R25). */
+/** Reads a backup snapshot from the members that hold it (R25). */
 export class ReadableCut implements Cut {
   readonly epoch: number;
   readonly level: number;
@@ -74,7 +74,8 @@ export class ReadableCut implements Cut {
       const { page, parts } = begun;
       const { entries, end } = merged([partOf(page), ...(await parts)]);
       if (entries.length > 0) yield entries;
-      // Another member holds more there than fits into its answer: what is behind that comes next.
+      // Another member has more keys in this range than fit in its response, so restart the prefetch after its last
+      // key.
       if (end !== page.end) row = this.#row(end);
     }
   }
@@ -86,7 +87,7 @@ export class ReadableCut implements Cut {
     void Promise.all(this.#outstanding).then(this.#options.onClosed);
   }
 
-  /** The next pages are read while the caller works on this one. */
+  /** Starts prefetching pages, so that they are read while the caller processes the current one. */
   #row(after: string | undefined): Promise<Begun | undefined>[] {
     const row: Promise<Begun | undefined>[] = [handled(this.#begin(after))];
     while (row.length < aheadMax) row.push(this.#after(row.at(-1) as Promise<Begun | undefined>));

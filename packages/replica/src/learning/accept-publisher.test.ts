@@ -11,17 +11,17 @@ const accept = (key: string, counter: number): FencedBody => ({
   next: undefined,
 });
 
-/** What was told, each with the row of batches that it stands for. */
+/** Returns the notifications among the responses. Each names the range of store batches that it covers. */
 function rowOf(answers: readonly AnswerBody[]): readonly Told[] {
   return answers.flatMap((answer) => (answer.kind === "told" ? [answer] : []));
 }
 
-describe("a store that tells what it accepts", () => {
-  it("names a batch for all that it tells, so that whatever is lost leaves a hole", async () => {
+describe("AcceptPublisher", () => {
+  it("covers at least one batch with every non-empty notification, so that a lost one leaves a gap", async () => {
     const test = await startMember();
     const first = test.ask(follow(1), test.first);
     await test.clock.settle();
-    // All in one batch: the question comes between what is told.
+    // The renewal arrives between two accepts of the same batch.
     test.ask(accept("a", 5), test.first);
     const second = test.ask(follow(2), test.first);
     test.ask(accept("b", 6), test.first);
@@ -31,7 +31,7 @@ describe("a store that tells what it accepts", () => {
     expect(told.filter(({ keys, after, upTo }) => keys.length > 0 && after >= upTo)).toEqual([]);
   });
 
-  it("tells all that is wanted though an earlier question for less arrives late", async () => {
+  it("keeps the wider range if an older request for a narrower one arrives late", async () => {
     const test = await startMember();
     test.ask(follow(2), test.first);
     await test.clock.settle();

@@ -24,7 +24,7 @@ interface Follower {
 /** A subscription that is not renewed within this time expires. */
 const timeoutMs = 5_000;
 
-/** The maximum number of keys buffered per tick. After an overflow, the follower rescans its range. */
+/** The maximum number of keys buffered per tick. After an overflow, the subscriber rescans its range. */
 const writtenMax = 10_000;
 
 /** The maximum number of keys whose last published ballot is remembered. */
@@ -100,7 +100,7 @@ export class AcceptPublisher {
   #tell(follower: Follower): void {
     const { answer, number, written, isOverfull } = follower;
     const upTo = this.#durable();
-    // After an overflow, leave a gap in the batch sequence, so that the follower knows it missed updates.
+    // After an overflow, leave a gap in the batch sequence, so that the subscriber knows it missed updates.
     const after = isOverfull ? upTo : follower.after;
     follower.after = upTo;
     follower.written = new Map();

@@ -1,21 +1,25 @@
-/** A step from one learned state of a key to the next. Barriers are numbered in the order in which they begin. */
+/**
+ * A step from one learned state of a key to the next. A barrier is a point at which the learner has caught up with all
+ * earlier writes; barriers are numbered in the order in which they begin.
+ */
 export interface Step {
-  /** The transaction whose write it includes. Undefined if it consists of single-key writes. */
+  /** The transaction whose write the step includes. Undefined if the step consists of single-key writes. */
   readonly transaction: string | undefined;
-  /** Whether states were missed, so that it may also include the writes of unknown transactions. */
+  /** Whether intermediate states were missed, so that the step may also include writes of unknown transactions. */
   readonly isGap: boolean;
-  /** Its transactions committed after this barrier began. */
+  /** The step's transactions committed after the barrier with this number began. */
   readonly from: number;
-  /** Its transactions committed before any later barrier than this one began. */
+  /** The step's transactions committed before any barrier with a higher number began. */
   readonly to: number;
 }
 
-/** A step's list, and its index there. */
+/** The list that contains a step, and the step's index in it. */
 type Place = readonly [steps: readonly Step[], index: number];
 
 /**
- * Selects the steps that can be published after barrier `ended` without exposing part of a transaction (R32). Takes the
- * steps of each key, oldest first. Returns, for each list that must be held back, the index from which. Pure.
+ * Determines which steps cannot yet be published after barrier `ended`, because they could expose part of a transaction
+ * (R32). Takes the steps of each key, oldest first. Returns, for each affected list, the index of the first step to
+ * hold back. The function is pure.
  *
  * A transaction is complete, and all its writes are among the steps, if it committed before that barrier began. A step
  * is held back if it may include an incomplete transaction, follows a held step of its key, or may share a transaction

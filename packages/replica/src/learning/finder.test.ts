@@ -13,12 +13,14 @@ const valueAt = (counter: number, transaction?: string) => {
 };
 
 interface Stores {
-  /** The ballot that the own store has, and what reads show. */
+  /**
+   * The counter of the ballot that the local store has accepted. The next fields describe it and the result of reads.
+   */
   readonly held: number;
   /** The epoch of that ballot, 1 unless given. */
   readonly heldEpoch?: number;
   readonly shown: () => number;
-  /** What holds the key, until a read has ended it. */
+  /** The transaction that has locked the key, until a read resolves the lock. */
   readonly transaction?: string;
   /** The transaction that locks the key next, in the round that releases it. */
   readonly successor?: string;
@@ -74,8 +76,8 @@ function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stor
   return { finder, clock, learned, asked, adopt };
 }
 
-describe("what members tell of a key", () => {
-  it("is chosen if a quorum tells the same ballot, and no sooner", () => {
+describe("CommitDetector", () => {
+  it("learns a value only once a quorum has reported the same ballot", () => {
     const { finder, learned } = finderWith({ held: 5, shown: () => 5 });
     finder.told(a, "k", at(5));
     finder.told(a, "k", at(5));
@@ -86,7 +88,7 @@ describe("what members tell of a key", () => {
     expect(finder.size).toBe(0);
   });
 
-  it("is read after a moment if no quorum tells it, or the own store lacks it", async () => {
+  it("reads the key after a timeout if the local store lacks the reported value", async () => {
     const { finder, clock, learned, asked } = finderWith({ held: 4, shown: () => 5 });
     for (const store of [b, c]) finder.told(store, "k", at(5));
     await clock.advance(90);
@@ -96,7 +98,7 @@ describe("what members tell of a key", () => {
     expect(finder.size).toBe(0);
   });
 
-  it("is settled by a round if a read does not show it, for it may still come to be chosen", async () => {
+  it("runs a round if a read does not return the reported ballot, which could still be chosen", async () => {
     let shown = 4;
     const { finder, clock, learned, asked } = finderWith({ held: 4, shown: () => shown });
     finder.told(b, "k", at(5));
@@ -111,7 +113,7 @@ describe("what members tell of a key", () => {
     expect(finder.size).toBe(0);
   });
 
-  it("is settled at once for whoever waits for it", async () => {
+  it("resolves a waiting caller once the key has been read", async () => {
     const { finder, clock, asked } = finderWith({ held: 4, shown: () => 5 });
     finder.told(b, "k", at(5));
     let isSettled = false;
@@ -122,7 +124,7 @@ describe("what members tell of a key", () => {
     expect([isSettled, asked]).toEqual([true, ["read"]]);
   });
 
-  it("is not chosen by the members of a later epoch", async () => {
+  it("does not count reports from before a membership change toward a quorum", async () => {
     const { finder, clock, learned, adopt } = finderWith({ held: 5, shown: () => 4 });
     finder.told(a, "k", at(5));
     adopt(2, [a]);
@@ -130,13 +132,13 @@ describe("what members tell of a key", () => {
     expect(learned).toEqual([4]);
   });
 
-  it("is left to the members of a later epoch, if it is of that", () => {
+  it("ignores reports of ballots from a later epoch", () => {
     const { finder, learned } = finderWith({ held: 5, heldEpoch: 2, shown: () => 5 });
     for (const store of [a, b]) finder.told(store, "k", { ...at(5), epoch: 2 });
     expect([learned, finder.size]).toEqual([[], 0]);
   });
 
-  it("is not settled while a transaction has locked it, because that may have committed", async () => {
+  it("keeps a caller waiting while the key is locked, because the transaction may have committed", async () => {
     const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t" });
     for (const store of [a, b]) finder.told(store, "k", at(5));
     void finder.settled(() => true).then(() => asked.push("settled"));
@@ -144,7 +146,7 @@ describe("what members tell of a key", () => {
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 0]);
   });
 
-  it("is settled when the next transaction takes over the lock, and stays open for later callers", async () => {
+  it("resolves a waiting caller when the next transaction takes the lock, and keeps tracking the key", async () => {
     const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t", successor: "u" });
     for (const store of [a, b]) finder.told(store, "k", at(5));
     void finder.settled(() => true).then(() => asked.push("settled"));
@@ -153,15 +155,18 @@ describe("what members tell of a key", () => {
   });
 });
 
-describe("a barrier that waits for a key with too few reports", () => {
+describe("waiting for a key that fewer than a quorum have reported", () => {
   it.each([
     { mayLackReports: false, expected: [] },
     { mayLackReports: true, expected: ["read", "settled"] },
-  ])("reads it immediately only if reports may be lost: $mayLackReports", async ({ mayLackReports, expected }) => {
-    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5 });
-    finder.told(a, "k", at(5));
-    void finder.settled(() => true, mayLackReports).then(() => asked.push("settled"));
-    await clock.settle();
-    expect(asked).toEqual(expected);
-  });
+  ])(
+    "reads the key immediately only if reports may have been lost: $mayLackReports",
+    async ({ mayLackReports, expected }) => {
+      const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5 });
+      finder.told(a, "k", at(5));
+      void finder.settled(() => true, mayLackReports).then(() => asked.push("settled"));
+      await clock.settle();
+      expect(asked).toEqual(expected);
+    },
+  );
 });

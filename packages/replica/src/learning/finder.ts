@@ -34,14 +34,14 @@ interface Open {
   stores: StoreId[];
   dueMs: number;
   isReading: boolean;
-  /** Whether a read failed to show the reported ballot, which may still be chosen later. */
+  /** Whether a read did not return the reported ballot, which may still be chosen later. */
   isInDoubt: boolean;
   /** The transaction that had locked the key in the last state learned from reports. */
   holder: string | undefined;
   waiting: Waiter[];
 }
 
-/** A caller of {@link Finder.settled}, waiting for one key. */
+/** A caller of {@link CommitDetector.waitUntilLearned}, waiting for one key. */
 interface Waiter {
   readonly resolve: () => void;
   /** The first lock seen during the wait. Its transaction may have committed before the wait began. */
@@ -50,7 +50,7 @@ interface Waiter {
 
 /** A key is read if no quorum has reported its ballot within this time. */
 const timeoutMs = 100;
-/** If the read does not show the ballot, a round resolves the key after this time. */
+/** If the read does not return the reported ballot, a Paxos round resolves the key after this time. */
 const doubtMs = 1_000;
 const lookMs = 50;
 const readMs = 5_000;
@@ -67,7 +67,7 @@ const looksMax = 4;
 export class Finder {
   readonly #options: FinderOptions;
   readonly #open = new Map<string, Open>();
-  /** The open keys that wait for a read slot. */
+  /** The unresolved keys that wait for a read slot. */
   readonly #due = new Set<string>();
   #reading = 0;
   #cancelLook: (() => void) | undefined;
@@ -77,7 +77,7 @@ export class Finder {
     this.#options = options;
   }
 
-  /** How many keys are open. */
+  /** The number of unresolved keys. */
   get size(): number {
     return this.#open.size;
   }
@@ -190,7 +190,7 @@ export class Finder {
     else this.#stayLocked(open, holder);
   }
 
-  /** Keeps a locked key open. Its transaction is usually about to end, which is reported too. */
+  /** Keeps a locked key unresolved. Its transaction usually ends soon, and the members report that write too. */
   #stayLocked(open: Open, holder: string): void {
     if (holder !== open.holder) open.dueMs = this.#options.clock.now() + timeoutMs;
     open.holder = holder;
@@ -228,7 +228,7 @@ export class Finder {
     this.#reading--;
     open.isReading = false;
     const isLearned = chosen !== undefined && learn(key, chosen, askedAt);
-    // Reports of an earlier ballot must not close a key that is locked at this one.
+    // Reports of an earlier ballot must not resolve a key that is locked at this one.
     if (isLearned && isHeld(chosen.content) && compareBallots(chosen.accepted, open.ballot) > 0) {
       open.ballot = chosen.accepted;
       open.stores = [];
@@ -279,11 +279,11 @@ export class Finder {
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }
 
-  /** Runs the round on this node, because the result of a forwarded read has no stamp. */
+  /** Reads the key with a round on this node, because the result of a forwarded read has no transaction stamp. */
   async #readInRound(key: string, deadline: number): Promise<Chosen> {
     const { proposer } = this.#options;
     const { output } = await proposer.intervene(key, (found) => ({ kind: "keep", output: found }), deadline);
-    // Chosen at the ballot of the revision, or at a later one.
+    // The value was chosen at the ballot of its revision, or at a later one.
     return { accepted: output.ballot, content: unlessBlank(output) };
   }
 }

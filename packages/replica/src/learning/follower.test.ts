@@ -8,7 +8,7 @@ import { Payloads } from "./payloads.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 
-/** A follower of an empty range; `runs` is what the streams of the members say. */
+/** Creates a learner for an empty range. `runs` holds the current notification run of each subscribed member. */
 function followerWith(runs: Map<StoreId, number>) {
   const clock = createManualClock();
   const parts: Part[] = [];
@@ -63,14 +63,14 @@ function followerWith(runs: Map<StoreId, number>) {
   return { follower, clock, parts, settled, lacksReports, answer, cut };
 }
 
-describe("a range that is followed", () => {
-  it("is looked through at those members that tell already, and no others", async () => {
+describe("RangeLearner", () => {
+  it("scans only the members that have acknowledged the subscription", async () => {
     const { clock, parts } = followerWith(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     expect([a, b, c].map((store) => parts[0]?.among?.(store))).toEqual([true, true, false]);
   });
 
-  it("does not wait for reports after a scan, but does after an echo", async () => {
+  it("assumes that reports may be missing after a scan, but not after a subscription round trip", async () => {
     const { follower, clock, lacksReports, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     follower.mark(
@@ -82,7 +82,7 @@ describe("a range that is followed", () => {
     expect(lacksReports).toEqual([true, false]);
   });
 
-  it("is looked through again when one of these has missed something, and not for another one", async () => {
+  it("rescans after a notification gap at a scanned member, but not at any other member", async () => {
     const runs = new Map([a, b, c].map((store) => [store, 1]));
     const { follower, clock, parts } = followerWith(runs);
     await clock.advance(1_000);
@@ -96,7 +96,7 @@ describe("a range that is followed", () => {
     expect(parts).toHaveLength(2);
   });
 
-  it("has a mark once its members have answered, and what they told is settled", async () => {
+  it("grants a progress request once the members have responded and their reports are resolved", async () => {
     const { follower, clock, settled, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     settled.length = 0;
@@ -111,7 +111,7 @@ describe("a range that is followed", () => {
     expect([isGranted, settled]).toEqual([true, ["settled"]]);
   });
 
-  it("forgets whoever stopped watching while there was no quorum", async () => {
+  it("drops the progress requests of watchers that left while there was no quorum", async () => {
     const { follower, clock, cut } = followerWith(new Map());
     cut(true);
     const granted: string[] = [];

@@ -69,7 +69,10 @@ export class Follower {
   readonly staging: Staging;
   readonly #options: FollowerOptions;
   readonly #wakeup: Wakeup;
-  /** The stores whose pages the view was built from, each with its gap-free run of notifications. */
+  /**
+   * The cover: the quorum of stores whose pages the view was built from, each with the id of its gap-free run of
+   * notifications.
+   */
   #cover: ReadonlyMap<StoreId, number> | undefined;
   /** The progress requests that wait for the next barrier. */
   #marks: Marks = new Map();
@@ -107,7 +110,7 @@ export class Follower {
     this.#wakeup.wake();
   }
 
-  /** Wakes the follower after a notification from the members. */
+  /** Wakes the learner after a notification from the members. */
   look(): void {
     this.#wakeup.wake();
   }
@@ -245,7 +248,7 @@ export class Follower {
     return false;
   }
 
-  /** Learns one part of a scan. The keys in `present` before index `seen` belonged to earlier parts. */
+  /** Learns one page of a scan. The keys in `present` before index `seen` belonged to earlier pages. */
   #learnPart(
     { found, upTo }: Passed,
     {

@@ -8,8 +8,8 @@ function rowOf() {
   return { gaps, take };
 }
 
-describe("what a store tells of its batches in a row", () => {
-  it("is whole, though an answer overtakes another or comes twice", () => {
+describe("GapDetector", () => {
+  it("reports no gap if notifications are reordered or duplicated", () => {
     const { gaps, take } = rowOf();
     take(5, 5);
     expect(gaps).toMatchObject({ number: 1, run: 1 });
@@ -21,7 +21,7 @@ describe("what a store tells of its batches in a row", () => {
     expect(gaps.look(10_000)).toBe(false);
   });
 
-  it("has missed something if a hole stays open", () => {
+  it("starts a new run if a gap is not filled in time", () => {
     const { gaps, take } = rowOf();
     take(5, 5);
     take(7, 9, 2);
@@ -32,7 +32,7 @@ describe("what a store tells of its batches in a row", () => {
     expect(gaps.run).toBe(2);
   });
 
-  it("has missed something if an older question counts again, whose range may have been smaller", () => {
+  it("starts a new run if new batches arrive under an older subscription, whose range may be narrower", () => {
     const { gaps, take } = rowOf();
     take(5, 5, 3);
     take(5, 6, 2);

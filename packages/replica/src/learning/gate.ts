@@ -1,4 +1,4 @@
-/** Lets some tasks run at a time; the others wait for their turn. */
+/** Limits the number of concurrent tasks. The others wait in FIFO order. */
 export class Gate {
   #free: number;
   readonly #waiting: (() => void)[] = [];
@@ -13,7 +13,7 @@ export class Gate {
     try {
       return await task();
     } finally {
-      // The turn goes to the next one, or back.
+      // Pass the permit to the next waiter, or release it if there is none.
       const next = this.#waiting.shift();
       if (next === undefined) this.#free++;
       else next();

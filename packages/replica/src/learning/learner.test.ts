@@ -10,7 +10,7 @@ import { type Witness, witness } from "./watching.test-support.ts";
 let cluster: VirtualCluster;
 let [a, b, c] = [] as unknown as [TestNode, TestNode, TestNode];
 beforeEach(async () => {
-  // Pages are small, so that a range has several; what is deleted is soon forgotten.
+  // Small pages make a range span several of them, and a short settle time gets deleted keys collected quickly.
   cluster = await startVirtualCluster(["a", "b", "c"], 22, { limits: { pageEntriesMax: 7, settleMs: 200 } });
   [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
 });
@@ -21,18 +21,18 @@ const keys = Array.from({ length: 20 }, (_, index) => named(index));
 
 const synced = async (node: TestNode, prefix = "x"): Promise<Witness> => {
   const seen = witness(node, prefix);
-  await cluster.until("the mark", () => seen.told.includes("synced"));
+  await cluster.until("the synced event", () => seen.told.includes("synced"));
   return seen;
 };
 
-/** What the register of each key holds, as a list tells it. */
+/** Returns each key with its current revision, according to a list request. */
 const listed = async (node: TestNode) => {
   const query = { from: "x", end: "y", entriesMax: 1_000, bytesMax: 1_000_000 };
   const { entries } = await node.replica.list(query, cluster.now() + 5_000);
   return entries.map(({ key, current }) => `${key} ${current.revision}`).join();
 };
 
-/** The same, as somebody who watches was told it. */
+/** Returns each key with its latest revision, according to a watch's events. */
 const last = ({ revisions, state }: Witness) =>
   [...new Map(revisions)]
     .filter(([key]) => state.has(key))
@@ -51,8 +51,8 @@ const expectGrowing = ({ revisions }: Witness) => {
   }
 };
 
-describe("a watcher", () => {
-  it("is told what there is, then a mark, then what changes", async () => {
+describe("watch", () => {
+  it("delivers the existing keys, then a synced event, then later changes", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
     await cluster.remove(a, "x07");
     const seen = await synced(b);
@@ -67,16 +67,16 @@ describe("a watcher", () => {
     expect(seen.told.slice(keys.length)).toEqual(["x03=new", "-x04", "x07=again"]);
   });
 
-  it("of one key hears of that key alone", async () => {
+  it("delivers only the changes of its key when watching a single key", async () => {
     const seen = witness(b, { from: "k", end: keyAfter("k") });
-    await cluster.until("the mark", () => seen.told.includes("synced"));
+    await cluster.until("the synced event", () => seen.told.includes("synced"));
     await cluster.put(a, "k0", "another");
     await cluster.put(a, "k", "1");
     await cluster.until("the change", () => seen.told.includes("k=1"));
     expect(seen.told).toEqual(["synced", "k=1"]);
   });
 
-  it("gets the last state of every key, though frames are lost all the time", async () => {
+  it("converges to the latest state of every key under continuous message loss", async () => {
     const random = seededRandom(5);
     const seen = await Promise.all([a, b, c].map((node) => synced(node)));
     cluster.network.filter(() => (random.uint32() % 100 < 10 ? "drop" : "deliver"));
@@ -85,7 +85,7 @@ describe("a watcher", () => {
         const node = cluster.nodes[(index + round) % 3] ?? a;
         await ((index + round) % 7 === 0 ? cluster.remove(node, key) : cluster.put(node, key, `${round}`));
       });
-      // In bad weather an operation may be answered unknown.
+      // Under message loss, an operation may end with an unknown outcome.
       await Promise.allSettled(writes);
     }
     cluster.network.filter(undefined);
@@ -95,7 +95,7 @@ describe("a watcher", () => {
     }
   });
 
-  it("misses nothing that is written while a member is away, and after it came back", async () => {
+  it("misses no write made while a member is down or after it restarts", async () => {
     const seen = await synced(a);
     c.crash();
     await cluster.put(b, "x01", "without c");
@@ -109,7 +109,7 @@ describe("a watcher", () => {
     await cluster.until("the deletion", () => !seen.state.has("x01"));
   });
 
-  it("goes on through a change of members", async () => {
+  it("continues across a membership change", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
     const seen = await synced(a);
     const d = await cluster.add("d");
@@ -120,7 +120,7 @@ describe("a watcher", () => {
     expectGrowing(seen);
   });
 
-  it("that is gone from the members is sent elsewhere", async () => {
+  it("fails with NOT_A_MEMBER when its node is removed, and with DRAINING when it drains", async () => {
     const seen = await synced(c);
     await reconfigure(a, [a, b]);
     await cluster.until("the end", () => seen.error !== undefined);
@@ -131,13 +131,13 @@ describe("a watcher", () => {
     expect(other.error).toMatchObject({ reason: "DRAINING" });
   });
 
-  it("that takes no events for a while gets the last state of each key, once", async () => {
+  it("delivers only the latest state of each key to a consumer that paused", async () => {
     const seen = await synced(b);
     await cluster.put(a, "x00", "0");
     await cluster.until("the first change", () => seen.told.length === 2);
     seen.rest(true);
     await cluster.put(a, "x00", "taken still");
-    await cluster.until("the last one before the rest", () => seen.told.length === 3);
+    await cluster.until("the last event before the pause", () => seen.told.length === 3);
     for (let round = 1; round <= 5; round++) await Promise.all(keys.map((key) => cluster.put(a, key, `${round}`)));
     await cluster.put(a, "x-short-lived", "1");
     await cluster.remove(a, "x-short-lived");
@@ -147,9 +147,9 @@ describe("a watcher", () => {
     expect(seen.told.slice(3).toSorted()).toEqual(["-x00", ...keys.slice(1).map((key) => `${key}=5`)]);
   });
 
-  it("hears of progress only after all that was acknowledged before it asked", async () => {
+  it("delivers a progress event only after all writes acknowledged before the progress request", async () => {
     const seen = await synced(a);
-    // Neither of the two that decide is heard to tell of it.
+    // Drop all accept notifications, so that the watching node is not notified of the write.
     const isTelling = (frame: Frame) => frame.messages.some(({ body }) => body.kind === "told");
     cluster.network.filter((frame) => (isTelling(frame) ? "drop" : "deliver"));
     await cluster.put(b, "x01", "acknowledged");
@@ -160,13 +160,13 @@ describe("a watcher", () => {
     expect(seen.told).toEqual(["synced", "x01=acknowledged", "progress"]);
   });
 
-  it("hears of progress by itself every few seconds", async () => {
+  it("delivers unsolicited progress events every few seconds", async () => {
     const seen = await synced(a);
     await cluster.until("progress", () => seen.told.length === 3);
     expect(seen.told).toEqual(["synced", "progress", "progress"]);
   });
 
-  it("hears of all that a transaction wrote, and of none that was given up", async () => {
+  it("delivers all writes of a committed transaction, and none of an aborted one", async () => {
     await Promise.all(["x01", "x02"].map((key) => cluster.put(a, key, "before")));
     const seen = await synced(b);
     const write = (text: string) => new Map(["x01", "x02"].map((key) => [key, encodeText(text)]));
@@ -184,18 +184,18 @@ describe("a watcher", () => {
     expect(seen.told.slice(6)).toEqual(["x03=last"]);
   });
 
-  it("that comes back to its node is told what it has missed", async () => {
+  it("delivers the missed changes when resumed on the same node", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
     const before = await synced(b);
     before.watch.close();
     await cluster.put(a, "x01", "missed");
     await cluster.remove(a, "x02");
     const after = witness(b, "x", { after: before.position });
-    await cluster.until("the mark", () => after.told.includes("synced"));
+    await cluster.until("the synced event", () => after.told.includes("synced"));
     expect(after.told).toEqual(["x01=missed", "-x02", "synced"]);
   });
 
-  it("that comes from another node, or another range, begins anew", async () => {
+  it("starts with a reset when resumed with a position from another node or range", async () => {
     await cluster.put(a, "x01", "1");
     const { position } = await synced(b);
     for (const [node, prefix] of [
@@ -203,17 +203,17 @@ describe("a watcher", () => {
       [b, "x0"],
     ] as const) {
       const after = witness(node, prefix, { after: position });
-      await cluster.until("the mark", () => after.told.includes("synced"));
+      await cluster.until("the synced event", () => after.told.includes("synced"));
       expect(after.told).toEqual(["reset", "x01=1", "synced"]);
     }
   });
 });
 
-describe("a watcher among members of release 0.1.0, which tell nothing", () => {
-  it("hears of changes all the same", async () => {
+describe("watch on a cluster of 0.1.0 members, which send no accept notifications", () => {
+  it("still delivers changes, by polling", async () => {
     const random = seededRandom(1);
     const weather = { lossPercent: 0, repeatPercent: 0, delayMsMax: 1, syncMsMax: 0 };
-    // It says nothing of the versions that the others speak.
+    // This transport does not report the peers' protocol versions, so they are treated as release 0.1.0.
     const old = await startVirtualCluster(["a", "b", "c"], 23, {
       transport: (transport, clock) => unreliableTransport(transport, { clock, random, weather }),
     });
@@ -225,7 +225,7 @@ describe("a watcher among members of release 0.1.0, which tell nothing", () => {
     const [one, other] = old.nodes as [TestNode, TestNode];
     await old.put(one, "x01", "before");
     const seen = witness(other, "x");
-    await old.until("the mark", () => seen.told.includes("synced"));
+    await old.until("the synced event", () => seen.told.includes("synced"));
     await old.put(one, "x02", "after");
     await old.remove(one, "x01");
     await old.until("the changes", () => seen.told.length === 4);

@@ -53,8 +53,8 @@ const payloadBytesMax = 64 * 1024 * 1024;
 const proposalBytesMax = 16 * 1024 * 1024;
 
 /**
- * Delivers chosen values to watchers (R22). Each distinct range has one follower, and all share one subscription per
- * member.
+ * Delivers chosen values to watchers (R22). Each distinct range has one `RangeLearner`, and all share one subscription
+ * per member.
  */
 export class Learner {
   readonly #options: LearnerOptions;
@@ -224,7 +224,10 @@ export class Learner {
     });
   }
 
-  /** Batches the notifications of one tick. `isHeard` is true if members replied or a gap was detected. */
+  /**
+   * Wakes watchers and range learners once per tick. `hasStreamChanged` is true if members replied or a gap was
+   * detected.
+   */
   #lookSoon(isHeard: boolean): void {
     this.#isHeard ||= isHeard;
     if (this.#isLookDue) return;
@@ -279,7 +282,10 @@ export class Learner {
   }
 }
 
-/** An unpaired surrogate is a safe separator, because no key contains one. */
+/**
+ * Returns the map key for a range and its filter. An unpaired surrogate is a safe separator, because no key contains
+ * one.
+ */
 function nameOf({ range: { from, end }, filter }: Pick<Follower, "range" | "filter">): string {
   const range = end === undefined ? from : `${from}\ud800${end}`;
   return filter === undefined ? range : `${range}\ud801${filter.name}`;

@@ -3,7 +3,7 @@ import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelop
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { subscribeToLocalWrites } from "./local-write-subscription.ts";
 
-it("reports the removal of a tag that the store first saw under a lock", () => {
+it("notifies a subscriber that a key's tag was removed, even if the removing transaction locked the key first", () => {
   const ballot = ballotOf(5);
   const tags: (string | undefined)[] = [];
   const written = subscribeToLocalWrites(

@@ -4,7 +4,7 @@ import { currentOf, hasTag } from "../content/envelope.ts";
 import { contentOf, isHeld } from "./contents.ts";
 
 /**
- * Returns a listener that passes the subscribed local writes to `attention`. A register locked by a transaction is
+ * Returns a listener that passes matching local writes to `subscription`. A register locked by a transaction is
  * reported once it is unlocked.
  */
 export function subscribeToLocalWrites(

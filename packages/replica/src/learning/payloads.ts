@@ -8,11 +8,11 @@ interface Kept {
   readonly content: Known["content"];
 }
 
-/** The memory for payloads that were learned lately; those of older changes are looked up again when they are wanted. */
+/** Bounds the memory used by recently learned payloads. Evicted payloads are read again when a watcher needs them. */
 export class Payloads {
   readonly #bytesMax: number;
   #kept: Kept[] = [];
-  /** Those before it were let go. */
+  /** The index of the oldest entry that has not been evicted. */
   #first = 0;
   #bytes = 0;
 
@@ -20,7 +20,7 @@ export class Payloads {
     this.#bytesMax = bytesMax;
   }
 
-  /** Lets go of the oldest for this one. */
+  /** Caches a payload, evicting the oldest ones if necessary. */
   keep(known: Evictable): void {
     const { content } = known;
     if (content.payload === undefined) return;

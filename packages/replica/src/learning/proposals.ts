@@ -21,7 +21,7 @@ export class Proposals {
     const { marks: _, ...content } = locked;
     const { payload } = content;
     this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0) + (content.tag?.length ?? 0);
-    // The payload is a view of a whole frame.
+    // Copy the payload, because it is a view that would keep the entire frame in memory.
     this.#newer.set(nameOf(key, content), { ...content, payload: payload && copyOf(payload) });
     if (2 * this.#bytes < this.#bytesMax) return;
     this.#older = this.#newer;

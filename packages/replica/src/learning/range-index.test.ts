@@ -4,8 +4,8 @@ import { isInRange, keyAfter, withPrefix } from "../content/ranges.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { RangeIndex } from "./range-index.ts";
 
-describe("the ranges that a key is in", () => {
-  it("are those that a look at each of them finds, while they come and go", () => {
+describe("RangeIndex", () => {
+  it("finds the same ranges for a key as a linear search, while ranges are added and removed", () => {
     const random = seededRandom(3);
     const letters = () => "abc".charAt(random.uint32() % 3);
     const text = () => Array.from({ length: random.uint32() % 4 }, letters).join("");

@@ -6,15 +6,15 @@ import { firstPlace } from "../content/search.ts";
 interface Entry<Value> {
   readonly range: KeyRange;
   readonly value: Value;
-  /** The highest end of this range and of all before it; undefined if one has none. */
+  /** The highest end among this range and all earlier ones. Undefined if any of them is unbounded. */
   reach: string | undefined;
 }
 
 /** Finds the values of the ranges that contain a key, without scanning all ranges. */
 export class RangeIndex<Value> {
-  /** Ranges of one key. */
+  /** The ranges that contain a single key, indexed by that key. */
   readonly #single = new Map<string, readonly Value[]>();
-  /** All others, in the order of their first keys. */
+  /** All other ranges, sorted by their first key. */
   readonly #wide: Entry<Value>[] = [];
 
   /** Adds a value. Several values may have the same range. */
@@ -49,7 +49,7 @@ export class RangeIndex<Value> {
     return found;
   }
 
-  /** The first place whose range begins above the key. */
+  /** Returns the index of the first range that starts above the key. */
   #firstAbove(key: string): number {
     const wide = this.#wide;
     return firstPlace(wide.length, (place) => compareKeys((wide[place] as Entry<Value>).range.from, key) > 0);
@@ -65,14 +65,14 @@ export class RangeIndex<Value> {
   }
 }
 
-/** Both in one. */
+/** Returns the smallest range that contains both ranges. */
 export function hullOf(a: KeyRange, b: KeyRange): KeyRange {
   const from = compareKeys(a.from, b.from) <= 0 ? a.from : b.from;
   if (a.end === undefined || b.end === undefined) return { from, end: undefined };
   return { from, end: compareKeys(a.end, b.end) >= 0 ? a.end : b.end };
 }
 
-/** Whether a range has no more than one key. */
+/** Returns whether a range contains exactly one possible key. */
 export function isSingle({ from, end }: KeyRange): boolean {
   return end === keyAfter(from);
 }

@@ -41,8 +41,8 @@ function range(payloadBytesMax = 1e6) {
   return { view, staging, proposals, learn, barrier, shown };
 }
 
-describe("staging (R32)", () => {
-  it("publishes a single-key write at once, also beside a staged transaction or after a published one", () => {
+describe("staging of watch events (R32)", () => {
+  it("publishes a single-key write immediately, even while a transaction on other keys is staged", () => {
     const { learn, barrier, shown } = range();
     learn("a", at(2, "t", 1));
     learn("c", at(2));
@@ -58,7 +58,7 @@ describe("staging (R32)", () => {
     expect(barrier(() => learn("b", at(2, "t", 1)))).toBe("a2 b2 c1");
   });
 
-  it("advances at every barrier while transactions overlap", () => {
+  it("publishes one more transaction at every barrier while transactions overlap", () => {
     const { learn, barrier } = range();
     learn("a", at(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
@@ -120,7 +120,7 @@ describe("staging (R32)", () => {
   });
 });
 
-describe("the changes of a watch (R32)", () => {
+describe("grouping of watch events (R32)", () => {
   function watch(view: View, after: number) {
     const watcher = new Watcher({
       follower: { view, mark: (grant) => grant() },
@@ -136,7 +136,7 @@ describe("the changes of a watch (R32)", () => {
       );
   }
 
-  it("form one group when a later write has moved part of a transaction behind other changes", async () => {
+  it("groups events if a later write has moved part of a transaction behind other changes", async () => {
     const { view, learn, barrier } = range();
     const next = watch(view, 0);
     expect(await next()).toEqual(["a", "b", "c", "synced"]);
@@ -150,7 +150,7 @@ describe("the changes of a watch (R32)", () => {
     expect(await next()).toEqual(["c", "a"]);
   });
 
-  it("continue a group after a resumption", async () => {
+  it("completes a transaction's group after a watch is resumed in the middle of it", async () => {
     const { view, learn, barrier } = range();
     learn("a", at(2, "t", 1));
     barrier(() => learn("b", at(2, "t", 1)));

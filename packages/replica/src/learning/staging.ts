@@ -70,7 +70,7 @@ export class Staging {
     return this.#staged.get(key)?.at(-1) ?? this.#options.view.get(key);
   }
 
-  /** Returns the keys whose absence from a scan is news, in no order. */
+  /** Returns, in no particular order, the keys whose absence from a scan would indicate a deletion. */
   keys(): readonly string[] {
     return [...new Set([...this.#options.view.present(), ...this.#staged.keys(), ...this.#deletions.keys()])];
   }
@@ -155,7 +155,10 @@ export class Staging {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
-  /** Whether a state may be later than a stamped tombstone that was not learned. Forgets the tombstones that it follows. */
+  /**
+   * Returns whether a state may be later than a stamped tombstone that was not learned. Stops tracking tombstones that
+   * the state supersedes.
+   */
   #passesDeletion(key: string, { accepted, content }: Chosen, askedAt: number): boolean {
     const deletion = this.#deletions.size === 0 ? undefined : this.#deletions.get(key);
     if (deletion === undefined) return false;
@@ -176,7 +179,7 @@ export class Staging {
       isPresent: chosen.content?.payload !== undefined,
       at: nextPosition(),
       put: undefined,
-      // Until `#explained` finds the preceding state.
+      // The step counts as a gap until `#fillGaps` finds the preceding state.
       isGap: step.transaction !== undefined || step.mayLackStamp,
       from: this.#ended,
       to: this.#begun,

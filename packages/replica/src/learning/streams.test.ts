@@ -10,7 +10,7 @@ const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 const members = [a, b, c].map((store): Member => ({ store, node: store as string as NodeId, address: store }));
 const all = { from: "", end: undefined };
 
-/** Streams of three members, of which those in `silent` say nothing. */
+/** Creates streams for three members, of which those in `unresponsive` never respond. */
 function streamsOf(silent: Set<StoreId>) {
   const clock = createManualClock();
   const context = { cluster: "c", epoch: 1, configuration: "1" };
@@ -35,8 +35,8 @@ function streamsOf(silent: Set<StoreId>) {
   return { streams, clock, asked };
 }
 
-describe("a member that tells what it accepts", () => {
-  it("is missed when it falls silent, and heard again from its next answer on", async () => {
+describe("accept notification streams", () => {
+  it("end a member's run when it times out, and start a new run at its next response", async () => {
     const silent = new Set<StoreId>([c]);
     const { streams, clock } = streamsOf(silent);
     const number = streams.follow(all);
@@ -53,7 +53,7 @@ describe("a member that tells what it accepts", () => {
     expect([streams.isHeard(b, run, number), streams.hasQuorum(number)]).toEqual([false, true]);
   });
 
-  it("is asked about every second, and not any more when nobody watches", async () => {
+  it("renew each subscription about once per second, and stop when no range is watched", async () => {
     const { streams, clock, asked } = streamsOf(new Set());
     streams.follow(all);
     await clock.advance(4_900);

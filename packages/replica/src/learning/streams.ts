@@ -43,7 +43,7 @@ export class Streams {
   readonly #options: StreamsOptions;
   readonly #streams = new Map<StoreId, Stream>();
   #range: KeyRange | undefined;
-  /** The number of the last request. Each new range and each echo gets its own. */
+  /** The number of the last subscription request. Each new range and each acknowledgement request gets its own. */
   #number = 0;
   #runs = 0;
   #isDue = false;
@@ -59,7 +59,7 @@ export class Streams {
     return this.echo();
   }
 
-  /** A part of the range is enough, or nothing at all. */
+  /** Narrows the subscription to a part of its range, or ends it if `range` is undefined. */
   narrow(range: KeyRange | undefined): void {
     this.#range = range;
     if (range === undefined) this.restart();
@@ -67,7 +67,7 @@ export class Streams {
 
   /**
    * Requests a response from all members. A response proves that the member has reported everything it accepted before.
-   * Pass the result to {@link isHeard}.
+   * Pass the result to {@link hasAcknowledged}.
    */
   echo(): number {
     if (this.#isDue) return this.#number;
@@ -81,26 +81,29 @@ export class Streams {
     return this.#number;
   }
 
-  /** The run of each member that has answered a question; see {@link isHeard}. */
+  /** Returns the current gap-free run of each member that has acknowledged request `number`. */
   runs(number: number): ReadonlyMap<StoreId, number> {
     const runs = new Map<StoreId, number>();
     for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) runs.set(store, gaps.run);
     return runs;
   }
 
-  /** Whether a member has answered a question, in a run: as long as that lasts, nothing that it accepts is missed. */
+  /**
+   * Returns whether a member has acknowledged request `number` in the given run. While that run lasts, none of its
+   * accepts is missed.
+   */
   isHeard(store: StoreId, run: number, number: number): boolean {
     const gaps = this.#streams.get(store)?.gaps;
     return gaps !== undefined && gaps.run === run && gaps.number >= number;
   }
 
-  /** Whether a quorum has answered a question. */
+  /** Returns whether a quorum has acknowledged request `number`. */
   hasQuorum(number: number): boolean {
     const { quorum } = this.#options.inForce.dataElectorate();
     return this.#range !== undefined && isQuorum(quorum, [...this.runs(number).keys()]);
   }
 
-  /** Whether a quorum understands the question at all: release 0.1.0 does not (R26). */
+  /** Whether a quorum supports subscriptions. Release 0.1.0 does not (R26). */
   get isPossible(): boolean {
     const { inForce, peers } = this.#options;
     const { members, quorum } = inForce.dataElectorate();
@@ -123,7 +126,7 @@ export class Streams {
   /** Sends the requests that are due, and times out unresponsive members. */
   #look(asksAll: boolean): void {
     const { clock, inForce, peers, onChange } = this.#options;
-    // All are about to be asked, in a range that may still grow.
+    // Skip this poll if a request to all members is already scheduled, because its range may still grow.
     if (this.#range === undefined || (!asksAll && this.#isDue)) return;
     const now = clock.now();
     const question = { kind: "follow", ...this.#range, number: this.#number } as const;

@@ -21,8 +21,8 @@ function viewOf(filter?: WatchFilter) {
 
 const some = new Uint8Array(1);
 
-describe("the view of a range", () => {
-  it("shows of each key its last change, from any position on", () => {
+describe("the learned view of a key range", () => {
+  it("returns the latest change of each key after any position", () => {
     const { view, learn, changes } = viewOf();
     learn("a", 1, some);
     learn("b", 2, some);
@@ -35,7 +35,7 @@ describe("the view of a range", () => {
     expect(changes(view.last)).toEqual([]);
   });
 
-  it("takes nothing older than what it has, whenever it comes", () => {
+  it("ignores a state that is older than the known one", () => {
     const { learn, changes } = viewOf();
     learn("a", 5, undefined);
     learn("a", 4, some);
@@ -44,7 +44,7 @@ describe("the view of a range", () => {
     expect(changes(0)).toEqual(["b"]);
   });
 
-  it("wants to know again where nothing was found and something has come meanwhile", () => {
+  it("requires another read if a key was found absent by a request older than its last change", () => {
     const { view, learn, changes } = viewOf();
     const nothing = { accepted: zeroBallot, content: undefined };
     learn("a", 1, some);
@@ -54,7 +54,7 @@ describe("the view of a range", () => {
     expect(changes(0)).toEqual(["-a"]);
   });
 
-  it("reports no repeated content, but does not take an earlier answer that the key is absent", () => {
+  it("reports no change for repeated content, but still rejects an older result that the key is absent", () => {
     const { view, learn, changes } = viewOf({ name: "all", isAbsent: () => false, isRepeat: () => true });
     learn("a", 1, some);
     learn("a", 2, some);
@@ -63,7 +63,7 @@ describe("the view of a range", () => {
     expect(view.learn("a", { accepted: zeroBallot, content: undefined }, 1)).toBe(false);
   });
 
-  it("knows whether a key was there at a position, though it came and went since", () => {
+  it("knows whether a key existed at a position, even after later creations and deletions", () => {
     const { view, learn } = viewOf();
     for (const [counter, payload] of [some, undefined, some, undefined].entries()) learn("a", counter + 1, payload);
     const known = view.get("a");
@@ -76,7 +76,7 @@ describe("the view of a range", () => {
     ]);
   });
 
-  it("remembers ten thousand deletions, and says from where on", () => {
+  it("remembers 10,000 deletions, and reports the position up to which it has forgotten them", () => {
     const { view, learn, changes } = viewOf();
     for (let index = 0; index <= 10_000; index++) {
       learn(`k${index}`, 2 * index + 1, some);

@@ -5,9 +5,9 @@ import { firstPlace } from "../content/search.ts";
 
 /** The chosen value of a key. */
 export interface Chosen {
-  /** At this ballot, or at a later one. */
+  /** The value was chosen at this ballot or at a later one. */
   readonly accepted: Ballot;
-  /** Undefined if no store holds anything. */
+  /** Undefined if no store has a value for the key. */
   readonly content: Content | undefined;
   /** Set if the key exists, but the payload of `content` has been evicted. */
   readonly isEvicted?: boolean;
@@ -20,7 +20,7 @@ export interface Known {
   /** The latest content. Its payload may be evicted and read again later. */
   content: Content;
   isPresent: boolean;
-  /** The position of its last change; 0 if it was never there. */
+  /** The position of the key's last change, or 0 if it never existed. */
   at: number;
   /** The position of the last write that caused no event, because it repeated the content. */
   repeatedAt?: number;
@@ -37,7 +37,7 @@ export function learnedAt({ at, repeatedAt = 0 }: Pick<Known, "at" | "repeatedAt
   return Math.max(at, repeatedAt);
 }
 
-/** The limit on `turns` for a key that is repeatedly created and deleted. Must be even. */
+/** The limit on `presenceChanges` for a key that is repeatedly created and deleted. Must be even. */
 const turnsMax = 16;
 
 /** Whether a key existed at a position. May return a false positive for old positions. */
@@ -54,7 +54,7 @@ export function hasTurnedIn({ turns }: Known, after: number, upTo: number): bool
 /** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
 const deletedMax = 10_000;
 
-/** Places of the log that count no more are cleared away when there are more of them than of others, and so many. */
+/** Superseded log entries are removed once they outnumber the live ones by at least this many. */
 const staleMin = 1_000;
 
 /** A change of a key. */
@@ -63,7 +63,7 @@ export interface Place {
   readonly known: Known;
 }
 
-/** Whether the key has not changed since. */
+/** Returns whether the entry is still the latest change of its key. */
 export function isLast({ at, known }: Place): boolean {
   return known.at === at;
 }
@@ -76,7 +76,7 @@ export class View {
   readonly #nextPosition: () => number;
   readonly #filter: WatchFilter | undefined;
   readonly #known = new Map<string, Known>();
-  /** Those that are deleted, in the order in which they were. */
+  /** The deleted keys, in order of deletion. */
   readonly #deleted = new Map<string, Known>();
   #log: Place[] = [];
   #last = 0;
@@ -114,13 +114,13 @@ export class View {
     return this.#known.get(key);
   }
 
-  /** The keys that are there, in no order. */
+  /** Returns the keys that currently exist, in no particular order. */
   present(): readonly string[] {
     return [...this.#known.values()].filter(({ isPresent }) => isPresent).map(({ key }) => key);
   }
 
   /**
-   * Records the state of a key from requests sent at position `askedAt`. Returns false if its order relative to the
+   * Records the state of a key from requests sent at position `requestedAt`. Returns false if its order relative to the
    * known state is unclear, in which case the key must be read again.
    */
   learn(key: string, { accepted, content, isEvicted = false }: Chosen, askedAt: number): boolean {
@@ -132,7 +132,7 @@ export class View {
         this.#add(key, accepted, content ?? emptyEnvelope, isPresent);
       return true;
     }
-    // Nothing has no revision by which it could be compared.
+    // An absent key has no revision, so it can be ordered only by ballot and by the time of the request.
     if (content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
       if (known.isPresent && learnedAt(known) > askedAt) return false;
@@ -154,7 +154,10 @@ export class View {
     this.#hasTransactions = true;
   }
 
-  /** The places in the log after a position, of each key the last one; at most so many, and how far that reaches. */
+  /**
+   * Returns the latest log entry of each key that changed after a position, up to a limit, and the position that they
+   * reach.
+   */
   after(position: number, placesMax: number): { readonly places: readonly Place[]; readonly upTo: number } {
     const places: Place[] = [];
     for (let index = this.#firstAfter(position); index < this.#log.length; index++) {
@@ -196,7 +199,7 @@ export class View {
     known.at = this.#nextPosition();
     this.#last = known.at;
     if (isPresent !== wasPresent) {
-      // Pairs are forgotten, so that the first one is always a coming.
+      // Drop positions in pairs, so that the first one is always a creation.
       const kept = known.turns.length > turnsMax ? known.turns.slice(2) : known.turns;
       known.turns = [...kept, known.at];
     }

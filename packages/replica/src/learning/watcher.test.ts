@@ -29,7 +29,7 @@ function changing(payload: () => Uint8Array, payloads = new Payloads(Number.POSI
   return { watch, change };
 }
 
-it("hands over about a mebibyte at a time, however large the payloads are", async () => {
+it("a watcher delivers about one mebibyte of payloads per batch", async () => {
   const payload = new Uint8Array(256 * 1024);
   const { watch, change } = changing(() => payload);
   for (let counter = 1; counter <= 40; counter++) change(`k${counter}`, counter);
@@ -43,10 +43,10 @@ it("hands over about a mebibyte at a time, however large the payloads are", asyn
   expect(batches).toEqual(Array.from({ length: 10 }, () => 4));
 });
 
-it("keeps nothing of what it told but what memory is to keep", async () => {
+it("a watcher retains no delivered payloads beyond the payload cache's limit", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
-  // The engine gives the memory of buffers back a moment after it has collected them.
+  // V8 frees the memory of buffers shortly after collecting them, so the test polls this value.
   const bytesUsed = (): number => {
     collect();
     return process.memoryUsage().arrayBuffers;
@@ -60,13 +60,13 @@ it("keeps nothing of what it told but what memory is to keep", async () => {
     for (let told = 0; told < 2; ) told += (await watcher.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   }
   await expect.poll(() => bytesUsed() - before).toBeLessThan(6 * mebibyte);
-  // Most of this has to be looked up.
+  // Most of these payloads were evicted and must be loaded again.
   const late = watch();
   for (let told = 0; told < 41; ) told += (await late.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   await expect.poll(() => bytesUsed() - before).toBeLessThan(6 * mebibyte);
 });
 
-it("answers in the order of the calls, also of one that is made with the answer to another", async () => {
+it("a watcher resolves next() calls in call order, including one made from another call's continuation", async () => {
   const { watch, change } = changing(() => new Uint8Array(1));
   const watcher = watch();
   const keyOf = (events: Awaited<ReturnType<Watcher["next"]>>) => events?.map((event) => "key" in event && event.key);

@@ -10,14 +10,14 @@ export interface WatcherOptions {
   readonly keysOnly: boolean;
   /** The last position delivered. Undefined for a reset, and 0 for a new watch. */
   readonly after: number | undefined;
-  /** Makes a position printable. */
+  /** Encodes a position as the string that clients receive. */
   readonly print: (position: number) => string;
   /** Reads an evicted payload. Resolves to undefined if the key has changed since. */
   readonly payloadOf: (known: Known) => Promise<Uint8Array | undefined>;
   readonly onClose: (watcher: Watcher) => void;
 }
 
-/** Events that are handed over at a time, and about the bytes of their payloads. */
+/** The maximum number of events per batch, and the approximate limit on the size of their payloads. */
 const eventsMax = 1_000;
 const bytesMax = 1024 * 1024;
 /** The number of payloads that are read together. */
@@ -55,7 +55,7 @@ export class Watcher implements Watch {
   #isOpen = false;
   #end: OperationError | "closed" | undefined;
   #wake: (() => void) | undefined;
-  /** Calls of `next` that have no answer yet, and the answer to the last of them. */
+  /** The number of pending calls of `next`, and the promise of the last one. */
   #calls = 0;
   #last: Promise<unknown> | undefined;
 
@@ -73,13 +73,13 @@ export class Watcher implements Watch {
     const take = (): Promise<readonly WatchEvent[] | undefined> => this.#next();
     this.#calls++;
     const taken = before === undefined ? take() : before.then(take, take);
-    // It may have had all at hand.
+    // The call may already have completed synchronously.
     if (this.#calls > 0) this.#last = taken;
     return taken;
   }
 
   progress(): void {
-    // A mark that is on its way may have been granted too early for this request.
+    // A marker that is already pending may have been granted too early for this request.
     if (!this.#isAsked) this.#isProgress = false;
     if (this.#isAsked) this.#isAskedAgain = true;
     else this.#options.follower.mark(this.#grantProgress, this.#isWatching);
@@ -95,7 +95,7 @@ export class Watcher implements Watch {
     this.fail("closed");
   }
 
-  /** Ends it, with the reason for which this node can watch no longer. */
+  /** Ends the watch, with the reason why this node can no longer serve it. */
   fail(end: OperationError | "closed"): void {
     if (this.#end !== undefined) return;
     this.#end = end;
@@ -103,7 +103,7 @@ export class Watcher implements Watch {
     this.#options.onClose(this);
   }
 
-  /** There may be something new. */
+  /** Wakes a pending `next` call, because there may be new events. */
   look(): void {
     this.#wake?.();
   }
@@ -131,7 +131,8 @@ export class Watcher implements Watch {
         if (this.#end === "closed") return undefined;
         if (this.#end !== undefined) throw this.#end;
         const taken = this.#take();
-        // Most often there is nothing to wait for, and of these there are thousands a second.
+        // Avoid an unnecessary await: the events are usually available synchronously, and this runs thousands of times
+        // per second.
         const events = taken instanceof Promise ? await taken : taken;
         if (this.#end === undefined && events.length > 0) return events;
         if (this.#end !== undefined || this.#hasMore) continue;
@@ -174,7 +175,7 @@ export class Watcher implements Watch {
   async #lookUp(events: WatchEvent[], places: readonly Place[], upTo: number): Promise<readonly WatchEvent[]> {
     const before = this.#at;
     for (let [start, bytes] = [0, 0]; start < places.length && bytes < bytesMax; ) {
-      // Each may have a mebibyte or more, so the next ones are taken to be as large as those before them.
+      // A payload may exceed a mebibyte, so size the next batch by the average of the payloads loaded so far.
       const fitting = start === 0 ? 1 : Math.ceil(((bytesMax - bytes) * start) / Math.max(bytes, 1));
       const some = places.slice(start, start + Math.min(togetherMax, fitting));
       start += some.length;
@@ -185,7 +186,7 @@ export class Watcher implements Watch {
     return this.#taken(events, places, upTo);
   }
 
-  /** Adds the marks that are due if that was all there is. */
+  /** Appends the pending synced and progress markers if the batch has caught up with the view. */
   #taken(events: WatchEvent[], places: readonly Place[], upTo: number): readonly WatchEvent[] {
     const { view } = this.#options.follower;
     if (places.length > 0 && this.#at < (places.at(-1) as Place).at) return events;

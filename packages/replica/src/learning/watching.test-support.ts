@@ -4,17 +4,17 @@ import { decodeText } from "../content/text.ts";
 import { withPrefix } from "../content/ranges.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 
-/** Somebody who watches and remembers: what a client makes of the events. */
+/** Consumes a watch and records its events, as a client would. */
 export interface Witness {
   readonly watch: Watch;
-  /** All events in short words: `k=v` for a put, `-k` for a deletion, the kind of any other. */
+  /** All events in short form: `k=v` for a put, `-k` for a deletion, and the kind for any other event. */
   readonly told: readonly string[];
-  /** What is there by the events so far. */
+  /** The key-value state that results from the events so far. */
   readonly state: ReadonlyMap<string, string>;
   readonly revisions: readonly (readonly [key: string, revision: string])[];
   readonly position: string | undefined;
   readonly error: unknown;
-  /** Takes no more events, as a client does that is busy, until it is called with false. */
+  /** Pauses or resumes the consumption of events, to simulate a busy client. */
   readonly rest: (isResting: boolean) => void;
 }
 

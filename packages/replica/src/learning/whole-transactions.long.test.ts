@@ -76,7 +76,7 @@ describe("a watch on a bank with continuous transfers (R32)", () => {
     { accounts: 4, loss: 0 },
     { accounts: 8, loss: 2 },
   ])(
-    "keeps advancing with the right total: $accounts accounts, message loss $loss percent",
+    "keeps advancing and always shows the correct total: $accounts accounts, $loss percent message loss",
     async ({ accounts, loss }) => {
       const random = seededRandom(seed + 1);
       const weather = { lossPercent: loss, repeatPercent: 0, delayMsMax: 3, syncMsMax: 0 };

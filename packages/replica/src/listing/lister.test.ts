@@ -19,8 +19,8 @@ const pageOf = async (node: TestNode, prefix: string, entriesMax = 1_000) => {
 };
 const named = (index: number) => `x${String(index).padStart(2, "0")}`;
 
-describe("a list of keys", () => {
-  it("has all of a prefix in their order with their contents, and none that was deleted", async () => {
+describe("listing keys", () => {
+  it("returns the keys of a prefix in order with their values, omitting deleted keys", async () => {
     const [a, b] = cluster.nodes as [TestNode, TestNode];
     await Promise.all(
       Array.from({ length: 30 }, (_, index) => cluster.put(index % 2 ? a : b, named(index), `${index}`)),
@@ -41,7 +41,7 @@ describe("a list of keys", () => {
     await expect(pageOf(a, "nothing")).resolves.toEqual({ texts: [], next: undefined });
   });
 
-  it("shows what was acknowledged before it, though one store missed it, or the members have changed since", async () => {
+  it("returns all acknowledged writes even if the local store missed them", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     await Promise.all(Array.from({ length: 10 }, (_, index) => cluster.put(a, named(index), "old")));
     for (const { address } of [a, b]) cluster.network.cut(c.address, address);
@@ -49,13 +49,13 @@ describe("a list of keys", () => {
     await cluster.remove(b, named(5));
     cluster.network.heal();
     const wanted = [0, 1, 2, 3, 4, 6, 7, 8, 9].map((index) => `${named(index)}=${index % 9 === 0 ? "new" : "old"}`);
-    // c missed the writes, and has no values of these keys to show.
+    // Node c missed the writes, so its store lacks the current values of these keys.
     expect((await pageOf(c, "x")).texts).toEqual(wanted);
   });
 });
 
-describe("a list from the end", () => {
-  it("has the same entries the other way round, page by page, whatever the own store missed", async () => {
+describe("listing keys in reverse", () => {
+  it("returns all keys in descending order across pages, even if the local store missed them", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     for (const { address } of [a, b]) cluster.network.cut(c.address, address);
     await Promise.all(Array.from({ length: 40 }, (_, index) => cluster.put(a, named(index), `${index}`)));
@@ -78,12 +78,12 @@ describe("a list from the end", () => {
   });
 });
 
-describe("a snapshot", () => {
+describe("snapshot read", () => {
   const counterOf = (
     entries: readonly { readonly key: string; readonly current: { readonly payload: Uint8Array } }[],
   ) => entries.map(({ current }) => Number(decodeText(current.payload)));
 
-  it("shows one instant while a client writes one key after the other, deletes and creates", async () => {
+  it("returns a consistent point-in-time state while a client writes, deletes and creates keys", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     await Promise.all([cluster.put(a, "x1", "0"), cluster.put(a, "x2", "0"), cluster.put(a, "x3", "0")]);
     let isOver = false;
@@ -108,7 +108,7 @@ describe("a snapshot", () => {
     await writing;
   });
 
-  it("of some keys is refused where they hold too much together", async () => {
+  it("fails with VALUE_TOO_LARGE if the requested keys together exceed the size limit", async () => {
     const [a] = cluster.nodes as [TestNode];
     await Promise.all(["x1", "x2"].map((key) => cluster.put(a, key, "0123456789")));
     const read = (keys: readonly string[]) => a.replica.readTogether(keys, 15, cluster.now() + 5_000);
@@ -117,7 +117,7 @@ describe("a snapshot", () => {
   });
 });
 
-it("a list passes many deleted keys, which stay while a member is away, in few round trips", async () => {
+it("lists a range of 2,000 uncollected tombstones in fewer than 10 round trips", async () => {
   const names = ["a", "b", "c"];
   const [oneWayMs, count] = [5, 2_000];
   let started = 0;

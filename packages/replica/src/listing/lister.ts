@@ -17,16 +17,19 @@ export interface ListerOptions extends AskingOptions {
   readonly beginningOfLast?: (range: KeyRange, entriesMax: number) => Promise<string>;
 }
 
-/** Registers that the first pass asks for at least: some are of deleted keys. Where all are, each next one asks for twice as many. */
+/**
+ * The minimum number of registers that the first pass requests, since some may be tombstones. Each further pass
+ * requests twice as many.
+ */
 const leastEntries = 100;
 
-/** The most that a pass asks for of itself, and what it asks for where all of a range is wanted. Stores have their own limits. */
+/** The limit of that doubling, and the pass size when an entire range is needed. Stores apply their own limits too. */
 const mostEntries = 1_000;
 
-/** From one pass to the next where too many stores refused; twice as long each time. */
+/** The initial delay before a pass is retried because too many stores rejected it. It doubles with each retry. */
 const restMinMs = 10;
 
-/** Keys of a pass that are read by themselves at a time. */
+/** The maximum number of concurrent individual reads in a pass. */
 const readsMax = 64;
 
 /** The limits of one page, and the callback for the keys that it covers. */
@@ -42,7 +45,9 @@ interface Filling {
   readonly onHeld: ((held: Held) => void) | undefined;
 }
 
-/** Lists keys: what stands in the pages of a quorum, and a read for every key on which these differ (R21). */
+/**
+ * Lists keys by merging the pages of a quorum, with an individual read for each key on which the pages disagree (R21).
+ */
 export class Lister {
   readonly #options: ListerOptions;
   /** Decoded values from earlier listings. Most keys are unchanged, and the bytes are immutable. */
@@ -52,7 +57,7 @@ export class Lister {
     this.#options = options;
   }
 
-  /** See `Replica.list`. `onHeld` is called for every key that the result covers, including deleted ones. */
+  /** See `Replica.list`. `onKey` is called for every key that the result covers, including deleted ones. */
   async list(
     { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
     deadline: number,
@@ -85,8 +90,8 @@ export class Lister {
   }
 
   /**
-   * Stores list in one direction, and those of release 0.1.0 know no other: so the last part of the range is listed from
-   * where the own store has about as many keys as are wanted, then the part before it.
+   * Fills a page in descending key order. Stores can only list in ascending order, so this lists the tail of the range,
+   * starting where the local store has about enough keys left, and then works backwards.
    */
   async #fillFromEnd({ from, end }: KeyRange, filling: Filling): Promise<string | undefined> {
     const { page, restAtMs, onHeld } = filling;
@@ -115,7 +120,7 @@ export class Lister {
       for (let index = 0; index < found.length; index += readsMax) {
         last.push(...(await this.#held(found.slice(index, index + readsMax), deadline)));
       }
-      // Other stores may hold far more than the own one.
+      // Other stores may hold far more keys than the local one, so keep only the last ones.
       const first = firstFitting(last, Math.max(leastEntries, page.left), bytesMax);
       if (first > 0) {
         last = last.slice(first);
@@ -126,7 +131,10 @@ export class Lister {
     }
   }
 
-  /** Settled values are available synchronously. Only keys that need a read are awaited. */
+  /**
+   * Returns the state of each key. Values known to be chosen are decoded directly; the other keys are read
+   * individually.
+   */
   async #held(found: readonly Found[], deadline: number): Promise<readonly Held[]> {
     const { reader } = this.#options;
     // Do this first because it may throw, which would leave a started read unhandled.
@@ -160,7 +168,10 @@ export class Lister {
     return held;
   }
 
-  /** Runs one pass, and retries until a quorum answers in time and in one epoch. Fails if this node is suspended. */
+  /**
+   * Scans one page from a quorum, retrying until a quorum responds in time and in one epoch. Fails if this node is
+   * suspended.
+   */
   async pass(range: KeyRange, part: Part, deadline: number): Promise<Passed> {
     const { self, inForce, clock, roundMs } = this.#options;
     for (let restMs = restMinMs; clock.now() < deadline; restMs = Math.min(2 * restMs, roundMs)) {
@@ -190,7 +201,7 @@ function withRevision({ payload, revision, version, tag }: Current): Current {
   return { payload, revision, version, tag };
 }
 
-/** The position of the first that fits into a page together with all behind it; at least the last one does. */
+/** Returns the start index of the longest suffix that fits in a page. The suffix includes at least the last entry. */
 function firstFitting(all: readonly Held[], entriesMax: number, bytesMax: number): number {
   let [first, bytes] = [all.length, 0];
   while (first > 0 && (first === all.length || (all.length - first < entriesMax && bytes <= bytesMax))) {

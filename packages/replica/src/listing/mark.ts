@@ -1,6 +1,6 @@
 import { OperationError } from "../api/error.ts";
 
-/** The progress of a snapshot that spans several parts. */
+/** The progress of a snapshot read that spans several pages. */
 export interface Mark {
   /** The process that started the snapshot. Only that process knows its deletion count. */
   readonly process: string;
@@ -19,7 +19,7 @@ export function textOfMark({ process, epoch, deletions, sent, seen }: Mark): str
   return `${process} ${epoch} ${deletions} ${sent} ${seen ?? ""}`;
 }
 
-/** Reads a mark; throws INVALID_ARGUMENT for any other text. */
+/** Parses a snapshot token. Throws INVALID_ARGUMENT if the text is not a valid token. */
 export function markOf(text: string): Mark {
   const [, process = "", ...numbers] = form.exec(text) ?? [];
   const [epoch = Number.NaN, deletions = Number.NaN, sent = Number.NaN, seen = 0] = numbers.map(Number);

@@ -15,7 +15,7 @@ const roundMs = 1_000;
 
 type Asked = Extract<FencedBody, { readonly kind: "scan" }>;
 
-/** Asks stores that answer at once, or never where they say nothing. */
+/** Requests pages from fake stores that respond immediately, or never if `responseOf` returns undefined. */
 function ask(answerOf: (store: StoreId, question: Asked) => AnswerBody | undefined) {
   const clock = createManualClock();
   const asked: (readonly [StoreId, Asked])[] = [];
@@ -36,8 +36,8 @@ function ask(answerOf: (store: StoreId, question: Asked) => AnswerBody | undefin
   return { clock, asked, ended };
 }
 
-describe("the pages of a pass", () => {
-  it("come from the own store first, and from the others as a number where they hold the same", async () => {
+describe("requesting pages from a quorum", () => {
+  it("reads the local store first, and accepts a matching checksum from peers in place of a page", async () => {
     const same = { keys: [], ballots: [], values: undefined, end: undefined, total: 4, sum: 77 };
     const { clock, asked, ended } = ask((store) => ({ kind: "scanned", page: store === a ? own : same }));
     await clock.advance(1);
@@ -47,7 +47,7 @@ describe("the pages of a pass", () => {
     expect(found?.get(b)).toEqual({ ...same, keys: own.keys, ballots: own.ballots, end: "k2" });
   });
 
-  it("are not taken for the same by another sum, nor where a store stopped before the end", async () => {
+  it("does not treat a peer's page as identical if its checksum differs or it ends early", async () => {
     const pages = new Map([
       [b, { keys: [], ballots: [], values: undefined, end: undefined, total: 4, sum: 1 }],
       [c, { keys: [], ballots: [], values: undefined, end: "k1", total: 4, sum: 77 }],
@@ -63,13 +63,13 @@ describe("the pages of a pass", () => {
     }
   });
 
-  it("are waited for no longer than a moment where too many stores refuse", async () => {
+  it("gives up after the short backoff if too many stores reject the request", async () => {
     const { clock, ended } = ask((store) => (store === a ? { kind: "scanned", page: own } : refused));
     await clock.advance(roundMs);
     expect(await ended).toEqual({ found: undefined, atMs: 10 });
   });
 
-  it("are those of the others where the own store refuses, or is silent", async () => {
+  it("uses the peers' pages if the local store rejects the request or does not respond", async () => {
     for (const [silent, atMs] of [
       [false, 0],
       [true, roundMs],

@@ -23,12 +23,12 @@ export interface AskingOptions {
   readonly roundMs: number;
 }
 
-/** The own store has this part of the time before the others are asked without it. */
+/** The fraction of the timeout to wait for the local store before the peers are queried without its checksum. */
 const ownShare = 1 / 8;
 
 /**
  * Requests the pages of a quorum, including the local store if it responds. The result is undefined after a round
- * timeout or, if too many stores refused, after `restMs`.
+ * timeout or, if too many stores rejected the request, after `backoffMs`.
  *
  * The local store is read first, and the others return only a checksum if they match it. Each page still includes
  * everything that its store had accepted before the pass began.
@@ -63,10 +63,10 @@ export function askPages(
       if (body.kind === "scanned") pages.set(store, own === undefined ? body.page : completed(body.page, own));
       else refusing.add(store);
       if (store === self) askOthers();
-      // Without the values of the own store every key has to be read.
+      // Wait for the local store too: without its values, every key would need an individual read.
       if (isEnough() && (pages.has(self) || refusing.has(self))) return end();
       const willing = members.flatMap((member) => (refusing.has(member.store) ? [] : [member.store]));
-      // They may have adopted a newer configuration, which this node will learn shortly.
+      // The rejecting stores may have adopted a newer configuration, which this node will learn shortly.
       if (body.kind !== "scanned" && !isQuorum(quorum, willing)) forgets.push(clock.after(Math.min(restMs, left), end));
     };
     forgets.push(clock.after(left, end), clock.after(left * ownShare, askOthers));
@@ -82,13 +82,18 @@ function scan({ after, end, entriesMax }: Part, values: boolean): ScanBody {
   return { kind: "scan", after, values, entriesMax, ...(end === undefined ? {} : { end }) };
 }
 
-/** Asks whether a store holds what is on this page, as far as that reaches. */
+/**
+ * Builds a scan request that asks whether a store has the same keys and ballots as this page, within the page's range.
+ */
 function comparison({ keys, end, sum }: ScanPage, part: Part): ScanBody {
   const covered = { ...part, end: end === undefined ? part.end : keyAfter(end), entriesMax: Math.max(1, keys.length) };
   return { ...scan(covered, false), ...(sum === undefined ? {} : { sum }) };
 }
 
-/** The answer to a comparison as a page. Keys that it left out are those of the own page, and are shared with it. */
+/**
+ * Converts the response to a checksum request into a full page. If the checksums match, it shares the local page's keys
+ * and ballots.
+ */
 function completed(page: ScanPage, { keys, ballots, end, sum }: ScanPage): ScanPage {
   const isSame = sum !== undefined && page.sum === sum && page.end === undefined;
   // Keys beyond the end of the local page were not compared.

@@ -11,12 +11,12 @@ export interface Held {
   readonly tombstone: Content | undefined;
 }
 
-/** About what an entry takes beside its key and its payload. */
+/** The approximate overhead of an entry, in addition to its key and payload. */
 const entryBytes = 64;
 
 const nothing = new Uint8Array(0);
 
-/** A page of a list that is being filled, from one end of the range or the other. */
+/** Builds one page of a listing, in ascending or descending key order. */
 export class FillingPage {
   readonly entries: ListedEntry[] = [];
   readonly #entriesMax: number;
@@ -31,7 +31,7 @@ export class FillingPage {
     this.#keysOnly = limits.keysOnly;
   }
 
-  /** The last key that was taken in, be it there or deleted. */
+  /** The last key that was added, whether it exists or is deleted. */
   get place(): string | undefined {
     return this.#place;
   }
@@ -55,7 +55,7 @@ export class FillingPage {
   }
 }
 
-/** Nothing that keeps the payload in memory: there may be as much of it as there are keys. */
+/** Drops the payload and tag, so that a keys-only page does not retain their memory. */
 function withoutPayload({ revision, version }: Current): Current {
   return { payload: nothing, revision, version };
 }

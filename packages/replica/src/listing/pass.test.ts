@@ -8,7 +8,10 @@ const context = { self: a, epoch: 2, since: 2, quorum: quorumOf([a, b, c]) };
 const all = { from: "k", end: "l" };
 const at = (counter: number, epoch = 2): Ballot => ({ epoch, counter, proposer: "p" as ProposerId });
 
-/** A page with these keys at these ballots, up to an end if it is not the last one; the own store's has values. */
+/**
+ * Builds a page with these keys and ballots. `end` is set unless it is the last page, and only the local store's page
+ * has values.
+ */
 function page(accepted: Readonly<Record<string, Ballot>>, { end, own = false }: { end?: string; own?: boolean } = {}) {
   const keys = Object.keys(accepted);
   const values = own ? keys.map((key) => new TextEncoder().encode(key)) : undefined;
@@ -20,8 +23,8 @@ const settled = (pages: ReadonlyMap<StoreId, ScanPage>) => {
   return { found: found.map(({ key, value }) => `${key} ${value === undefined ? "to be read" : "stands"}`), upTo };
 };
 
-describe("the pages of a quorum (R21)", () => {
-  it("settle a key that a quorum accepted at one ballot since the members changed, and no other", () => {
+describe("merging the pages of a quorum (R21)", () => {
+  it("treats a value as chosen only if a quorum accepted the same ballot since the last membership change", () => {
     const own = page({ k1: at(5), k2: at(5), k3: at(5, 1), k4: at(7), k5: at(4) }, { own: true });
     const other = page({ k1: at(5), k2: at(6), k3: at(5, 1), k4: at(5), k6: at(4) });
     expect(
@@ -37,7 +40,7 @@ describe("the pages of a quorum (R21)", () => {
     });
   });
 
-  it("settle nothing that was accepted in a later epoch, which a store may have adopted before it read its page", () => {
+  it("does not treat a value as chosen if its ballot is from a later epoch than the request", () => {
     const own = page({ k1: at(5), k2: at(5, 3) }, { own: true });
     const found = ["k1 stands", "k2 to be read"];
     const other = page({ k1: at(5), k2: at(5, 3) });
@@ -50,7 +53,7 @@ describe("the pages of a quorum (R21)", () => {
     }
   });
 
-  it("look no further than the shortest of them: behind its end it may have more", () => {
+  it("stops at the lowest page end, because that store may have more keys", () => {
     const own = page({ k1: at(5), k4: at(5) }, { own: true });
     const short = page({ k1: at(5), k2: at(5) }, { end: "k2" });
     expect(

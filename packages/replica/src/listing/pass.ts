@@ -37,7 +37,7 @@ interface Context {
   readonly self: StoreId;
   /**
    * The epoch in which the pages were requested. `since` is the first epoch with the same members; see {@link
-   * isPresent}.
+   * isFromCurrentMembers}.
    */
   readonly epoch: number;
   readonly since: number;
@@ -109,7 +109,7 @@ function placeOf(key: string, keys: readonly string[]): number {
   return firstPlace(keys.length, (place) => compareKeys(keys[place] as string, key) >= 0);
 }
 
-/** The lowest key at which any cursor stands. */
+/** Returns the lowest key that any cursor points at. */
 function leastKey(cursors: readonly Cursor[]): string | undefined {
   let least: string | undefined;
   for (const { page, at } of cursors) {

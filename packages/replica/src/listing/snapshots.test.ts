@@ -5,14 +5,20 @@ import { isInRange } from "../content/ranges.ts";
 import type { Held } from "./page.ts";
 import { Snapshots, type SnapshotsOptions } from "./snapshots.ts";
 
-/** A key with a revision, of which a tombstone has one too; without one it had to be read by itself, and was absent. */
+/**
+ * A listed key. Live keys and tombstones have a revision; a row without one stands for a key that an individual read
+ * found absent.
+ */
 interface Row {
   readonly key: string;
   readonly revision?: number;
   readonly isDeleted?: boolean;
 }
 
-/** A replica in which each list shows the next state, and then the last one for ever. A transaction reads `locked`. */
+/**
+ * Creates a fake replica in which each list returns the next state, repeating the last one. A transaction reads
+ * `locked`.
+ */
 function replicaOf(states: readonly (readonly Row[])[], locked?: readonly Row[]) {
   const times = { deletions: 0, epoch: 1, role: "voter" as string | undefined };
   const between: (() => void)[] = [];
@@ -66,8 +72,8 @@ const ab = [
   { key: "b", revision: 1 },
 ];
 
-describe("a snapshot (R21)", () => {
-  it("is what two passes show alike, and is tried again until they do", async () => {
+describe("snapshot read of a range (R21)", () => {
+  it("retries until two consecutive passes agree", async () => {
     const moved = [
       { key: "a", revision: 2 },
       { key: "b", revision: 1 },
@@ -81,7 +87,7 @@ describe("a snapshot (R21)", () => {
     expect(queries).toHaveLength(4);
   });
 
-  it("compares the tombstones of deleted keys, and counts a deletion that shows none as a change", async () => {
+  it("retries if a tombstone's revision changed or is unknown", async () => {
     const deleted = (revision?: number) => [...ab, { key: "c", isDeleted: true, ...(revision && { revision }) }];
     const { snapshots, queries } = replicaOf([deleted(3), deleted(5), deleted(), deleted(), deleted(5), deleted(5)]);
     await snapshots.list(query, 9);
@@ -89,14 +95,14 @@ describe("a snapshot (R21)", () => {
     expect(queries).toHaveLength(7);
   });
 
-  it("is not trusted where the own store accepted a tombstone meanwhile: a key may have come, gone and been collected", async () => {
+  it("retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected", async () => {
     const { snapshots, queries, between, times } = replicaOf([ab]);
     between.push(() => void (times.deletions = 1));
     await expect(snapshots.list(query, 9)).resolves.toMatchObject({ next: undefined });
     expect(queries).toHaveLength(4);
   });
 
-  it("is of one epoch", async () => {
+  it("retries if the epoch changed between the passes", async () => {
     const { snapshots, queries, between, times } = replicaOf([ab]);
     between.push(() => void (times.epoch = 2));
     await snapshots.list(query, 9);
@@ -109,7 +115,7 @@ describe("a snapshot (R21)", () => {
     await expect(snapshots.list(query, 9)).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 
-  it("ends as RANGE_CHANGED after some tries", async () => {
+  it("fails with RANGE_CHANGED if the keys keep changing", async () => {
     const states = Array.from({ length: 50 }, (_, revision) => [{ key: "a", revision }]);
     await expect(replicaOf(states).snapshots.list(query, 9)).rejects.toMatchObject({
       reason: "RANGE_CHANGED",
@@ -118,7 +124,7 @@ describe("a snapshot (R21)", () => {
     await expect(replicaOf(states).snapshots.keys(["a"], 1e6, 9)).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 
-  it("of several parts is compared as a whole when the last one is there", async () => {
+  it("validates a multi-page snapshot over the entire range at the last page", async () => {
     const rows = ["a", "b", "c", "d", "e"].map((key) => ({ key, revision: 1 }));
     const changed = rows.map((row) => (row.key === "a" ? { ...row, revision: 2 } : row));
     const inParts = async (states: readonly (readonly Row[])[]) => {
@@ -132,11 +138,11 @@ describe("a snapshot (R21)", () => {
       }
     };
     await expect(inParts([rows])).resolves.toBe("abcde");
-    // What was answered first has changed before the last part came.
+    // A key on the first page changes before the last page is read.
     await expect(inParts([rows, changed])).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 
-  it("goes on with its own marks alone", async () => {
+  it("rejects a continuation token that is malformed or comes from another process", async () => {
     const { snapshots } = replicaOf([ab]);
     const goneOn = (mark: string) => snapshots.list({ ...query, before: { next: "a", mark } }, 9);
     await expect(goneOn("p2 1 0 1 ")).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
@@ -146,7 +152,7 @@ describe("a snapshot (R21)", () => {
   });
 });
 
-describe("a snapshot of busy keys (R21)", () => {
+describe("snapshot read of frequently written keys (R21)", () => {
   /** Key "a" changes between any two scans. `others` returns the other keys of a scan. */
   const busy = (others: (scan: number) => readonly Row[]) =>
     Array.from({ length: 80 }, (_, scan) => [{ key: "a", revision: scan }, ...others(scan)]);

@@ -56,7 +56,7 @@ const keysAtOnce = 16;
  */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
-  /** Counts the keys that showed no revision. */
+  /** Counts the keys that were listed without a revision, to give each a unique hash. */
   #unsure = 0;
 
   constructor(options: SnapshotsOptions) {

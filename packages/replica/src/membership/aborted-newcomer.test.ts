@@ -11,7 +11,10 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-/** The newcomer answers probes, and hears of no configuration; while `listing` is cut off nothing is copied either. */
+/**
+ * Lets the joining node respond to probes but receive no configuration. If `listing` is "drop", no keys are copied
+ * either.
+ */
 function keepIgnorant({ address }: TestNode, { listing = "deliver" }: { listing?: "deliver" | "drop" } = {}): void {
   cluster.network.filter(({ messages }, _, to) => {
     const asks = (kind: string) => messages.some((each) => each.kind === "question" && each.body.kind === kind);
@@ -20,8 +23,8 @@ function keepIgnorant({ address }: TestNode, { listing = "deliver" }: { listing?
   });
 }
 
-describe("R12: a store that was named by an aborted change and never heard of it", () => {
-  it("joins at the next try as it is", async () => {
+describe("a store that never received the configuration of its aborted addition (R12)", () => {
+  it("joins on the next attempt without being reformatted", async () => {
     const a = cluster.node("a");
     const b = await cluster.add("b");
     const { store } = b.replica.status();
@@ -33,14 +36,14 @@ describe("R12: a store that was named by an aborted change and never heard of it
     await reconfigure(a, [a, b]);
     expect(b.replica.status()).toMatchObject({ stage: { kind: "member" }, store });
     expect(await cluster.get(b, "k")).toBe("v");
-    // The newcomer's vote is needed now, and a restart reads back the links that it kept.
+    // The new member's vote is now required, and its restart reloads the configuration history that it stored.
     b.crash();
     await b.restart();
     await cluster.put(a, "k", "w");
     expect(await cluster.get(b, "k")).toBe("w");
   });
 
-  it("votes after the next change though nobody needed it for that", async () => {
+  it("votes after a later change adds it, even though that change had a quorum without it", async () => {
     const a = cluster.node("a");
     const [b, c, d] = [await cluster.add("b"), await cluster.add("c"), await cluster.add("d")];
     await reconfigure(a, [a, b, c]);

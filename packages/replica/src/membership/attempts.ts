@@ -1,4 +1,4 @@
-/** The most unanswered attempts of one request whose replies are still accepted. */
+/** The maximum number of outstanding attempts of one request whose replies are still accepted. */
 const attemptsKept = 8;
 
 interface Question {

@@ -20,7 +20,7 @@ console.info(`inForce tests: SEED=${seed}`);
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.close());
 
-/** Three nodes. The last one sleeps until all members that it knew have been replaced. */
+/** Starts three nodes, and keeps the last one down until all other members that it knew have been replaced. */
 async function sleepThroughChanges(): Promise<Record<"sleeper" | "e" | "f", TestNode>> {
   cluster = await startTestCluster(["a", "b", "c"], seed);
   const [a, b, sleeper] = cluster.nodes as [TestNode, TestNode, TestNode];
@@ -37,20 +37,20 @@ async function sleepThroughChanges(): Promise<Record<"sleeper" | "e" | "f", Test
   return { sleeper, e, f };
 }
 
-describe("R3: every node keeps the chain of chosen configurations", () => {
-  it("so that those who joined later bring forward a member that was away when they did", async () => {
+describe("configuration history on every node (R3)", () => {
+  it("lets newer members update a member that was down when they joined", async () => {
     const { sleeper, e, f } = await sleepThroughChanges();
     await sleeper.restart();
     await until("the sleeper knows of epoch 9", () => sleeper.replica.status().configuration?.epoch === 9);
-    // The sleeper's vote is needed now.
+    // The returning member's vote is now required for a quorum.
     e.crash();
     expect(await get(f, "k")).toBe("v");
     await put(sleeper, "k", "w");
   });
 });
 
-describe("the history for a newcomer", () => {
-  it("leaves out the oldest links that do not fit into half a frame", async () => {
+describe("configuration history sent to a new member", () => {
+  it("omits the oldest entries that do not fit in half a frame", async () => {
     const node = await startScriptedMember({ frameBytesMax: 1_400 });
     void node.replica.read("k", node.clock.now() + 60_000).catch(() => undefined);
     const [toB] = await node.take("read");
@@ -61,14 +61,14 @@ describe("the history for a newcomer", () => {
   });
 });
 
-describe("a member that moves", () => {
-  it("is asked for the configuration at its new address while the joint configuration says so (R10)", async () => {
+describe("a member whose address is changing", () => {
+  it("receives configuration register requests at its new address during the joint configuration (R10)", async () => {
     const node = await startScriptedMember({ watchMs: 10 });
     const moved: Member = { ...node.b, address: "memory://b-moved" };
     const joint = enterJoint(node.last.configuration, [node.self, moved, node.c], "c4" as ConfigurationId);
     const link = { configuration: joint, ballot: ballotOf(4, 3) };
     node.ask(node.b, link, { kind: "adopt", links: [link] });
-    // Its coordinator is silent, so this node takes over and asks the old set first.
+    // The change's coordinator is unresponsive, so this node takes over and first queries the old members.
     await node.clock.advance(1_000);
     const asked = await node.take("prepare");
     expect(new Set(asked.map(({ to }) => to))).toEqual(new Set([moved.address, node.c.address]));
@@ -76,8 +76,8 @@ describe("a member that moves", () => {
   });
 });
 
-describe("whoever listens to the progress of a change", () => {
-  it("may fail without harm to the change or the node", async () => {
+describe("progress callback of a membership change", () => {
+  it("may throw without failing the change or the node", async () => {
     cluster = await startTestCluster(["a", "b"], seed);
     const [a] = cluster.nodes as [TestNode, TestNode];
     const request = { target: targets([a]), replace: [], expectedEpoch: undefined, dryRun: false };

@@ -23,10 +23,10 @@ import type { Electorate } from "../rounds/phase.ts";
 import type { Clock } from "../api/ports.ts";
 import { CutGate } from "../rounds/cut-gate.ts";
 
-/** The minimum interval between two sends of the configuration chain to a lagging member. */
+/** The minimum interval between two sends of the configuration history to a lagging member. */
 const helpEveryMs = 100;
 
-/** The history that is sent to a newcomer takes at most this share of a frame. */
+/** The history that is sent to a new member takes at most this fraction of a frame. */
 const historyShare = 1 / 2;
 
 export interface ConfigurationInForceOptions {
@@ -38,7 +38,7 @@ export interface ConfigurationInForceOptions {
 
 /**
  * Tracks the current configuration for this node's rounds: the last one that its store adopted durably. It adopts newer
- * links from peers, and sends its own to lagging ones (R2, R3).
+ * history entries from peers, and sends its own to lagging ones (R2, R3).
  */
 export class ConfigurationInForce {
   readonly #host: AcceptorHost;
@@ -50,7 +50,7 @@ export class ConfigurationInForce {
   #adopted: Link | undefined;
   /** The epoch that is adopted, or being adopted. */
   #adopting: number;
-  /** Cached for the configuration in force: every round asks for it. */
+  /** Cached for the current configuration, because every round needs it. */
   #electorate: Electorate | undefined;
   #gate: CutGate | undefined;
   #role: Role | undefined;
@@ -79,7 +79,7 @@ export class ConfigurationInForce {
     return roleIn(this.#adopted.configuration, state.identity.store);
   }
 
-  /** The gate that delays data rounds, if the current configuration is a cut (R25). */
+  /** The gate that delays data rounds, if the current configuration marks a backup snapshot (R25). */
   get gate(): CutGate | undefined {
     return this.#gate;
   }
@@ -120,7 +120,7 @@ export class ConfigurationInForce {
     else this.#gate?.heard(store);
   }
 
-  /** Creates a closed gate if the configuration is a cut. */
+  /** Replaces the gate: with a closed one if the configuration marks a backup snapshot, and otherwise with none. */
   #close(): void {
     this.#gate?.end();
     const { configuration } = this;
@@ -163,7 +163,7 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Returns the electorate for garbage collection, in which all voters must agree (R14). Undefined unless the
+   * Returns the quorum context for garbage collection, in which all voters must agree (R14). Undefined unless the
    * configuration is stable, has no suspended voter (W6), and names this store as a voter.
    */
   unanimousElectorate(): Electorate | undefined {
@@ -176,7 +176,8 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Returns the electorate for the configuration register. In a joint configuration it is the old members only (R10).
+   * Returns the quorum context for the configuration register. In a joint configuration it has the old members only
+   * (R10).
    */
   registerElectorate(): Electorate {
     const configuration = this.#inForce();
@@ -197,8 +198,8 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Handles a refusal: adopts the links that this node is missing, or sends those that the peer is missing (R2). Late
-   * refusals count too, because a quorum may have replied long before.
+   * Handles a rejection: adopts the history entries that this node is missing, or sends those that the peer is missing
+   * (R2). Late rejections count too, because a quorum may have replied long before.
    */
   refused(store: StoreId, refusal: Refusal): void {
     if (refusal.why === "stale") {
@@ -209,10 +210,10 @@ export class ConfigurationInForce {
     }
   }
 
-  /** Adopts chosen links durably. If the host stops meanwhile, it reports the reason itself. */
+  /** Durably adopts chosen configurations. If the host stops meanwhile, it reports the reason itself. */
   async adopt(links: readonly Link[]): Promise<void> {
     const epoch = links.at(-1)?.configuration.epoch ?? 0;
-    // All refusals in one tick carry the same links.
+    // All rejections in one tick carry the same entries, so adopt them only once.
     if (epoch <= this.#adopting) return;
     this.#adopting = epoch;
     const { cluster } = this.context();
@@ -221,7 +222,8 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Returns the links that a store at `epoch` is missing. A store without a configuration gets the recent history (R3).
+   * Returns the history entries that a store at `epoch` is missing. A store without a configuration gets the recent
+   * history (R3).
    */
   linksFor(epoch: number): readonly Link[] {
     if (epoch > 0) return missingLinks(this.#host.state, epoch);
@@ -229,19 +231,19 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Returns a link, preceded by as many predecessors as fit in one message. Below `truncationLevel` members cannot skip
-   * epochs, so a new member needs this history to update a member that was down when it joined (R3).
+   * Returns an entry, preceded by as many predecessors as fit in one message. Below `truncationLevel` members cannot
+   * skip epochs, so a new member needs this history to update a member that was down when it joined (R3).
    */
   linksTo(link: Link): readonly Link[] {
     const { epoch } = link.configuration;
     const before = this.#host.state.chain.filter(({ configuration }) => configuration.epoch < epoch);
     let bytes = 0;
-    // A link is smaller on the wire than as JSON.
+    // The JSON length is an upper bound of an entry's size on the wire.
     const lastOmitted = before.findLastIndex((each) => (bytes += JSON.stringify(each).length) > this.#historyBytesMax);
     return [...before.slice(lastOmitted + 1), link];
   }
 
-  /** Sends a lagging member the chain from its epoch on, rate-limited. */
+  /** Sends a lagging member the configuration history from its epoch on, with a rate limit. */
   #help(member: Member, epoch: number): void {
     const now = this.#clock.now();
     const key = `${member.store}@${epoch}`;

@@ -3,7 +3,7 @@ import { afterEach, expect, it } from "vitest";
 import { type TestNode, agreedMembers, reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-// R9: whoever coordinates a change of the members may die at any of its steps.
+// Tests that the coordinator of a membership change may crash at any step (R9).
 
 const seed = Number(process.env["SEED"]);
 console.info(`killed coordinator tests: SEED=${seed}`);
@@ -11,7 +11,10 @@ console.info(`killed coordinator tests: SEED=${seed}`);
 const keysTotal = 60;
 const writesAfter = 20;
 
-/** Steps before anything is decided: the members stay. After all others a set is in force two epochs on. */
+/**
+ * The steps before anything is chosen, where a crash leaves the members unchanged. After a crash at any other step, the
+ * cluster ends up stable two epochs later.
+ */
 const undecided: readonly StepName[] = ["reconfig-probe", "reconfig-decide-joint"];
 /** Steps after the new set was decided. */
 const decided: readonly StepName[] = ["reconfig-install", "reconfig-adopt-stable", "reconfig-retire", "reconfig-done"];
@@ -20,7 +23,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 it.each(stepNames)(
-  "dead at %s, it leaves the old or the new set in force, every write in it, and clients go on meanwhile",
+  "a coordinator crash at %s ends with the old or new members, loses no write, and does not block clients",
   { timeout: 60_000 },
   async (step) => {
     const { a, b, c, killed } = await startDeadly(step);
@@ -31,9 +34,9 @@ it.each(stepNames)(
     const living = cluster.nodes.filter((node) => node !== c);
     const speaking = step.endsWith("abort") ? living.filter(({ node }) => !"de".includes(node)) : living;
     const wanted = undecided.includes(step) ? epoch : epoch + 2;
-    await cluster.until("one set is in force", () => isInForce(speaking, wanted));
+    await cluster.until("the reachable nodes agree on a stable configuration", () => isInForce(speaking, wanted));
     cluster.network.filter(undefined);
-    await cluster.until("those who were silent know it", () => isInForce(living, wanted));
+    await cluster.until("the previously isolated nodes agree too", () => isInForce(living, wanted));
     const members = agreedMembers(living);
     const configuration = members[0]?.replica.status().configuration;
     const names = configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).join("") : "none";
@@ -50,9 +53,9 @@ it.each(stepNames)(
 );
 
 /**
- * Members a, b and c, and nodes d and e that wait to join. `killed` begins a change and resolves when its coordinator c
- * is dead, which is at `step`. The change replaces a by d; or also adds e, and then d and e fall silent; or c is asked
- * to abort a change of b's.
+ * Starts members a, b and c, and nodes d and e that wait to join. `killed` starts a change and resolves when its
+ * coordinator c has crashed at `step`. Normally the change replaces a with d. To reach the abort steps, it also adds e,
+ * and d and e are then isolated. To reach the consult step, c is asked to abort a change that b coordinates.
  */
 async function startDeadly(step: StepName) {
   cluster = await startVirtualCluster(["a"], seed);
@@ -63,7 +66,7 @@ async function startDeadly(step: StepName) {
   const b = await cluster.add("b", async (name) => {
     if (!isArmed || step !== "reconfig-consult" || name !== "reconfig-list") return;
     joint.resolve();
-    await cluster.until("it goes on", () => !isArmed);
+    await cluster.until("the test releases the coordinator", () => !isArmed);
   });
   const c = await cluster.add("c", async (name) => {
     if (!isArmed) return;
@@ -79,7 +82,7 @@ async function startDeadly(step: StepName) {
     isArmed = true;
     const target = step.endsWith("abort") ? [b, c, d, e] : [b, c, d];
     const change = reconfigure(step === "reconfig-consult" ? b : c, target);
-    // The members show how the change ended.
+    // The test reads the outcome from the members, not from this promise.
     change.catch(() => undefined);
     if (step === "reconfig-consult") {
       await joint.promise;
@@ -94,7 +97,10 @@ function silence(...addresses: readonly string[]): void {
   cluster.network.filter((_, from, to) => (addresses.includes(from) || addresses.includes(to) ? "drop" : "deliver"));
 }
 
-/** Whether the members among these nodes are in one stable configuration, and all others belong to none. */
+/**
+ * Returns whether the members among these nodes share one stable configuration at `epoch`, and all other nodes are
+ * blank or retired.
+ */
 function isInForce(nodes: readonly TestNode[], epoch: number): boolean {
   const members = agreedMembers(nodes);
   const others = nodes.filter((node) => !members.includes(node)).map(({ replica }) => replica.status().stage.kind);

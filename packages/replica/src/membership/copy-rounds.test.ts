@@ -9,11 +9,14 @@ import { type ManualClock, createManualClock } from "../test-support/manual-cloc
 const newcomer = memberOf("n");
 const askMs = 500;
 
-describe("an identity round of a catch-up", () => {
+describe("identity round during catch-up", () => {
   let clock: ManualClock;
   let copied: string[];
   let rounds: number;
-  /** What the round found, and what the newcomer says that it accepted last; undefined while it is silent. */
+  /**
+   * The value that the round finds, and the ballot that the new member reports as accepted (undefined if it does not
+   * respond).
+   */
   let found: Envelope;
   let accepted: Ballot | undefined;
   let copies: CopyRounds;
@@ -51,16 +54,16 @@ describe("an identity round of a catch-up", () => {
     return copied;
   }
 
-  it("is over once the newcomer has accepted the key in the joint epoch", async () => {
+  it("completes once the new member has accepted the key in the joint epoch", async () => {
     accepted = { ...ballotOf(5), epoch: 2 };
     expect(await copy()).toEqual(["k"]);
   });
 
   it.each([
-    ["has nothing", zeroBallot],
-    ["has what it got before", { ...ballotOf(5), epoch: 1 }],
-    ["is silent", undefined],
-  ])("is asked for again where the newcomer %s", async (_, has) => {
+    ["has no value", zeroBallot],
+    ["has only a value from the previous epoch", { ...ballotOf(5), epoch: 1 }],
+    ["does not respond", undefined],
+  ])("must be repeated if the new member %s", async (_, has) => {
     accepted = has;
     expect(await copy()).toEqual([]);
     accepted = { ...ballotOf(5), epoch: 2 };
@@ -68,12 +71,12 @@ describe("an identity round of a catch-up", () => {
     expect(rounds).toBe(2);
   });
 
-  it("of a key that is gone asks for nothing to be there", async () => {
+  it("completes for a deleted key even if the new member has no value", async () => {
     [found, accepted] = [emptyEnvelope, zeroBallot];
     expect(await copy()).toEqual(["k"]);
   });
 
-  it("of a key that is gone, and has the note of a transaction, asks for the note", async () => {
+  it("does not complete for a deleted key whose commit record the new member lacks", async () => {
     const marks = { hold: undefined, note: { transaction: "t", rest: [] } };
     [found, accepted] = [{ ...emptyEnvelope, marks }, zeroBallot];
     expect(await copy()).toEqual([]);

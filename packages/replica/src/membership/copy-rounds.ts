@@ -77,14 +77,16 @@ export class CopyRounds {
   }
 }
 
-/** Whether there is neither a value nor anything that a transaction relies on (R23). */
+/**
+ * A step that leaves the register unchanged, and returns whether it has neither a value nor transaction state (R23).
+ */
 const showsNothing: Intervention<boolean> = ({ payload, marks }) => {
   return { kind: "keep", output: payload === undefined && marks === undefined };
 };
 
 /**
- * Whether a store has the value chosen before the joint epoch, or a newer one: whatever is accepted in the joint epoch
- * followed a promise of both majorities. For an absent or deleted key the store may have nothing.
+ * Returns whether a store has the value chosen before the joint epoch, or a newer one: any value accepted in the joint
+ * epoch followed promises from both majorities. For an absent or deleted key, the store may have no value.
  */
 function holds(body: AnswerBody, epoch: number, isAbsent: boolean): boolean {
   if (body.kind !== "observed") return false;

@@ -44,7 +44,10 @@ export interface FailoverMonitorOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-/** The heartbeat. It passes through the acceptor's queue and fence, so a stalled disk or a wrong epoch is no answer. */
+/**
+ * The heartbeat request. It passes through the acceptor's queue and epoch check, so a member with a stalled disk or in
+ * another epoch does not count as responding.
+ */
 const heartbeat = { kind: "read", key: configurationKey } as const;
 
 const outageInWords: Readonly<Record<Outage, string>> = {
@@ -131,7 +134,7 @@ export class FailoverMonitor {
     return (store === self ? isFull() : peers.isFull(store)) ? "full" : "ready";
   };
 
-  /** Opens the heartbeats of the current epoch. Silence that began in an earlier epoch keeps counting. */
+  /** Opens the heartbeats of the current epoch. Timeouts that began in an earlier epoch keep running. */
   #restart(): void {
     const { self, inForce, exchange, clock } = this.#options;
     this.#cancelTick?.();
@@ -174,7 +177,7 @@ export class FailoverMonitor {
   #start(action: FailoverAction): void {
     const { inForce, onFatal } = this.#options;
     const { adopted } = inForce;
-    // A repeated abort is passed on, because the change that it ends may have started after the last one.
+    // A repeated abort is not suppressed, because it may target a change that started after the previous abort.
     if (adopted === undefined || (action.kind !== "abort" && this.#running.has(action.kind))) return;
     this.#running.add(action.kind);
     this.#perform(action, adopted).then(

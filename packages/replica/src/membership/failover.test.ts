@@ -85,7 +85,7 @@ describe("failover", () => {
     expect(layoutOf(b)).toBe(healthy);
   });
 
-  it("chooses one survivor when the voters lose only each other, and keeps it", async () => {
+  it("chooses exactly one survivor, without flapping, if the voters are partitioned only from each other", async () => {
     const cluster = await startWitnessCluster(6);
     const { a, b, w } = cluster;
     const epoch = epochOf(a);
@@ -200,7 +200,7 @@ describe("return of a suspended voter", () => {
     expect([await cluster.get(b, "deleted"), await cluster.get(b, "added")]).toEqual([undefined, "new"]);
   });
 
-  it("backs off until a flapping voter no longer qualifies", async () => {
+  it("backs off until a flapping voter is no longer healthy for long enough to return", async () => {
     const cluster = await startWitnessCluster(12);
     const { a, b } = cluster;
     const epoch = epochOf(a);
@@ -217,7 +217,7 @@ describe("return of a suspended voter", () => {
 });
 
 describe("restart with a witness", () => {
-  it("keeps a sole voter from serving until a majority of the deciders has answered", async () => {
+  it("keeps a restarted sole voter from serving until a majority of the members has responded", async () => {
     const cluster = await startWitnessCluster(13);
     const { a, b } = cluster;
     b.crash();

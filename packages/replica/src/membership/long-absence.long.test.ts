@@ -10,7 +10,7 @@ console.info(`long absence tests: SEED=${seed}`);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-/** The names of the link records on each node's disk, in the order in which the nodes were first started. */
+/** The names of the history records on each node's disk, in the order in which the nodes were first started. */
 let storedLinks: Set<string>[] = [];
 
 async function start(options: TestClusterOptions = {}): Promise<Record<"n1" | "n2" | "n3", TestNode>> {
@@ -47,7 +47,7 @@ async function catchUp(node: TestNode, other: TestNode): Promise<void> {
   await cluster.until(`${node.node} reaches the epoch of ${other.node}`, () => epochOf(node) === epochOf(other));
 }
 
-/** n4 replaces n2, n1 dies, and n3 returns: only the newcomer can bring it forward, and its vote is needed. */
+/** Replaces n2 with n4, crashes n1, and restarts n3. Only the new member can then update n3, whose vote is required. */
 async function returnToNewcomer({ n1, n2, n3 }: Record<"n1" | "n2" | "n3", TestNode>): Promise<void> {
   await cluster.put(n1, "key", "written without n3");
   const n4 = await cluster.add("n4");
@@ -64,7 +64,7 @@ async function returnToNewcomer({ n1, n2, n3 }: Record<"n1" | "n2" | "n3", TestN
 }
 
 describe("T3: a member that was down for many epochs", () => {
-  it("forms a majority with a newcomer after 300 backups, and no chain exceeds 256 links", async () => {
+  it("forms a majority with a new member after 300 backups, while no history exceeds 256 entries", async () => {
     const nodes = await start();
     nodes.n3.crash();
     await backUp(nodes.n1, 300);
@@ -72,7 +72,7 @@ describe("T3: a member that was down for many epochs", () => {
     expect(Math.max(...storedLinks.map(({ size }) => size))).toBe(defaultRetainedLinks);
   });
 
-  it("does so at level 3 too, where the newcomer receives the whole chain", async () => {
+  it("forms a majority with a new member at format level 3, where the history is not truncated", async () => {
     const nodes = await start({ firstLevel: 3 });
     nodes.n3.crash();
     await backUp(nodes.n1, 300);
@@ -93,7 +93,7 @@ describe("T3: a member that was down for many epochs", () => {
     expect(n3.replica.status().stage).toEqual({ kind: "retired", removed: true });
   });
 
-  it("reads a key without rewriting it, however many links were deleted (T1)", async () => {
+  it("reads a key without rewriting it, even after the history was truncated (T1)", async () => {
     const { n1, n2, n3 } = await start({ limits: { retainedLinks: 2 } });
     await cluster.put(n1, "key", "1");
     await cluster.pause(100);
@@ -110,7 +110,7 @@ describe("T3: a member that was down for many epochs", () => {
 });
 
 describe("T5: the upgrade from level 3", () => {
-  it("waits for a member that is down, then truncates a long chain and rewrites no key", async () => {
+  it("is rejected while a member is down, then truncates a long history and rewrites no key", async () => {
     const { n1, n2, n3 } = await start({ firstLevel: 3 });
     await cluster.put(n1, "key", "1");
     await cluster.pause(100);
@@ -128,7 +128,7 @@ describe("T5: the upgrade from level 3", () => {
     expect(batches()).toEqual(before);
   });
 
-  it("keeps a member that noted the level and died before it adopted the new epoch", async () => {
+  it("lets a member catch up that recorded the level but crashed before adopting the new epoch", async () => {
     const { n1: bootstrap, n2, n3 } = await start({ firstLevel: 3, limits: { retainedLinks: 2 } });
     const n1 = await cluster.add("coordinator", (step) => {
       if (step === "upgrade-decide") n3.crash();
@@ -142,8 +142,8 @@ describe("T5: the upgrade from level 3", () => {
   });
 });
 
-describe("T4: the number of retained links", () => {
-  it.each([0, 1.5, Number.NaN])("cannot be %s", async (retainedLinks) => {
+describe("the retainedLinks option (T4)", () => {
+  it.each([0, 1.5, Number.NaN])("rejects the value %s", async (retainedLinks) => {
     cluster = await startVirtualCluster([], seed, { limits: { retainedLinks } });
     await expect(cluster.add("n1")).rejects.toThrow(`retainedLinks must be a positive integer, got ${retainedLinks}`);
   });

@@ -7,7 +7,7 @@ const seed = Number(process.env["SEED"]);
 console.info(`lost membership tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;
-/** The disk of the node that loses batches, and whether the store that is opened next is this node's. */
+/** The disk of the node that will be rolled back. The flag below is set while that node's store is being opened. */
 let disk: MemoryDisk;
 let isLoser: boolean;
 /** The links that are cut, each as the first letters of sender and receiver. */
@@ -54,13 +54,16 @@ async function pass(ms: number): Promise<void> {
   await cluster.until("time passed", () => cluster.now() >= endMs);
 }
 
-/** The value that a read answers, or "no answer" if it fails. */
+/** Returns the value of a read, or "no answer" if the read fails. */
 function readFrom(node: TestNode, key: string): Promise<string | undefined> {
   return cluster.get(node, key).catch(() => "no answer");
 }
 
-describe("R19: a member whose lost tail held its adoption of a configuration with a new member", () => {
-  /** `s` knows `p` and `t` of old, and voted with the new member `r` for a write that it then lost. */
+describe("a member whose disk was rolled back to before it adopted a configuration with a new member (R19)", () => {
+  /**
+   * Node `s` already knows `p` and `t`. It accepts a write together with the new member `r`, and its disk is then
+   * rolled back.
+   */
   async function lostTail() {
     await start(["p"]);
     const p = cluster.node("p");
@@ -80,14 +83,14 @@ describe("R19: a member whose lost tail held its adoption of a configuration wit
     return { p, s };
   }
 
-  it("hears the new member too before it votes", async () => {
+  it("waits for the new member before it votes, and so detects the data loss", async () => {
     const { p, s } = await lostTail();
     await restart(s);
     expect(await readFrom(p, "k")).toBe("no answer");
     expect(fatal(s)).toMatchObject(lost);
   });
 
-  it("is found out after it was started again, though it has gone on without the new member", async () => {
+  it("detects the data loss after another restart, even if it has served without the new member", async () => {
     const { p, s } = await lostTail();
     cutBothWays("sr");
     await restart(s);
@@ -97,13 +100,13 @@ describe("R19: a member whose lost tail held its adoption of a configuration wit
     await restart(s);
     await pass(2_000);
     mendBothWays("sr", "pr");
-    await cluster.until("the new member was heard", () => fatal(s).length > 0);
+    await cluster.until("the new member has reported the data loss", () => fatal(s).length > 0);
     expect(fatal(s)).toMatchObject(lost);
   });
 });
 
-describe("R19, R12: a store that was formatted by an earlier process and belongs to nothing", () => {
-  it("may have lost that it was a member, and hears the others before it votes", async () => {
+describe("a blank store that an earlier process formatted (R12, R19)", () => {
+  it("checks with the other members before it votes, because it may have lost an earlier membership", async () => {
     await start(["s", "p"]);
     const [s, p] = [cluster.node("s"), cluster.node("p")];
     cutBothWays("pr");
@@ -121,34 +124,37 @@ describe("R19, R12: a store that was formatted by an earlier process and belongs
   });
 });
 
-describe("R19: the witness of a lost tail that hears and is not heard", () => {
-  it.each([1, 2, 20])("still tells after the store was opened again %s times", async (lives) => {
-    await start(["p"]);
-    const p = cluster.node("p");
-    const s = await addLoser("s");
-    const q = await cluster.add("q");
-    await reconfigure(p, [p, s, q]);
-    cutBothWays("qs", "qp");
-    const behind = disk.clone();
-    await cluster.put(s, "k", "acknowledged");
-    await cluster.until("all of it was told", async () => {
-      await cluster.get(p, "k");
-      return true;
-    });
-    s.crash();
-    disk = behind;
-    mendBothWays("qs");
-    cut.add("ps");
-    for (let life = 0; life < lives; life++) {
-      if (life > 0) s.crash();
-      await restart(s);
-      for (let batch = 0; batch < 10; batch++) await cluster.put(q, `x${life}.${batch}`, "y");
-      // Lets time pass, so that p also hears the messages that s sends by itself.
-      await pass(200);
-    }
-    expect(fatal(s)).toEqual([]);
-    cut.clear();
-    await cluster.until("p was heard", () => fatal(s).length > 0);
-    expect(fatal(s)).toMatchObject(lost);
-  });
+describe("the only member that can detect a rollback, while its outgoing messages are dropped (R19)", () => {
+  it.each([1, 2, 20])(
+    "still reports the rollback after the affected store has been reopened %s times",
+    async (lives) => {
+      await start(["p"]);
+      const p = cluster.node("p");
+      const s = await addLoser("s");
+      const q = await cluster.add("q");
+      await reconfigure(p, [p, s, q]);
+      cutBothWays("qs", "qp");
+      const behind = disk.clone();
+      await cluster.put(s, "k", "acknowledged");
+      await cluster.until("p has seen the write", async () => {
+        await cluster.get(p, "k");
+        return true;
+      });
+      s.crash();
+      disk = behind;
+      mendBothWays("qs");
+      cut.add("ps");
+      for (let life = 0; life < lives; life++) {
+        if (life > 0) s.crash();
+        await restart(s);
+        for (let batch = 0; batch < 10; batch++) await cluster.put(q, `x${life}.${batch}`, "y");
+        // Wait, so that p also receives the periodic messages of s.
+        await pass(200);
+      }
+      expect(fatal(s)).toEqual([]);
+      cut.clear();
+      await cluster.until("p has reported the data loss", () => fatal(s).length > 0);
+      expect(fatal(s)).toMatchObject(lost);
+    },
+  );
 });

@@ -3,7 +3,8 @@ import { afterEach, expect, it } from "vitest";
 import { type TestNode, agreedMembers, reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-// R31: all new members hold everything, or all old ones do, and the message names who was lost.
+// Tests that a change ends with all data on all new members or on all old ones, and that its error names the lost
+// member (R31).
 
 const seed = Number(process.env["SEED"]);
 console.info(`lost newcomer tests: SEED=${seed}`);
@@ -13,7 +14,7 @@ const keysTotal = 120;
 /** The new sets of a change from a, b and c: one added, one replaced, and five members. */
 const changes = ["a b c d", "a b d", "a b c d e"] as const;
 
-/** The nodes that die or are cut off when b, the coordinator, comes to a step; after `backMs` they are back. */
+/** The nodes that crash or are isolated when b, the coordinator, reaches a step. They recover after `backMs`. */
 interface Loss {
   readonly dead?: string;
   readonly cut?: string;
@@ -22,12 +23,12 @@ interface Loss {
 
 const losses: readonly (readonly [what: string, loss: Loss])[] = [
   ["dies", { dead: "d", backMs: 5_000 }],
-  ["is cut off", { cut: "d", backMs: 5_000 }],
-  ["is cut off for a moment", { cut: "d", backMs: 500 }],
-  ["dies with the coordinator", { dead: "d b", backMs: 5_000 }],
+  ["is isolated", { cut: "d", backMs: 5_000 }],
+  ["is briefly isolated", { cut: "d", backMs: 500 }],
+  ["crashes together with the coordinator", { dead: "d b", backMs: 5_000 }],
 ];
 
-/** The steps of a change that nobody aborts, and those of them after the decision. */
+/** The steps of a change that is not aborted and, below, those that follow the commit. */
 const steps = stepNames.filter((step) => !/consult|done|abort/.test(step));
 const decided: readonly StepName[] = ["reconfig-install", "reconfig-adopt-stable", "reconfig-retire"];
 
@@ -35,7 +36,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 it.each(losses)(
-  "a newcomer that %s leaves nobody with a part, whatever the step",
+  "a membership change leaves all data on every member if a joining node %s at any step",
   { timeout: 60_000 },
   async (_, loss) => {
     for (const [index, step] of steps.entries()) {
@@ -49,7 +50,7 @@ it.each(losses)(
   },
 );
 
-/** Changes the members and loses some at a step. Resolves once those in force hold everything. */
+/** Changes the members, and injects an outage at the given step. Resolves once all resulting members have all data. */
 async function change(target: string, loss: Loss, step: StepName): Promise<{ inForce: string; said: string }> {
   cluster = await startVirtualCluster(["a"], seed);
   const a = cluster.node("a");
@@ -65,7 +66,7 @@ async function change(target: string, loss: Loss, step: StepName): Promise<{ inF
   const said = await reconfigure(b, nodesIn(target)).then(() => "done", String);
   await back;
   let inForce = "";
-  await cluster.until(`all hold everything after ${step}: ${said}`, () => {
+  await cluster.until(`all members have all data after ${step}: ${said}`, () => {
     const members = agreedMembers(cluster.nodes);
     inForce = members.map(({ node }) => node).join(" ");
     return members.length > 0 && members.every(({ replica }) => replica.status().registers === keysTotal + 1);
@@ -73,13 +74,13 @@ async function change(target: string, loss: Loss, step: StepName): Promise<{ inF
   return { inForce, said };
 }
 
-/** Resolves when those who were lost are back. */
+/** Crashes or isolates the nodes, and resolves when they have recovered. */
 async function lose({ dead = "", cut = "", backMs }: Loss): Promise<void> {
   for (const node of nodesIn(dead)) node.crash();
   const addresses = nodesIn(cut).map(({ address }) => address);
   cluster.network.filter((_, from, to) => (addresses.includes(from) || addresses.includes(to) ? "drop" : "deliver"));
   const endMs = cluster.now() + backMs;
-  await cluster.until("they are back", () => cluster.now() >= endMs);
+  await cluster.until("the outage is over", () => cluster.now() >= endMs);
   cluster.network.filter(undefined);
   await Promise.all(nodesIn(dead).map((node) => node.restart()));
 }

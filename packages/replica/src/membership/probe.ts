@@ -6,7 +6,7 @@ import type { Peers } from "../rounds/peers.ts";
 /** A probe names no cluster, so that a blank store or a store of another cluster answers it too. */
 const anyCluster = { cluster: "", epoch: 0, configuration: "" };
 
-/** Sends one probe. Resolves with the answer, or with undefined at the deadline. */
+/** Sends one probe. Resolves with the response, or with undefined at the deadline. */
 export function probeAddress(
   { exchange, peers }: { exchange: Pick<Exchange, "askAddress">; peers: Pick<Peers, "isFull" | "processOf"> },
   clock: Clock,
@@ -21,7 +21,7 @@ export function probeAddress(
     };
     const forget = exchange.askAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
       if (body.kind !== "probed") return;
-      // Both come from the header of the frame that carried this answer.
+      // Both values come from the header of the frame that carried this response.
       const [process, isFull] = [peers.processOf(body.answer.store), peers.isFull(body.answer.store)];
       end({ ...body.answer, ...(process && { process }), ...(isFull && { isFull }) });
     });

@@ -12,7 +12,10 @@ let b: TestNode;
 let c: TestNode;
 let d: TestNode;
 
-/** Three members and a fourth one to be; no key can be listed, so that a change to four stays joint for long. */
+/**
+ * Starts three members and a fourth node. Scans are dropped, so a change that adds the fourth stays joint for a long
+ * time.
+ */
 beforeEach(async () => {
   const limits = { change: { ...testLimits.change, reachMs: 50_000 } };
   cluster = await startVirtualCluster(["a", "b", "c"], seed, { limits });
@@ -32,7 +35,7 @@ const unknown = {
 };
 const isJoint = () => a.replica.status().configuration?.kind === "joint";
 const request = () => ({ target: targets([a, b, c, d]), replace: [], expectedEpoch: undefined, dryRun: false });
-/** A change to four that is in force and waits for d (R11), which is never told of epoch 5. */
+/** Commits a change to four members, whose coordinator then waits for d (R11) because d never receives epoch 5. */
 async function committedButForD(): Promise<{ readonly end: Promise<void> }> {
   cluster.network.filter(({ messages }, _, to) => {
     const links = messages.flatMap((each) =>
@@ -41,12 +44,12 @@ async function committedButForD(): Promise<{ readonly end: Promise<void> }> {
     return to === d.address && links.some(({ configuration }) => configuration.epoch >= 5) ? "drop" : "deliver";
   });
   const end = reconfigure(a, [a, b, c, d]);
-  await cluster.until("the change is in force", () => a.replica.status().configuration?.epoch === 5);
+  await cluster.until("the change is committed", () => a.replica.status().configuration?.epoch === 5);
   return { end };
 }
 
-describe("at its deadline", () => {
-  it("a change that has not ended is answered unknown, and goes on by itself", async () => {
+describe("membership request deadlines", () => {
+  it("a change that is still running fails with OUTCOME_UNKNOWN and continues in the background", async () => {
     const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 5_000);
     await expect(change).rejects.toMatchObject(unknown);
     expect(isJoint()).toBe(true);
@@ -58,7 +61,7 @@ describe("at its deadline", () => {
     expect(await cluster.get(d, "k")).toBe("v");
   });
 
-  it("an abort that cannot be decided is answered unknown, and goes on by itself", async () => {
+  it("an abort that has no quorum fails with OUTCOME_UNKNOWN and continues in the background", async () => {
     const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
     await cluster.until("the change is joint", isJoint);
     for (const node of [b, c]) node.crash();
@@ -74,7 +77,7 @@ describe("at its deadline", () => {
     });
   });
 
-  it("nothing is begun that only waited for the end of another change", async () => {
+  it("a change that times out while queued behind another one is never started", async () => {
     const { end: first } = await committedButForD();
     const second = a.replica.reconfigure({ ...request(), target: targets([a, b]) }, () => {}, cluster.now() + 1);
     await expect(second).rejects.toMatchObject({ reason: "RECONFIG_IN_PROGRESS", outcome: "not-applied" });
@@ -84,7 +87,7 @@ describe("at its deadline", () => {
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 5 });
   });
 
-  it("a change that had no time left from the start is not begun", async () => {
+  it("a change whose deadline has already passed is not started", async () => {
     const heard: Progress[] = [];
     const change = a.replica.reconfigure(request(), (progress) => heard.push(progress), cluster.now() - 1);
     await expect(change).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
@@ -94,7 +97,7 @@ describe("at its deadline", () => {
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 3 });
   });
 
-  it("an abort that had no time left from the start is not begun", async () => {
+  it("an abort whose deadline has already passed is not started", async () => {
     const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000);
     await cluster.until("the change is joint", isJoint);
     const abort = a.replica.abort(cluster.now());
@@ -103,7 +106,7 @@ describe("at its deadline", () => {
     expect((await change).configuration).toMatchObject({ kind: "stable", members: [{}, {}, {}, {}] });
   });
 
-  it("a dry run that has not ended is answered not-applied, for it changes nothing", async () => {
+  it("a dry run that times out is reported as not applied", async () => {
     d.crash();
     const dryRun = a.replica.reconfigure({ ...request(), dryRun: true }, () => {}, cluster.now() + 300);
     await expect(dryRun).rejects.toMatchObject({
@@ -114,8 +117,8 @@ describe("at its deadline", () => {
   });
 });
 
-describe("an abort", () => {
-  it("through a newcomer resolves with the stable configuration that follows the joint one", async () => {
+describe("aborting a membership change", () => {
+  it("resolves with the restored stable configuration when requested on a joining member", async () => {
     const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
     await cluster.until("the newcomer is joint", () => d.replica.status().configuration?.kind === "joint");
     const { configuration } = await d.replica.abort(cluster.now() + 20_000);
@@ -123,7 +126,7 @@ describe("an abort", () => {
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED", outcome: "not-applied" });
   });
 
-  it("of a change that is not joint yet resolves with the configuration in force", async () => {
+  it("resolves with the current configuration if the change is not joint yet", async () => {
     d.crash();
     const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
     await cluster.until("the change is under way", () => a.replica.status().progress?.phase === "PROBING");
@@ -132,7 +135,7 @@ describe("an abort", () => {
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED", outcome: "not-applied" });
   });
 
-  it("that comes after the commit is refused with the members in force", async () => {
+  it("is rejected after the commit, with an error that names the current members", async () => {
     const { end } = await committedButForD();
     await expect(a.replica.abort(cluster.now() + 20_000)).rejects.toMatchObject({
       reason: "EPOCH_MISMATCH",

@@ -1,7 +1,7 @@
 import { type ChangeResult, type Link, membersOf } from "@quorate/membership";
 import { OperationError } from "../api/error.ts";
 
-/** Returns the configuration that is active after a requested change. */
+/** Returns the configuration that a successful change ended with, and throws for any other result. */
 export function linkInForce(result: ChangeResult): Link {
   if (result.kind === "done") return result.link;
   throw failureOf(result);

@@ -43,8 +43,8 @@ export class Reconfigurations {
   }
 
   /**
-   * Starts a change. Retries if a cut, a format upgrade or a failover was chosen first, because none of them adds or
-   * removes a member (R25, R26, W3).
+   * Starts a change. Retries if a backup snapshot, a format upgrade or a failover was chosen first, because none of
+   * them adds or removes a member (R25, R26, W3).
    */
   async begin(
     request: ReconfigureRequest,
@@ -67,7 +67,8 @@ export class Reconfigurations {
     // A voter that was suspended meanwhile must not coordinate: only the survivor decides when it returns (W9).
     if (inForce.role !== "voter") return result;
     if (!isOvertaken || inForce.dataElectorate().since > epoch) return result;
-    // An expectation of the previous epoch carries over to this one. Any other expectation is still rejected.
+    // If the caller expected the previous epoch, expect the new one instead. Any other expected epoch is still
+    // rejected.
     const expectedEpoch = request.expectedEpoch === epoch ? adopted.configuration.epoch : request.expectedEpoch;
     return this.begin({ ...request, expectedEpoch }, adopted, cluster, onProgress);
   }
@@ -87,8 +88,8 @@ export class Reconfigurations {
   }
 
   /**
-   * Resolves when a change ends that is already active here and only waits for the last members to adopt it (R11). A
-   * new change can wait for this instead of being rejected. Undefined if there is no such change.
+   * If the running change is committed and only waits for the last members to adopt it (R11), returns a promise of its
+   * end; otherwise undefined. A new change can wait for this instead of being rejected.
    */
   ending(): Promise<unknown> | undefined {
     const running = this.#running;

@@ -13,7 +13,10 @@ function jointWith(node: string, id: string): Configuration {
   return enterJoint(stable, [memberOf("a"), memberOf(node)], id as ConfigurationId);
 }
 
-/** A register whose quorum promises and shows this configuration; `written` is what it was asked to accept. */
+/**
+ * Creates a register whose quorum promises and returns this configuration. `written` collects the values sent in
+ * accepts.
+ */
 function holding(found: Configuration): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
@@ -42,15 +45,15 @@ function holding(found: Configuration): {
   return { register, written };
 }
 
-describe("R9: the configuration register", () => {
-  it("replaces the configuration that it was asked to", async () => {
+describe("configuration register (R9)", () => {
+  it("replaces the configuration if it is the expected one", async () => {
     const { register, written } = holding(stable);
     const mine = jointWith("b", "mine");
     expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "chosen", link: { configuration: mine } });
     expect(written).toEqual([mine]);
   });
 
-  it("keeps one of the same epoch that another coordinator may have got chosen, and gets that one chosen", async () => {
+  it("completes another coordinator's possibly chosen proposal instead of overwriting it", async () => {
     const theirs = jointWith("c", "theirs");
     const { register, written } = holding(theirs);
     const result = await register.decide(stable.id, jointWith("b", "mine"));
@@ -58,7 +61,7 @@ describe("R9: the configuration register", () => {
     expect(written).toEqual([theirs]);
   });
 
-  it("answers with the configuration in force, without a round, once the successor's link is deleted (T4)", async () => {
+  it("returns the current configuration without a round if the successor is no longer in the history (T4)", async () => {
     const context = { cluster: "cluster", epoch: last.configuration.epoch, configuration: last.configuration.id };
     const noRound = () => Promise.reject(new Error("no round is expected"));
     const register = new ConfigurationRegister({
@@ -72,7 +75,7 @@ describe("R9: the configuration register", () => {
     expect(await register.decide(stable.id, jointWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
   });
 
-  it("is written again unchanged by whoever consults it", async () => {
+  it("rewrites the value that it finds, unchanged, when it is consulted", async () => {
     const theirs = jointWith("c", "theirs");
     const { register, written } = holding(theirs);
     expect(await register.consult(stable.epoch)).toMatchObject({ kind: "chosen", link: { configuration: theirs } });

@@ -69,8 +69,8 @@ export class ConfigurationRegister {
     // chosen (R3).
     if (adopted !== undefined) return { kind: "chosen", link: adopted };
     const electorate = this.#inForce.registerElectorate();
-    // The successor's link is no longer retained. The caller gets the configuration in force, and must not conclude from
-    // it that its own proposal lost (T4).
+    // The successor is no longer in the retained history. The caller gets the current configuration, and must not
+    // conclude from it that its own proposal lost (T4).
     const later = electorate.context.epoch > epoch ? this.#inForce.linkAt(electorate.context.epoch) : undefined;
     if (later !== undefined) return { kind: "chosen", link: later };
     if (electorate.context.epoch !== epoch) {

@@ -24,18 +24,18 @@ afterEach(() => reopened.replica.close());
 const read = { kind: "read", key: "k" } as const;
 const observed = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
 
-/** The reopened member's answer to a question in this configuration. */
+/** Sends the restarted member a read in this configuration, and returns its responses. */
 async function asked(link: Link = before.last) {
   const answers = reopened.ask(before.b, link, read);
   await reopened.clock.settle();
   return answers;
 }
 
-/** The questions by which the reopened member hears the others. */
+/** Returns the requests with which the restarted member checks the other members. */
 const waiter = () => reopened.take("read");
 
-describe("R19: a member that was just opened", () => {
-  it("hears every other member before it votes", async () => {
+describe("a member that has just restarted (R19)", () => {
+  it("does not vote until every other member has responded", async () => {
     const [toB, toC] = await waiter();
     expect([toB?.frame.to, toC?.frame.to]).toEqual([before.b.store, before.c.store]);
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
@@ -45,7 +45,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("asks the silent ones again, and waits for them no longer than two rounds", async () => {
+  it("retries unresponsive members, and stops waiting for them after two round timeouts", async () => {
     const [toB] = await waiter();
     reopened.answer(toB, observed);
     await reopened.clock.advance(testLimits.roundMs);
@@ -55,7 +55,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("counts an answer that comes long after it has asked again", async () => {
+  it("counts a late response to an earlier attempt", async () => {
     const [toB, toC] = await waiter();
     await reopened.clock.advance(500);
     expect(await waiter()).not.toEqual([]);
@@ -64,7 +64,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("has not heard a member that is ahead before it has caught up with it", async () => {
+  it("counts a member in a later epoch only after catching up with that epoch", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, before.c]);
     const links = [joint, last];
     const [toB, toC] = await waiter();
@@ -82,13 +82,13 @@ describe("R19: a member that was just opened", () => {
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("hears the members that an adoption brings too, and waits for nobody twice", async () => {
+  it("also waits for members added by an adopted configuration, but for no member twice", async () => {
     const d = memberOf("d");
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, d]);
     await reopened.clock.advance(2 * testLimits.roundMs);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
     await waiter();
-    // In one tick: no vote may come between the adoption and the question to the new member.
+    // Send both in one tick, to check that no vote is cast between the adoption and the request to the new member.
     reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
     expect(await asked(last)).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     const toD = (await waiter()).find(({ frame }) => frame.to === d.store);
@@ -96,7 +96,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("hears them too if the last one of before answers while the adoption is being written", async () => {
+  it("waits for an added member even if the last old member responds while the adoption is being written", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB, toC] = await waiter();
     reopened.answer(toB, observed);
@@ -109,7 +109,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked(last)).toMatchObject([{ kind: "refused", why: "not-voting" }]);
   });
 
-  it("waits for a dead member that an adoption brings no longer than two rounds", async () => {
+  it("waits at most two round timeouts for an added member that is down", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB] = await waiter();
     reopened.answer(toB, observed);
@@ -121,7 +121,7 @@ describe("R19: a member that was just opened", () => {
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("never votes if one of them saw more than the disk holds", async () => {
+  it("never votes if another member has seen more batches than its disk holds", async () => {
     const { durableSequence } = reopened.replica.status();
     const [toB] = await waiter();
     reopened.answer(toB, observed, {

@@ -99,7 +99,7 @@ export class RestartCheck {
   #ask(configuration: Configuration, context: Context): void {
     const { exchange, clock } = this.#options;
     const silent = this.#silentIn(configuration);
-    // Use a fenced request, so that a member in a later epoch refuses it and sends the newer configuration.
+    // Use an epoch-checked request, so that a member in a later epoch rejects it and sends the newer configuration.
     const question = { kind: "read", key: configurationKey } as const;
     const forget = exchange.ask(silent, context, question, (store, body) => {
       if (body.kind === "refused" && body.why === "stale") return;

@@ -6,32 +6,35 @@ import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { RunningReconfiguration } from "./running-reconfiguration.ts";
 
-/** A question to one store that is still listened to. */
+/** A request to one store whose response is still awaited. */
 export interface Listened {
   readonly store: StoreId;
   readonly body: FencedBody | ControlBody;
   readonly answer: (body: AnswerBody) => void;
 }
 
-/** A change from `a` to `a` and `b` that catches up, whose coordinator is no member; the test plays all others. */
+/**
+ * A change from `a` to `a` and `b` in its catch-up phase. The coordinator is not a member, and the test scripts all
+ * stores.
+ */
 export interface RunningFilling {
   readonly run: RunningReconfiguration;
   readonly clock: ManualClock;
-  /** The members. */
+  /** The members' store ids. */
   readonly stores: readonly StoreId[];
   /** The epoch that the coordinator's own node has adopted. */
   epoch: number;
-  /** The questions that are listened to, the eldest first. */
+  /** Returns the outstanding requests of a kind, oldest first. */
   readonly listened: (kind: FencedBody["kind"]) => readonly Listened[];
-  /** How many questions were asked. */
+  /** Returns the number of requests of a kind that were sent. */
   readonly askedTotal: (kind: FencedBody["kind"]) => number;
-  /** The keys of all identity rounds that were begun. */
+  /** The keys of all identity rounds that were started. */
   readonly rounds: readonly string[];
 }
 
 const [a, b] = [memberOf("a"), memberOf("b")];
 
-/** Runs a change up to the first question of its catch-up. */
+/** Runs a change up to the first request of its catch-up. */
 export async function startFilling(limits: Partial<ChangeLimits>): Promise<RunningFilling> {
   const { joint } = growthTo([a, b]);
   const clock = createManualClock();
@@ -106,7 +109,7 @@ export async function startFilling(limits: Partial<ChangeLimits>): Promise<Runni
   });
 }
 
-/** A page that shows these keys with values, and ends with the last of them. */
+/** Returns a page that has values for these keys, and ends at the last of them unless it is the final page. */
 export function pageOfKeys(keys: readonly string[], isLast: boolean): ScanPage {
   return {
     keys,

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type RunningFilling, pageOfKeys, startFilling } from "./running-reconfiguration.test-support.ts";
 
-describe("identity rounds of a catch-up", () => {
-  it("begin only while this node has adopted the joint configuration: another quorum would not do", async () => {
+describe("identity rounds during catch-up", () => {
+  it("start only while this node is in the joint epoch, because they need the joint quorum", async () => {
     const change = await startFilling({ retryMs: 50 });
     change.listened("scan")[0]?.answer({ kind: "scanned", page: pageOfKeys(["k"], true) });
     await change.clock.settle();
     const [copy] = change.listened("fill");
     change.epoch = 3;
-    // A key that the newcomer refuses takes an identity round.
+    // A key that the new member rejects needs an identity round.
     copy?.answer({ kind: "filled", refused: ["k"] });
     await change.clock.advance(200);
     expect(change.rounds).toEqual([]);
@@ -19,8 +19,8 @@ describe("identity rounds of a catch-up", () => {
   });
 });
 
-describe("copies of stores that are busy", () => {
-  it("are asked for later and in shorter pages, and none of them is remembered by its store", async () => {
+describe("catch-up scans of a busy store", () => {
+  it("are delayed, use smaller pages, and bypass the store's cache", async () => {
     const change = await startFilling({ retryMs: 50 });
     const asked = () => change.listened("scan")[0];
     const page = async (key: string, tookMs: number): Promise<number> => {
@@ -41,11 +41,11 @@ describe("copies of stores that are busy", () => {
   });
 });
 
-describe("copies behind a slow link", () => {
+describe("copy batches on a slow link", () => {
   const fills = 4;
   let change: RunningFilling;
 
-  /** Four batches go to the newcomer, which gives signs of life and is slow to acknowledge. */
+  /** Sends four batches to the new member, which responds to heartbeats but is slow to acknowledge. */
   beforeEach(async () => {
     change = await startFilling({ retryMs: 50, reachMs: 1_000 });
     for (let batch = 0; batch < fills; batch++) {
@@ -65,7 +65,7 @@ describe("copies behind a slow link", () => {
   const listened = (key: string) =>
     change.listened("fill").filter(({ body }) => body.kind === "fill" && body.copies.keys.includes(key));
 
-  it("are acknowledged by the answer to their first attempt, after many others", async () => {
+  it("accept a late acknowledgement of their first attempt after several retries", async () => {
     const firsts = change.listened("fill");
     await pass(3_000);
     expect(change.askedTotal("fill")).toBeGreaterThan(4 * fills);
@@ -74,7 +74,7 @@ describe("copies behind a slow link", () => {
     expect(change.run.progress.keysDone).toBe(fills);
   });
 
-  it("are not listened for any more once their batch has ended", async () => {
+  it("cancel their other attempts once one is acknowledged", async () => {
     await pass(3_000);
     expect(listened("k1").length).toBeGreaterThan(1);
     listened("k1").at(-1)?.answer({ kind: "filled", refused: [] });
@@ -83,7 +83,7 @@ describe("copies behind a slow link", () => {
     expect(listened("k0").length).toBeGreaterThan(1);
   });
 
-  it("are listened for in a bounded number of attempts, however long that takes", async () => {
+  it("keep a bounded number of attempts outstanding, however long they are retried", async () => {
     await pass(120_000);
     expect(change.askedTotal("fill")).toBeGreaterThan(100);
     expect(change.listened("fill").length).toBeLessThanOrEqual(8 * fills);

@@ -145,7 +145,7 @@ export class RunningReconfiguration {
 
   #perform(effect: Effect): void {
     const { inForce, register } = this.#options;
-    // The effects of a catch-up are performed only while its own epoch is in force (R2).
+    // The effects of a catch-up are performed only while its epoch is the current one (R2).
     if ("epoch" in effect && effect.kind !== "consult" && inForce.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
       case "probe":
@@ -206,7 +206,8 @@ export class RunningReconfiguration {
 
   #probe(address: string): void {
     const { exchange } = this.#options;
-    // The probe omits the cluster ID, so that a store of another cluster reports its own instead of refusing.
+    // The probe omits the cluster ID, so that a store of another cluster reports its own instead of rejecting the
+    // probe.
     const context = { cluster: "", epoch: 0, configuration: "" };
     const forget = exchange.askAddress(address, context, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed") this.tell({ kind: "probed", address, answer: this.#withDisk(body.answer) });
@@ -218,7 +219,8 @@ export class RunningReconfiguration {
   }
 
   /**
-   * A lagging store also needs the link's parent, to verify that they connect. A new member needs the whole history.
+   * Asks a member to adopt a configuration. A lagging store also needs the parent entry, to verify that they connect,
+   * and a new member needs the entire history.
    */
   #adopt(link: Link, member: Member): void {
     const { inForce } = this.#options;
@@ -322,12 +324,12 @@ export class RunningReconfiguration {
   }
 }
 
-/** Describes an unsuccessful result, so that the log does not report an abort or a refusal as success. */
+/** Describes an unsuccessful result, so that the log does not report an abort or a rejection as success. */
 function endIn({ stage }: ChangeState): string | undefined {
   return stage.kind !== "finished" || stage.result.kind === "done" ? undefined : endInWords(stage.result);
 }
 
-/** Whether a store was a member before a change, and so has a chain to connect the link to. */
+/** Returns whether a store was a member before the change, and so has a history that the new entry can connect to. */
 function isSettled(configuration: Configuration, store: StoreId): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
   return storesIn(members).includes(store);

@@ -16,7 +16,7 @@ async function holds({ replica }: TestNode, key: string): Promise<boolean> {
   return registers.length > 0;
 }
 
-describe("a store that adopts several epochs at once", () => {
+describe("a store that adopts several epochs in one step", () => {
   it.each([3, 4])("starts a repair if one of them changed the members (R29, level %i)", async (firstLevel) => {
     // The background comparison is too slow to copy the key within this test.
     const limits = { repair: { entriesMax: 100, everyMs: 1e9, hurryMs: 10 } };

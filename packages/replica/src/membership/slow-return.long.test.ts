@@ -31,12 +31,12 @@ async function returnBehind(megabytesPerSecond: number, valueKibibytes: number) 
 it.each([
   [3, 256],
   [1, 16],
-])("a return over %d MB/s with values of %d KiB commits, and does not stall writes", async (rate, size) => {
+])("restores a suspended voter over a %d MB/s link with %d KiB values without stalling writes", async (rate, size) => {
   const { layout, latencyMs } = await returnBehind(rate, size);
   expect(layout).toBe(healthy);
   expect(latencyMs).toBeLessThan(defaultReplicaLimits.roundMs);
 });
 
-it("a return commits although a single value takes longer than the failover timeout to transfer", async () => {
+it("restores a suspended voter even if one value takes longer than the failover timeout to transfer", async () => {
   expect(await returnBehind(1, 1024)).toMatchObject({ layout: healthy });
 });

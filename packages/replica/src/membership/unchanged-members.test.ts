@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-// R11, for a request whose target another node has put in force already.
+// Tests R11 for a request whose member list another node has already committed.
 
 const seed = Number(process.env["SEED"]);
 console.info(`unchanged change tests: SEED=${seed}`);
@@ -28,7 +28,7 @@ afterEach(() => cluster.close());
 
 const again = () => ({ target: targets(cluster.nodes), replace: [], expectedEpoch: undefined });
 
-it("is not answered as done before a majority adopted the target", async () => {
+it("a request for the current members succeeds only after a majority has adopted them", async () => {
   await expect(a.replica.reconfigure({ ...again(), dryRun: false }, () => {}, Infinity)).rejects.toMatchObject({
     reason: "NO_QUORUM",
     outcome: "not-applied",
@@ -41,7 +41,7 @@ it("is not answered as done before a majority adopted the target", async () => {
   expect(adopted.length).toBeGreaterThanOrEqual(3);
 });
 
-it("is answered at once in a dry run", async () => {
+it("a dry run for the current members succeeds without waiting for a majority to adopt them", async () => {
   const link = await a.replica.reconfigure({ ...again(), dryRun: true }, () => {}, Infinity);
   expect(link.configuration.epoch).toBe(5);
 });

@@ -13,7 +13,9 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 const eventsOf = (kind: string) => node.events.filter((event) => event.kind === kind);
-/** The change that is to come, and the same with another member: it follows nothing that was chosen here. */
+/**
+ * Returns a valid next change. `invalidSuccessor` returns a variant whose old members match no chosen configuration.
+ */
 const next = () => changeTo(node.last, [node.self, node.b]);
 const astray = (): Link => {
   const { joint } = next();
@@ -29,12 +31,12 @@ async function asked(
   return answers[0];
 }
 
-/** The configuration register as a quorum read would find it. */
+/** Returns this store's response to a read of the configuration register. */
 async function registered(link: Link = node.last): Promise<AnswerBody | undefined> {
   return asked({ kind: "read", key: configurationKey }, link);
 }
 
-describe("R3: a configuration that does not follow the one in force", () => {
+describe("a configuration that is not a valid successor of the current one (R3)", () => {
   it("is not adopted, is reported, and does not stop the node", async () => {
     const answer = await asked({ kind: "adopt", links: [astray()] });
     expect(answer).toMatchObject({ kind: "refused", why: "wrong-epoch" });
@@ -44,7 +46,7 @@ describe("R3: a configuration that does not follow the one in force", () => {
     expect(await asked({ kind: "read", key: "k" })).toMatchObject({ kind: "observed" });
   });
 
-  it("is not adopted either if it comes with a refusal", async () => {
+  it("is not adopted if it arrives in a stale-epoch rejection", async () => {
     void node.replica.read("k", node.clock.now() + 1_000).catch(() => undefined);
     const [sent] = await node.take("read");
     node.answer(sent, { kind: "refused", why: "stale", links: [astray()] });
@@ -54,7 +56,7 @@ describe("R3: a configuration that does not follow the one in force", () => {
     expect(node.replica.status().configuration?.epoch).toBe(3);
   });
 
-  it("is the fatal alarm where it is another one of an epoch that is known", async () => {
+  it("is a fatal error if it conflicts with the known configuration of the same epoch", async () => {
     const forged = { ...node.last.configuration, id: "forged" as ConfigurationId };
     await asked({ kind: "adopt", links: [{ ...node.last, configuration: forged }] });
     expect(eventsOf("fatal")).toMatchObject([
@@ -73,21 +75,21 @@ describe("R3: a configuration that does not follow the one in force", () => {
   });
 });
 
-describe("R10: an install", () => {
-  it("writes what follows the configuration in force, at the ballot of the epoch it was chosen in", async () => {
+describe("installing a chosen configuration in the register (R10)", () => {
+  it("writes the successor of the current configuration, at the ballot at which it was chosen", async () => {
     const { joint, last } = next();
     await asked({ kind: "adopt", links: [joint] });
     expect(await asked({ kind: "install", link: last }, joint)).toEqual({ kind: "installed" });
     expect(await registered(joint)).toMatchObject({ kind: "observed", accepted: last.ballot });
   });
 
-  it("of the configuration in force is done, though its ballot is of the epoch before", async () => {
+  it("succeeds for the current configuration, although its ballot is from the previous epoch", async () => {
     const ballot = { ...node.last.ballot, counter: node.last.ballot.counter + 1 };
     expect(await asked({ kind: "install", link: { ...node.last, ballot } })).toEqual({ kind: "installed" });
     expect(await registered()).toMatchObject({ accepted: ballot });
   });
 
-  it("of an earlier configuration is done by a store that went on, and writes nothing", async () => {
+  it("succeeds without writing if the store is already past that configuration", async () => {
     const before = await registered();
     const early: Link = { ...node.joint, ballot: ballotOf(90, 9) };
     expect(await asked({ kind: "install", link: early })).toEqual({ kind: "installed" });
@@ -95,7 +97,7 @@ describe("R10: an install", () => {
     expect(eventsOf("unfit-link")).toEqual([]);
   });
 
-  it("at an absurd ballot is refused and reported, and writes nothing (R20)", async () => {
+  it("rejects and reports an implausibly high ballot, and writes nothing (R20)", async () => {
     const before = await registered();
     const link: Link = { ...next().joint, ballot: ballotOf(2 * absurdJump, 3) };
     expect(await asked({ kind: "install", link })).toMatchObject({ kind: "refused", why: "absurd-counter" });

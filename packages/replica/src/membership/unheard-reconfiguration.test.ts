@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { type TestNode, reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-// R9, for the abort of a change that its coordinator chose and told nobody about.
+// Tests the abort of a change whose coordinator got it chosen but notified no other member (R9).
 
 const seed = Number(process.env["SEED"]);
 console.info(`unheard change tests: SEED=${seed}`);
@@ -12,7 +12,7 @@ let a: TestNode;
 let b: TestNode;
 let c: TestNode;
 
-/** a chose a joint configuration of four and died; b and c accepted it, and adopted nothing. */
+/** Node a gets a joint configuration chosen and crashes. Nodes b and c have accepted it, but have not adopted it. */
 beforeEach(async () => {
   cluster = await startVirtualCluster(["a", "b", "c"], seed);
   [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
@@ -30,12 +30,12 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-it("is found and aborted", async () => {
+it("an abort finds and aborts a change whose coordinator crashed before announcing it", async () => {
   const { configuration } = await b.replica.abort(cluster.now() + 20_000);
   expect(configuration).toMatchObject({ kind: "stable", epoch: 5, members: [{}, {}, {}] });
 });
 
-it("is not called none where no majority answers: nobody knows", async () => {
+it("an abort fails with NO_QUORUM if no majority can confirm whether a change is in progress", async () => {
   c.crash();
   await expect(b.replica.abort(cluster.now() + 20_000)).rejects.toMatchObject({
     reason: "NO_QUORUM",

@@ -9,7 +9,7 @@ console.info(`upgrade tests: SEED=${seed}`);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-/** The level of the configuration that a node knows, and that of its store. */
+/** Returns the format level of a node's configuration, and that of its store. */
 function levelsOf({ replica }: TestNode): readonly (number | undefined)[] {
   const { configuration, level } = replica.status();
   return [configuration && levelOf(configuration), level];
@@ -28,8 +28,8 @@ async function upgrade(by: TestNode): Promise<void> {
 
 const newest = [newestLevel, newestLevel];
 
-describe("R26: a cluster that began at the first level of formats", () => {
-  it("is raised to the newest while it serves, and its members change and start again as before", async () => {
+describe("upgrading a cluster from format level 1 (R26)", () => {
+  it("raises all members to the newest level, after which restarts and membership changes still work", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed, { firstLevel: 1 });
     const [a, b, c] = ["a", "b", "c"].map((name) => cluster.node(name)) as [TestNode, TestNode, TestNode];
     await cluster.put(a, "before", "1");
@@ -42,7 +42,7 @@ describe("R26: a cluster that began at the first level of formats", () => {
     await upgrade(b);
     expect(b.replica.status().configuration?.epoch).toBe(epoch + 1);
     expect(cluster.nodes.map(levelsOf)).toEqual([newest, newest, newest]);
-    // There is nothing left to do.
+    // A second upgrade has no effect.
     await upgrade(a);
     expect(a.replica.status().configuration?.epoch).toBe(epoch + 1);
     c.crash();
@@ -56,7 +56,7 @@ describe("R26: a cluster that began at the first level of formats", () => {
   });
 
   it.each(upgradeStepNames)(
-    "serves after its coordinator died at %s, and whoever is asked again completes it",
+    "keeps serving after the coordinator crashes at %s, and completes when retried on another member",
     async (step) => {
       cluster = await startVirtualCluster(["a"], seed, { firstLevel: 1 });
       const dead = Promise.withResolvers<void>();

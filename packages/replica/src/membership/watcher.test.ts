@@ -10,7 +10,10 @@ const stable = formed(member("a"), "c1" as ConfigurationId);
 const joint = enterJoint(stable, [member("b")], "c2" as ConfigurationId);
 const committed = leaveJoint(joint, "c3" as ConfigurationId);
 
-/** Starts a read in the stable configuration. When it returns `found`, the node uses `current`. */
+/**
+ * Returns the configurations that the monitor adopts when its read returns `found`, and the node has moved to `current`
+ * during the read.
+ */
 async function adoptionsAfterRead(current: Link["configuration"], found: Link["configuration"]) {
   const adopt = vi.fn<(links: readonly Link[]) => Promise<void>>().mockResolvedValue();
   const inForce = { configuration: stable as Link["configuration"], onAdopted: () => {}, adopt };
@@ -31,7 +34,7 @@ async function adoptionsAfterRead(current: Link["configuration"], found: Link["c
   return adopt.mock.calls.flatMap(([links]) => links.map(({ configuration }) => configuration));
 }
 
-describe("a read of the configuration register", () => {
+describe("the membership monitor's read of the configuration register", () => {
   it("adopts the successor of a stable configuration", async () => {
     expect(await adoptionsAfterRead(stable, joint)).toEqual([joint]);
   });

@@ -18,7 +18,7 @@ export interface WatcherOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-/** A coordinator that is silent for this many watch periods is presumed dead. */
+/** A coordinator that sends no heartbeat for this many polling periods is presumed dead. */
 const silentPeriods = 3;
 
 /**

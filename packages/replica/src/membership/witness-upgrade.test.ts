@@ -9,14 +9,14 @@ function upgrade(by: TestNode): Promise<void> {
   return changeTo(by, membersOf(by.replica.status().configuration!), { upgrade: true });
 }
 
-/** What an upgrade must keep. */
+/** Returns the fields of a node's configuration that an upgrade must preserve. */
 function lineageOf({ replica }: TestNode): object {
   const configuration = replica.status().configuration!;
   return { since: configuration.since, joined: configuration.joined, members: membersOf(configuration) };
 }
 
 describe("R26: an upgrade from format level 4 with a witness", () => {
-  it("keeps the roles and the lineage, so that a failover still works", async () => {
+  it("preserves the roles and membership epochs, so that a failover still works", async () => {
     const cluster = await startWitnessCluster(1, { firstLevel: 4 });
     const { a, b, w } = cluster;
     await cluster.put(a, "k", "1");
@@ -44,7 +44,7 @@ describe("R26: an upgrade from format level 4 with a witness", () => {
     expect(await cluster.get(b, "k")).toBe("1");
   });
 
-  it("names a suspended voter that is down, and succeeds once that is removed", async () => {
+  it("is rejected while a suspended voter is down, and succeeds once that voter is removed", async () => {
     const cluster = await startWitnessCluster(3, { firstLevel: 4 });
     const { a, b, w } = cluster;
     b.crash();

@@ -7,7 +7,7 @@ import { differenceOf } from "./difference.ts";
 const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(9) });
 
-it("tells who lacks what, also of a key that is deleted here and not there", () => {
+it("a range comparison reports which keys each store lacks, including a tombstone that only the local store has", () => {
   const held = (counter: number, value: Uint8Array): Register => ({
     promised: ballotOf(counter),
     accepted: ballotOf(counter),

@@ -14,7 +14,7 @@ export interface Lack {
 export interface Difference {
   /** Registers that this store lacks. Some of them may be deleted at the other store. */
   readonly lacking: readonly Lack[];
-  /** Registers of which the other store has an older value, and live ones that it does not have. */
+  /** The registers for which the other store has an older value, and the live ones that it does not have. */
   readonly ahead: readonly string[];
 }
 

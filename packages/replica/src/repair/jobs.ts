@@ -23,7 +23,7 @@ const roundsMax = 16;
 const roundMs = 5_000;
 const triesMax = 3;
 
-/** Copies the registers that this store was found to lack, and runs identity rounds for refused copies (R29). */
+/** Copies the registers that this store was found to lack, and runs identity rounds for rejected copies (R29). */
 export class Jobs {
   readonly #options: JobsOptions;
   readonly #running = new Set<Promise<void>>();

@@ -9,7 +9,7 @@ const seed = Number(process.env["SEED"]);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-/** What a node's own store holds of clients' keys. */
+/** Returns the client registers in a node's local store. */
 async function heldBy({ replica }: TestNode): Promise<ReadonlyMap<string, string>> {
   const held = new Map<string, string>();
   let page: RegisterPage;
@@ -29,8 +29,8 @@ async function isAlike(): Promise<boolean> {
   return others.every((held) => held.size === first?.size && [...held].every(([key, text]) => first.get(key) === text));
 }
 
-describe(`a member that was away, by seed ${seed}`, () => {
-  it("gets what it missed, though nobody asks for it", async () => {
+describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, () => {
+  it("copies the missed writes without any client reading them", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, , c] = cluster.nodes as [TestNode, TestNode, TestNode];
     for (let key = 0; key < 300; key++) await cluster.put(a, `k${key}`, "before");
@@ -38,9 +38,11 @@ describe(`a member that was away, by seed ${seed}`, () => {
     for (let key = 200; key < 600; key += 2) await cluster.put(a, `k${key}`, "while it was away");
     await c.restart();
     expect(await isAlike()).toBe(false);
-    await cluster.until("all hold the same", isAlike);
+    await cluster.until("all stores are equal", isAlike);
     expect((await heldBy(c)).size).toBe(450);
-    await cluster.until("it knows so", () => c.replica.status().standings.every(({ isBehind }) => !isBehind));
+    await cluster.until("no member reports being behind", () =>
+      c.replica.status().standings.every(({ isBehind }) => !isBehind),
+    );
     expect(c.replica.status().standings).toMatchObject([
       { node: "a", missing: 0, answers: true },
       { node: "b", missing: 0, answers: true },
@@ -48,7 +50,7 @@ describe(`a member that was away, by seed ${seed}`, () => {
     ]);
   });
 
-  it("asks no more members than make a majority with it, and another one where they are silent", async () => {
+  it("compares with only enough members for a majority, and falls back to another if one is down", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const askedAtReturn = async (): Promise<readonly string[]> => {
@@ -70,7 +72,7 @@ describe(`a member that was away, by seed ${seed}`, () => {
     expect(await askedAtReturn()).toEqual([a.address]);
   });
 
-  it("gets what nobody but the slowest one holds, and no round of a majority finds", async () => {
+  it("repairs a value that only the slowest member holds, which majority rounds would miss", async () => {
     const far = new Set<string | undefined>();
     const slowed = (link: Link, clock: Clock): Link => ({
       ...link,
@@ -94,7 +96,7 @@ describe(`a member that was away, by seed ${seed}`, () => {
     );
     const write = () => ({ kind: "write", payload: new Uint8Array(1), output: undefined }) as const;
     await expect(cluster.change(c, "k", write, 100)).rejects.toMatchObject({ outcome: "unknown" });
-    // A round of the others finds nothing, and leaves promises that no copy gets past.
+    // A round among the other members finds no value, and leaves promises that reject any copy of it.
     cluster.network.filter((_, from, to) => ([from, to].includes(c.address) ? "drop" : "deliver"));
     await cluster.change(a, "k", () => ({ kind: "keep", output: undefined }));
     expect([...(await heldBy(a)).values(), ...(await heldBy(c)).values()]).toEqual([
@@ -102,11 +104,11 @@ describe(`a member that was away, by seed ${seed}`, () => {
       expect.stringMatching(/^value /),
     ]);
     cluster.network.filter(undefined);
-    await cluster.until("all hold the same", isAlike);
+    await cluster.until("all stores are equal", isAlike);
     expect(await cluster.get(a, "k")).toBe("\0");
   });
 
-  it("may lack something until it has compared itself with a majority", async () => {
+  it("reports being behind until it has compared its store with a majority", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [, , c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const isBehind = () => c.replica.status().standings.find(({ node }) => node === "c")?.isBehind;
@@ -120,7 +122,7 @@ describe(`a member that was away, by seed ${seed}`, () => {
     await cluster.until("it has caught up", () => isBehind() === false);
   });
 
-  it.each([1_000, 4_000])("gets it too where everybody takes %d ms to answer", async (delayMs) => {
+  it.each([1_000, 4_000])("catches up even if every peer takes %d ms to respond", async (delayMs) => {
     const slow = new Set<Message["body"]["kind"]>(["same", "differs", "fetched"]);
     const slowed = (link: Link, clock: Clock): Link => ({
       ...link,
@@ -143,7 +145,7 @@ describe(`a member that was away, by seed ${seed}`, () => {
     c.crash();
     for (let key = 0; key < 300; key++) await cluster.put(a, `k${key}`, "while it was away");
     await c.restart();
-    await cluster.until("it holds all, and knows so", async () => {
+    await cluster.until("it has all keys and reports being caught up", async () => {
       const own = c.replica.status().standings.find(({ node }) => node === "c");
       return own?.isBehind === false && (await isAlike());
     });

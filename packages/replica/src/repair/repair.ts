@@ -39,7 +39,7 @@ export interface RepairOptions {
   readonly clock: Clock;
   readonly tempo: Tempo;
   readonly pageBytesMax: number;
-  /** How long to wait for an answer once another member has answered. */
+  /** How long to wait for a member's response once another member has responded. */
   readonly roundMs: number;
   readonly failpoint: Failpoint;
   readonly onFatal: (error: Error) => void;
@@ -54,7 +54,7 @@ const soonMs = 50;
 /** The delay before a process compares its first range, in multiples of `hurryMs`: 1.5 s by default. */
 const startRests = 70;
 
-/** The most ranges compared at once, so that a slow link does not slow the comparison. */
+/** The maximum number of ranges compared concurrently, so that a slow link does not slow the comparison. */
 const rangesMax = 4;
 
 /**
@@ -72,7 +72,7 @@ export class Repair {
   readonly #wanted = new Map<StoreId, string | undefined>();
   /** Stores left out of the urgent comparison because a majority is enough; needed if another one does not answer. */
   readonly #spare = new Set<StoreId>();
-  /** Stores whose frames may have been lost during the comparison: they are compared once more after it. */
+  /** Stores whose frames may have been lost during the comparison. They are compared again after it. */
   readonly #doubted = new Set<StoreId>();
   /** The stores compared since this one was opened, or since the members changed. */
   readonly #compared = new Set<StoreId>();
@@ -231,10 +231,10 @@ export class Repair {
     const electorate = this.#electorate();
     // In a joint configuration, the change itself copies missing data (R7). Only voters are compared.
     if (electorate === undefined) return tempo.everyMs;
-    // A copy could expose a value to clients that is in none of the cut's snapshots (R25).
+    // A copy could expose a value to clients that is in none of the backup's store snapshots (R25).
     if (electorate.gate?.isOpen === false) return soonMs;
     if (this.#urgent === undefined) for (const store of this.#doubted) this.#wanted.set(store, undefined);
-    // Nothing is urgent while the disk is full: nothing could be copied.
+    // An urgent pass is pointless while the disk is full, because nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#wanted.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#hurry(electorate))) return soonMs;
     this.#background ??= backgroundPassOf(storesOf(this.#others(electorate)));
@@ -339,7 +339,8 @@ export class Repair {
       findings.set(store, finding);
       if (standing !== undefined) this.#standings.tells(store, standing);
       const isBack = this.#standings.answers(store, finding !== "silent");
-      // If a new process answers, this store missed nothing while there was none, and the new process compares itself.
+      // If the peer has restarted, it accepted nothing while it was down, and it runs its own comparison. Recheck it
+      // only if needed.
       const isNeeded = this.#isBehind || !this.#options.knowsDigests(asked[index] as Member);
       if (isBack === "same" || (isBack === "new" && isNeeded)) this.#doubted.add(store);
     }
@@ -351,7 +352,8 @@ export class Repair {
   }
 
   /**
-   * Repairs a member that has no anti-entropy, with identity rounds. The first responsive member that has it runs them.
+   * Repairs a member whose release has no anti-entropy, using identity rounds. The first responsive member that
+   * supports anti-entropy runs them.
    */
   #help(electorate: Electorate, { store }: Member, keys: readonly string[] | undefined): void {
     if (keys === undefined) return;
@@ -374,7 +376,7 @@ export class Repair {
       for (const store of this.#spare) this.#wanted.set(store, undefined);
     this.#spare.clear();
     if (this.#jobs.failed === 0) {
-      // Not settled while a store has to be compared once more.
+      // This store has not caught up while another store still has to be compared again.
       if (this.#wanted.size === 0) this.#settle(electorate);
       return true;
     }

@@ -14,7 +14,7 @@ const range = {
 };
 const timeoutMs = 100;
 
-/** A member that is alive and answers nothing, asked by a clock that is moved by hand. */
+/** Creates repair requests to a member that is alive but never responds, with a manually advanced clock. */
 function silentMember() {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly act: () => void }[] = [];
@@ -52,15 +52,15 @@ function silentMember() {
   return { requests, asked, member, wait };
 }
 
-describe("a question that a member leaves open", () => {
-  it("is repeated to one that sends other messages", () => {
+describe("a repair request that times out", () => {
+  it("is retried if the member is still sending other messages", () => {
     const { requests, asked, wait } = silentMember();
     void requests.compare([member], {} as Context, range);
     wait();
     expect(asked).toEqual(["compare", "compare"]);
   });
 
-  it("is not repeated once the member runs an earlier release, which would drop the accepts in its frame", async () => {
+  it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
     const { requests, asked, member: state, wait } = silentMember();
     const found = requests.compare([member], {} as Context, range);
     state.knowsDigests = false;

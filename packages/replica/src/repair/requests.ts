@@ -24,7 +24,7 @@ export interface RepairRequestsOptions {
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly knowsDigests: (member: Member) => boolean;
   readonly clock: Clock;
-  /** How long to wait for an answer once another member has answered. */
+  /** How long to wait for a member's response once another member has responded. */
   readonly timeoutMs: number;
   /** Whether a frame has arrived from a store since `sinceMs`. */
   readonly hasHeard: (store: StoreId, sinceMs: number) => boolean;
@@ -145,7 +145,7 @@ export class RepairRequests {
       };
       const askAgain = () => {
         if (questions.length > repetitionsMax || !hasHeard(member.store, askedAtMs)) return giveUp();
-        // The member was restarted with an earlier release, which drops the whole frame (R26).
+        // The member was restarted with an earlier release, which would drop the entire frame (R26).
         if (needsDigests && !knowsDigests(member)) return giveUp();
         onLate(member.store);
         askedAtMs = clock.now();

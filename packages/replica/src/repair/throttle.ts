@@ -8,8 +8,8 @@ export const usualTempo: Tempo = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 
 
 /**
  * The bounds of a pause, in multiples of `hurryMs`, and the factor applied to the observed delay. A store that is
- * missing data hurries, because one more failure could leave a single copy. After a membership change it is probably
- * missing nothing, so it yields to the clients' first rounds with the new members.
+ * missing data pauses only briefly, because one more failure could leave a single copy. After a membership change it is
+ * probably missing nothing, so it yields to the clients' first rounds with the new members.
  */
 const hasty = { restsMin: 1, restsMax: 2, delays: 1 };
 const patient = { restsMin: 4, restsMax: 16, delays: 8 };

@@ -10,7 +10,7 @@ import { Reserve } from "./reserve.ts";
 
 const mebibyte = 1024 * 1024;
 
-/** A file system of this size in memory. */
+/** Mounts an in-memory file system of this size. */
 async function smallDisk(mebibytes: number): Promise<string> {
   const directory = await scratchDirectory();
   await mkdir(directory);
@@ -33,7 +33,7 @@ function freeBytes(directory: string): number {
   return bavail * bsize;
 }
 
-/** Fills what is left, as another program would, and what LevelDB leaves meanwhile. */
+/** Fills all free space as another program would, including any that LevelDB frees meanwhile. */
 function fillUp(directory: string, name: string): void {
   const more = Buffer.alloc(64 * 1024, 1);
   const fill = (): void => {
@@ -46,9 +46,9 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setTimeout(resolve, 50));
 }
 
-// They fill disks, which takes long on a busy machine.
+// These tests fill disks, which is slow on a busy machine.
 describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_000 }, () => {
-  it("says that room is short before it is, and has it again when everything was deleted", async () => {
+  it("reports low space before the disk is full, and ample space again after all keys are deleted", async () => {
     const directory = await smallDisk(64);
     const told: string[] = [];
     const store = openLevelStore({ directory: join(directory, "store"), onRoom: (room) => told.push(room) });
@@ -56,7 +56,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await store.open();
     const room = (): string | undefined => store.room?.();
     const keys: string[] = [];
-    // Room may be short for a moment only, while LevelDB writes tables anew: that is not told.
+    // Space may be low only briefly during a compaction, which is not reported.
     while (told.at(-1) !== "low") {
       await until(() => room() === "ample" || told.at(-1) === "low");
       if (room() !== "ample") break;
@@ -64,18 +64,18 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
       await store.write(batchOf([[key, registerAt(keys.length + 1, 60_000)]], keys.length + 1));
       keys.push(key);
     }
-    // A quarter of the disk is the user's, even if LevelDB was just then writing as many tables anew as it ever does.
+    // At least a quarter of the disk is usable for data, even during LevelDB's largest compaction.
     expect(keys.length * 60_000).toBeGreaterThan(15 * mebibyte);
     for (const [index, key] of keys.entries()) {
       expect(room()).not.toBe("none");
       await store.write(batchOf([[key, undefined]], keys.length - index - 1));
     }
     expect(await store.get(keys)).toEqual(keys.map(() => undefined));
-    // Nobody writes any more, and the room comes back all the same.
+    // The space is reclaimed even though there are no further writes.
     await until(() => room() === "ample" && told.at(-1) === "ample");
   });
 
-  it("has kept as much room as it takes whenever a batch is written", async () => {
+  it("keeps its ballast file larger than its data as batches are written", async () => {
     const path = join(await smallDisk(32), "store");
     const store = storeOn(path);
     onTestFinished(() => store.close());
@@ -86,7 +86,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
   });
 
-  it("outlasts others that take the last byte", async () => {
+  it("keeps serving reads, writes and deletes after another program fills the disk", async () => {
     const directory = await smallDisk(64);
     const path = join(directory, "store");
     const store = storeOn(path);
@@ -98,7 +98,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await until(() => ballastBytes(path) >= 2 * mebibyte);
     fillUp(directory, "others");
     const reads = [store.get(keys), store.list(undefined, keys.length, 2 ** 30)] as const;
-    // LevelDB finds no room for it, and would take nothing more.
+    // This write runs out of space, after which LevelDB would reject all writes unless it were reopened.
     await store.write(batchOf([["key 0", registerAt(1000, 60_000)]], keys.length));
     const counters = (registers: Awaited<ReturnType<AcceptorStore["get"]>>) =>
       registers.map((it) => it?.accepted.counter);
@@ -116,7 +116,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
 
   // Every promise for a key writes its value again.
   it.each([0, 3])(
-    "deletes all it holds, after %i promises each, though others took the last byte",
+    "can delete all keys on a full disk, with %i promises written for each key first",
     async (promises) => {
       const directory = await smallDisk(32);
       const path = join(directory, "store");
@@ -137,7 +137,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
         const promised = batchOf([[key, registerAt(index + 1, 200_000)]], keys.length - index);
         for (const batch of [...Array(promises).fill(promised), batchOf([[key, undefined]], keys.length - index - 1)]) {
           await store.write(batch);
-          // With none its member would refuse the next one.
+          // If the state were "none", the member would reject the next batch.
           expect(store.room?.(), key).not.toBe("none");
         }
       }
@@ -145,12 +145,12 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     },
   );
 
-  it("keeps its ballast while LevelDB needs the rest for a moment", async () => {
+  it("keeps its ballast file while a compaction temporarily uses the free space", async () => {
     const directory = await smallDisk(32);
     const reserve = new Reserve(directory);
     reserve.fill();
     await until(() => ballastBytes(directory) >= 2 * mebibyte);
-    // A merge, seen in the middle of it.
+    // Simulate the output of a compaction in progress.
     writeFileSync(join(directory, "000005.ldb"), Buffer.alloc(freeBytes(directory) - 2 * mebibyte, 1));
     for (let looks = 0; looks < 10; looks++) {
       reserve.look();
@@ -159,7 +159,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
   });
 
-  it("takes its ballast again before it takes data", async () => {
+  it("recreates its ballast file as soon as some space is freed", async () => {
     const directory = await smallDisk(64);
     const path = join(directory, "store");
     const store = storeOn(path);
@@ -173,7 +173,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await until(() => ballastBytes(path) > 0);
   });
 
-  it("answers reads when others took what it gave back, and writes when they are gone", async () => {
+  it("serves reads if another program consumes the released ballast, and resumes writes once space is freed", async () => {
     const directory = await smallDisk(32);
     const path = join(directory, "store");
     const store = storeOn(path);
@@ -184,7 +184,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await until(() => ballastBytes(path) === 0);
     fillUp(directory, "more");
     for (let looks = 0; looks < 10; looks++) {
-      // An acceptor that took a batch now would answer nothing any more, reads neither.
+      // An acceptor that submitted a batch now would block, and stop serving reads too.
       expect(store.room?.()).toBe("none");
       expect(await store.get(["key"])).toEqual([registerAt(1, 200_000)]);
       await new Promise((resolve) => setTimeout(resolve, 100));
@@ -195,7 +195,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     expect(await store.get(["key"])).toEqual([undefined]);
   });
 
-  it("that nobody left any room opens again when there is some", async () => {
+  it("fails to open with NOSPACE on a completely full disk, and opens once space is freed", async () => {
     const directory = await smallDisk(64);
     const path = join(directory, "store");
     const first = storeOn(path);
@@ -203,7 +203,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await first.write(batchOf([["key", registerAt(1, 100)]], 1));
     await until(() => ballastBytes(path) >= 2 * mebibyte);
     fillUp(directory, "others");
-    // Without asking for room, as nobody should.
+    // Write without checking for free space first, which real callers must not do.
     expect((await storeErrorOf(writeUntilFull(first))).code).toBe("NOSPACE");
     await first.close();
     fillUp(directory, "more");
@@ -220,7 +220,7 @@ function ballastBytes(path: string): number {
 }
 
 async function writeUntilFull(store: AcceptorStore): Promise<void> {
-  // One after the other: the room of what is overwritten comes back.
+  // Use a new key each time, because the space of overwritten values is reclaimed.
   for (let registers = 2; ; registers++) {
     await store.write(batchOf([[`large ${registers}`, registerAt(registers, 500_000)]], registers));
   }

@@ -10,7 +10,7 @@ async function tableBytes(directory: string): Promise<number> {
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
-it("the room of merged tables comes back though a read used them when they were merged", async () => {
+it("deletes obsolete tables that an open iterator was using during their compaction", async () => {
   const directory = await scratchDirectory();
   await withDatabase(directory, async (database) => {
     const keys = Array.from({ length: 50 }, (_, index) => Buffer.from(`key ${index}`));

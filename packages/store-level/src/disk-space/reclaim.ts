@@ -10,7 +10,7 @@ interface Compactable {
 
 const levels = [0, 1, 2, 3, 4, 5, 6];
 
-/** How many tables the database consists of. */
+/** Returns the number of live tables in the database. */
 export function tablesInUse(database: Database & Partial<Compactable>): number {
   return levels.reduce((sum, level) => {
     return sum + Number(database.getProperty?.(`leveldb.num-files-at-level${level}`));

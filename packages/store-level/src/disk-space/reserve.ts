@@ -76,7 +76,7 @@ export class Reserve {
   #heldBytes: number;
   #storeBytes = 0;
   #freeBytes = 0;
-  /** When free space last fell, and since when there has been none. */
+  /** When free space last decreased and, in the next field, since when it has been exhausted. */
   #fellAtMs: number = Number.NEGATIVE_INFINITY;
   #noneSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;

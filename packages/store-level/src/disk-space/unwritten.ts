@@ -17,7 +17,10 @@ export function noteUnwritten(path: string, operations: number): void {
   closeSync(directory);
 }
 
-/** How many operations a database may have counted that never reached its log. */
+/**
+ * Returns how many operations LevelDB may have counted that never reached its log, according to the markers among
+ * `names`.
+ */
 export function unwrittenIn(names: readonly string[]): number {
   return Math.max(0, ...names.map((name) => Number(pattern.exec(name)?.[1] ?? 0)));
 }

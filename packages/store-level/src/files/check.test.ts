@@ -24,14 +24,14 @@ async function storeWithLog(): Promise<{ directory: string; log: string; records
   return { directory, log, records: readLogFile(name, await readFile(log)).records };
 }
 
-/** Replaces the log by two, as they are while LevelDB empties the older one into a table. */
+/** Replaces the log with two logs, as exist while LevelDB flushes the older one to a table. */
 async function split(log: string, older: Buffer, newer: Buffer): Promise<void> {
   await writeFile(log, older);
   await writeFile(log.replace(/\d{6}\.log$/, "000070.log"), newer);
 }
 
-describe("the logs of a store", () => {
-  it("may be two, if they follow each other", async () => {
+describe("LevelDB log verification on open", () => {
+  it("accepts two consecutive logs", async () => {
     const { directory, log, records } = await storeWithLog();
     await split(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(12)).bytes);
     const store = storeOn(directory);
@@ -39,34 +39,34 @@ describe("the logs of a store", () => {
     expect((await store.list(undefined, 100, 10_000)).entries).toHaveLength(batches);
   });
 
-  it("are refused when batches between them are missing", async () => {
+  it("rejects two logs with a batch missing between them", async () => {
     const { directory, log, records } = await storeWithLog();
     await split(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(13)).bytes);
     expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batches are missing");
   });
 
-  it("are refused when one that is not the newest in use is torn", async () => {
+  it("rejects a torn log that is followed by a non-empty one", async () => {
     const { directory, log, records } = await storeWithLog();
     const older = writeLog(records.slice(0, 12)).bytes;
     await split(log, older.subarray(0, older.length - 1), writeLog(records.slice(12)).bytes);
     expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
   });
 
-  it("may end torn before one that was never used, which two crashes leave", async () => {
+  it("accepts a torn log that is followed by an empty one, as two crashes can leave", async () => {
     const { directory, log, records } = await storeWithLog();
     const older = writeLog(records).bytes;
     await split(log, older.subarray(0, older.length - 1), Buffer.alloc(0));
     expect((await storeOn(directory).open()).sequence).toBe(batches - 1);
   });
 
-  it("are refused when they end before what the manifest knows to be durable", async () => {
+  it("rejects a log that ends before the manifest's last sequence number, unless a failed batch explains the gap", async () => {
     const { directory } = await storeWithLog();
     const name = (await readdir(directory)).find((file) => file.startsWith("MANIFEST")) as string;
     const manifest = join(directory, name);
     const lastSequence = Buffer.of(4, 100);
     await writeFile(manifest, writeLog([...readLogFile(name, await readFile(manifest)).records, lastSequence]).bytes);
     expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
-    // LevelDB counts batches that failed, too: here one of as many operations as are missing.
+    // LevelDB also counts the operations of failed batches. Only a marker that covers all missing operations suffices.
     noteUnwritten(directory, 100 - (1 + 2 * batches) - 1);
     expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
     noteUnwritten(directory, 100 - (1 + 2 * batches));
@@ -74,13 +74,13 @@ describe("the logs of a store", () => {
     expect((await readdir(directory)).filter((each) => each.startsWith("UNWRITTEN"))).toEqual([]);
   });
 
-  it("are refused when LevelDB's numbers in them begin too late", async () => {
+  it("rejects a log whose first batch is missing", async () => {
     const { directory, log, records } = await storeWithLog();
     await writeFile(log, writeLog(records.slice(1)).bytes);
     expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batches are missing");
   });
 
-  it("that the manifest no longer names are not looked at", async () => {
+  it("ignores obsolete logs that the manifest no longer references", async () => {
     const { directory } = await storeWithLog();
     const store = openLevelStore({ directory });
     await store.open();
@@ -90,8 +90,8 @@ describe("the logs of a store", () => {
   });
 });
 
-describe("a table", () => {
-  it("is checked to its last byte: any change is refused", async () => {
+describe("LevelDB table verification", () => {
+  it("detects a bit flip in any byte, and a missing table file", async () => {
     const { directory } = await storeWithLog();
     const store = openLevelStore({ directory });
     await store.open();

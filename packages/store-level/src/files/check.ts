@@ -16,8 +16,8 @@ interface Log {
 
 /**
  * Verifies the files of a closed LevelDB database (R19). LevelDB itself silently drops corrupt log records, does not
- * verify tables and ignores missing logs. Reads each file once, sequentially, skipping the tables in `whole`. Resolves
- * with the table names. Throws {@link FileDamage} or ForeignDatabase.
+ * verify tables and ignores missing logs. Reads each file once, sequentially, skipping the tables in `verified`.
+ * Resolves with the table names. Throws {@link FileDamage} or ForeignDatabase.
  */
 export async function checkDatabaseFiles(
   directory: string,

@@ -9,12 +9,12 @@ describe("crc32c", () => {
   it.each([
     ["123456789", 0xe3069283],
     ["", 0],
-  ])("of %j is the published value", (text, expected) => {
+  ])("returns the published checksum of %j", (text, expected) => {
     const bytes = Buffer.from(text);
     expect(crc32c(bytes, 0, bytes.length)).toBe(expected);
   });
 
-  it("of the iSCSI test patterns is the published value, at any alignment", () => {
+  it("returns the published checksums of the iSCSI test patterns, at any alignment", () => {
     const patterns = [
       [Buffer.alloc(32), 0x8a9136aa],
       [Buffer.alloc(32, 0xff), 0x62a8ab43],
@@ -29,7 +29,7 @@ describe("crc32c", () => {
   });
 });
 
-describe("a log file", () => {
+describe("readLogFile", () => {
   const payloads = [
     Buffer.alloc(100, 1),
     Buffer.alloc(70_000, 2),
@@ -39,11 +39,11 @@ describe("a log file", () => {
   ];
   const { bytes, ends } = writeLog(payloads);
 
-  it("gives back its records, also those that span blocks", () => {
+  it("returns all records, including those that span blocks", () => {
     expect(readLogFile("log", bytes)).toEqual({ records: payloads, tornAt: undefined });
   });
 
-  it("that is cut anywhere gives back the records before the cut", () => {
+  it("returns the complete records of a file that is truncated at any offset", () => {
     const lengths = Array.from({ length: 40 }, (_, index) => index * 3011).concat(
       ends,
       ends.map((end) => end - 1),
@@ -54,7 +54,7 @@ describe("a log file", () => {
     }
   });
 
-  it("with a damaged record before its last is refused, wherever the damage is", () => {
+  it("rejects corruption in any record before the last", () => {
     const lastStart = present(ends.at(-2));
     for (let at = 0; at < lastStart; at += 2003) {
       const damaged = Buffer.from(bytes);
@@ -70,7 +70,7 @@ describe("a log file", () => {
     }
   });
 
-  it("whose last record is damaged, or has only some of its parts, ends before it", () => {
+  it("treats a corrupt or incomplete last record as a torn write", () => {
     const { bytes: log, ends: bounds } = writeLog([Buffer.alloc(100, 1), Buffer.alloc(100_000, 2)]);
     const first = present(bounds[0]);
     for (const at of [first + 6, first + 20, blockBytes + 6, blockBytes + 500, log.length - 1]) {
@@ -82,7 +82,7 @@ describe("a log file", () => {
     expect(readLogFile("log", zeroed)).toEqual({ records: [Buffer.alloc(100, 1)], tornAt: first });
   });
 
-  it("in which a part of a record is missing is refused", () => {
+  it("rejects a file in which a record fragment is missing", () => {
     const withoutStart = bytes.subarray(blockBytes);
     expect(() => readLogFile("log", withoutStart)).toThrow("a record fragment is missing at byte 0");
     const withoutEnd = Buffer.concat([bytes.subarray(0, blockBytes), writeLog([Buffer.alloc(9)]).bytes]);

@@ -2,7 +2,7 @@ import { crc32c } from "./crc32c.ts";
 
 export const blockBytes: number = 32 * 1024;
 
-/** Writes a log as LevelDB does: parts in blocks, each with a masked checksum, a length and a type. */
+/** Encodes a log as LevelDB does: fragments in blocks, each with a masked checksum, a length and a type. */
 export function writeLog(payloads: readonly Buffer[]): { readonly bytes: Buffer; readonly ends: readonly number[] } {
   const pieces: Buffer[] = [];
   const ends: number[] = [];

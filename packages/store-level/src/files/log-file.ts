@@ -15,7 +15,7 @@ const last = 4;
 /** The records of a log file, in order. */
 export interface LogContent {
   readonly records: readonly Buffer[];
-  /** Where an unfinished record begins at the end of the file; undefined when the file ends with a whole record. */
+  /** The offset of a torn record at the end of the file, or undefined if the file ends with a complete record. */
   readonly tornAt: number | undefined;
 }
 

@@ -23,8 +23,8 @@ async function flip(file: string): Promise<void> {
   await writeFile(file, bytes);
 }
 
-describe("a table of an open store", () => {
-  it("is found damaged though nobody reads it, whichever it is", async () => {
+describe("Scrubber", () => {
+  it("detects corruption in a table that no client reads", async () => {
     const { directory, tables } = await storeOfTables();
     const scrubber = new Scrubber(directory, tables);
     for (let turn = 0; turn < 5; turn++) await scrubber.checkNext();
@@ -35,7 +35,7 @@ describe("a table of an open store", () => {
     await expect(turns()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
   });
 
-  it("is not judged before it was whole once: LevelDB may still be writing it", async () => {
+  it("ignores errors in a table until it has passed once, because LevelDB may still be writing it", async () => {
     const { directory, tables } = await storeOfTables();
     const whole = await readFile(join(directory, tables[1]));
     await writeFile(join(directory, tables[1]), whole.subarray(0, 1000));

@@ -13,9 +13,9 @@ interface Handle {
 }
 
 /**
- * Checks every byte of a table file: its blocks follow each other without a gap, and each has the right
- * checksum. LevelDB itself does not verify them, and damage to its keys, index or filter would make it
- * miss a record or bring back an older one.
+ * Checks every byte of a table file: its blocks must be contiguous, and each must have the right checksum. LevelDB
+ * itself does not verify them, and damage to the keys, index or filter would make it miss a record or resurrect an
+ * older one.
  */
 export function checkTable(file: string, bytes: Buffer): void {
   for (const _ of checkTableInSteps(file, bytes));
@@ -64,13 +64,13 @@ function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle): void
   if (size < 0 || end + trailerBytes > bytes.length - footerBytes) {
     throw new FileDamage(file, `the block at byte ${offset} extends past the end of the file`);
   }
-  // The checksum covers the block and the type byte behind it.
+  // The checksum covers the block and the type byte that follows it.
   if (unmask(bytes.readUInt32LE(end + 1)) !== crc32c(bytes, offset, end + 1)) {
     throw new FileDamage(file, `checksum mismatch in the block at byte ${offset}`);
   }
 }
 
-/** The data blocks an index block lists, in order of their keys, which is the order of their offsets. */
+/** Yields the data blocks that an index block lists, in key order, which is also offset order. */
 function* readIndex(bytes: Buffer, { offset, size }: Handle): Generator<Handle> {
   const compression = bytes[offset + size];
   if (compression !== 0) throw new ForeignDatabase("its tables are compressed");

@@ -5,7 +5,7 @@ export class DecodeError extends Error {
   override readonly name = "DecodeError";
 }
 
-/** Reads a byte range strictly: anything left over, cut short or not in its shortest form is a {@link DecodeError}. */
+/** Reads a byte range strictly: trailing bytes, truncated data and non-minimal varints throw a {@link DecodeError}. */
 export class ByteReader {
   readonly #bytes: Buffer;
   readonly #end: number;
@@ -37,7 +37,7 @@ export class ByteReader {
     return this.#bytes.subarray(start, this.#at);
   }
 
-  /** Everything left. */
+  /** Returns all remaining bytes. */
   rest(): Buffer {
     return this.take(this.remaining);
   }
@@ -50,7 +50,7 @@ export class ByteReader {
     return value;
   }
 
-  /** A length-prefixed run of bytes. */
+  /** Reads a length-prefixed byte string. */
   run(): Buffer {
     return this.take(this.varint());
   }

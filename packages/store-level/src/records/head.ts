@@ -49,7 +49,7 @@ export async function readHead(database: Database, directory: string): Promise<O
   return { codec, head: { ...(last ?? { sequence: 0, registers: 0, counter: 0 }), meta, ...levelFields(level) } };
 }
 
-/** A fresh random id, which ties the records of a store to it. */
+/** Generates the random binding id that is mixed into a store's checksums, and so ties its records to it. */
 export function drawBinding(): Buffer {
   return randomBytes(bindingBytes);
 }
@@ -72,7 +72,7 @@ export async function eraseAll(database: Database, binding: Buffer): Promise<Ope
   return await format(database, binding);
 }
 
-/** Runs a decoder and turns its errors into the store's, naming the record. */
+/** Runs a decoder, and converts its errors to a {@link StoreError} that names the record. */
 export function decoded<Content>(directory: string, itemOf: () => string, decode: () => Content): Content {
   try {
     return decode();
@@ -89,7 +89,7 @@ export function decoded<Content>(directory: string, itemOf: () => string, decode
   }
 }
 
-/** The range of LevelDB keys of a kind. */
+/** Returns the LevelDB key range of one record kind. */
 export function rangeOf(kind: number): { readonly gte: Buffer; readonly lt: Buffer } {
   return { gte: Buffer.of(kind), lt: Buffer.of(kind + 1) };
 }
@@ -118,7 +118,10 @@ async function refuseWithoutRing(database: Database, directory: string): Promise
   throw new StoreError(directory, { code: "INCOMPLETE", what, item: "the batch sequence records" });
 }
 
-/** The last batch, after a check that none of the last {@link ringSize} was dropped; undefined before the first. */
+/**
+ * Returns the record of the last batch, after checking that none of the last {@link ringSize} batches is missing.
+ * Undefined if no batch has been written.
+ */
 async function readRing(database: Database, directory: string, codec: RecordCodec): Promise<RingRecord | undefined> {
   const entries = await database.iterator(rangeOf(kinds.ring)).all();
   const ring = entries.map(([key, value]) =>

@@ -37,7 +37,7 @@ async function storeOfTables(): Promise<string> {
   return directory;
 }
 
-/** Lists a store in a process without a free descriptor, which gets some back after a while, or never. */
+/** Lists a store in a process that is out of file descriptors, and frees some after `freedAfterMs` if that is set. */
 async function listWithout(directory: string, bytesMax: number, freedAfterMs: number | undefined): Promise<string> {
   const run = runNode(
     `
@@ -73,24 +73,24 @@ async function listWithout(directory: string, bytesMax: number, freedAfterMs: nu
   return value as string;
 }
 
-describe("a listing while no file can be opened", { timeout: 30_000 }, () => {
+describe("listing while the process is out of file descriptors", { timeout: 30_000 }, () => {
   it.each([
     ["one page", 100_000_000],
-    ["pages that end by their size", 500_000],
-  ])("leaves nothing out, and goes on when there are descriptors again: %s", async (_what, bytesMax) => {
+    ["several size-limited pages", 500_000],
+  ])("returns all keys once descriptors are available again: %s", async (_what, bytesMax) => {
     expect(await listWithout(await storeOfTables(), bytesMax, 300)).toBe(String(10 * batches));
   });
 
-  it("fails rather than leave anything out", async () => {
+  it("fails rather than omitting keys if no descriptor becomes available", async () => {
     expect(await listWithout(await storeOfTables(), 500_000, undefined)).toBe("FAILED");
   });
 });
 
-describe("a listing of which a table is missing", () => {
+describe("listing after a table file was deleted", () => {
   it.each([
-    ["INCOMPLETE", "that table alone", (tables: readonly string[]) => tables.slice(1, 2)],
-    ["DISPLACED", "all files", (tables: readonly string[]) => [...tables, "LOCK"]],
-  ])("fails as %s where %s went", async (code, _what, lost) => {
+    ["INCOMPLETE", "only that table", (tables: readonly string[]) => tables.slice(1, 2)],
+    ["DISPLACED", "every table and the LOCK file", (tables: readonly string[]) => [...tables, "LOCK"]],
+  ])("fails with %s after the deletion of %s", async (code, _what, lost) => {
     const directory = await storeOfTables();
     const store = storeOn(directory);
     await store.open();

@@ -3,7 +3,7 @@ import { assertCount } from "./assert-count.ts";
 import { type Database, rangeOf } from "./head.ts";
 import { keysAsText, kinds, textKey, textOf } from "./record.ts";
 
-/** Bytes LevelDB hands over at a time while a page is read. */
+/** The number of bytes that LevelDB returns per call while a page is read. */
 const readAheadBytes = 256 * 1024;
 const readAheadEntries = 1000;
 
@@ -16,7 +16,7 @@ export interface PageRange {
   readonly snapshot?: ReturnType<Database["snapshot"]>;
 }
 
-/** The registers above a key, or from the first one on, and below `end`. */
+/** Returns the key range of the registers above `after` and below `end`. An undefined bound is open. */
 export function rangeAbove(after: string | undefined, end: string | undefined): PageRange {
   const { gte, lt: last } = rangeOf(kinds.register);
   const lt = end === undefined ? last : textKey(kinds.register, end);
@@ -28,7 +28,7 @@ export interface PageLimits {
   readonly bytesMax: number;
 }
 
-/** Reads a page of registers, up to the first limit, but at least one. */
+/** Reads a page of registers until either limit is reached. It includes at least one register, if there is any. */
 export async function readPage(
   database: Database,
   range: PageRange,
@@ -65,7 +65,7 @@ export async function readPage(
   }
 }
 
-/** The last keys of registers from `from` on and below `end`, the highest first. */
+/** Returns the last register keys in the range from `from` up to but excluding `end`, in descending order. */
 export async function readLastKeys(
   database: Database,
   from: string,

@@ -29,7 +29,7 @@ const registers: fc.Arbitrary<Register> = fc.record({
 });
 
 describe("a register record", () => {
-  it("decodes to what was encoded, whatever its ballots and value", () => {
+  it("round-trips with any ballots and value", () => {
     fc.assert(
       fc.property(registers, (register) => {
         expect(codec.decodeRegister("key", codec.encodeRegister(key, register))).toEqual(register);
@@ -37,7 +37,7 @@ describe("a register record", () => {
     );
   });
 
-  it("fails its check when any single byte of it is changed, and when it is cut or longer", () => {
+  it("fails verification if any byte is changed, or if it is truncated or extended", () => {
     const ballot = { epoch: 3, counter: 300, proposer: "p" as Register["promised"]["proposer"] };
     const record = codec.encodeRegister(key, { promised: ballot, accepted: ballot, value: Uint8Array.of(1, 2, 3) });
     for (let at = 0; at < record.length; at++) {
@@ -51,7 +51,7 @@ describe("a register record", () => {
     expect(() => codec.decodeRegister("key", Buffer.concat([record, Buffer.of(0)]))).toThrow(DecodeError);
   });
 
-  it("fails its check under another key, as another kind, and in another store", () => {
+  it("fails verification under another key, another record kind or another store", () => {
     const ballot = { epoch: 1, counter: 1, proposer: "p" as Register["promised"]["proposer"] };
     const record = codec.encodeRegister(key, { promised: ballot, accepted: ballot, value: undefined });
     expect(() => codec.decodeRegister("kez", record)).toThrow("checksum");
@@ -59,7 +59,7 @@ describe("a register record", () => {
     expect(() => new RecordCodec(Buffer.alloc(16, 2)).decodeRegister("key", record)).toThrow("checksum");
   });
 
-  it("takes 57 bytes beside key and value for ballots of a usual size", () => {
+  it("has at most 57 bytes of overhead with typical ballots", () => {
     const proposer = "0123456789abcdef" as Register["promised"]["proposer"];
     const accepted = { epoch: 7, counter: 1_000_000, proposer };
     const record = codec.encodeRegister(key, {
@@ -71,8 +71,8 @@ describe("a register record", () => {
   });
 });
 
-describe("the other records", () => {
-  it("keeps meta bytes and ring numbers, and checks both", () => {
+describe("record encoding", () => {
+  it("round-trips metadata and batch records, and verifies their checksums", () => {
     const metaKey = textKey(kinds.meta, "identity");
     const meta = codec.encodeMeta(metaKey, Uint8Array.of(1, 2));
     expect(codec.decodeMeta(metaKey, meta)).toEqual(Uint8Array.of(1, 2));
@@ -83,7 +83,7 @@ describe("the other records", () => {
     expect(() => codec.decodeMeta(metaKey, Buffer.from(meta).fill(9, 1, 2))).toThrow(DecodeError);
   });
 
-  it("tells a format record of a later version from a damaged one", () => {
+  it("distinguishes a format record of a later version from a corrupt one", () => {
     const format = { binding: Buffer.alloc(16, 3), erasing: false, level: 1 };
     const record = encodeFormat(format);
     expect(decodeFormat(record)).toEqual(format);
@@ -93,7 +93,7 @@ describe("the other records", () => {
     expect(() => decodeFormat(resealed(later))).toThrow(UnknownVersion);
   });
 
-  it("keeps the level of formats in a version of the format record that release 0.1.0 refuses", () => {
+  it("stores a format level above 1 in a record version that release 0.1.0 rejects", () => {
     const format = { binding: Buffer.alloc(16, 3), erasing: false, level: newestLevel };
     const record = encodeFormat(format);
     expect(decodeFormat(record)).toEqual(format);
@@ -103,14 +103,14 @@ describe("the other records", () => {
     expect(() => decodeFormat(later)).toThrow(`format level ${newestLevel + 1}, but this release supports`);
   });
 
-  it("encodes keys as UTF-8 behind their kind, and refuses text that has no UTF-8 form", () => {
+  it("encodes keys as a kind byte followed by UTF-8, and rejects unpaired surrogates", () => {
     expect(textOf(textKey(kinds.register, "\ufeffé\u{1f600}\u0000"))).toBe("\ufeffé\u{1f600}\u0000");
     expect(() => textKey(kinds.register, "\ud800")).toThrow(TypeError);
   });
 });
 
 describe("varints", () => {
-  it("round-trip up to 2^53 - 1 in the length foretold", () => {
+  it("round-trip up to 2^53 - 1, with the length that varintLength predicts", () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = Buffer.alloc(8);
@@ -124,13 +124,13 @@ describe("varints", () => {
   it.each([
     ["not in its shortest form", [0x80, 0x00]],
     ["above 2^53", [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x1f]],
-    ["cut short", [0x80]],
-  ])("refuse a number %s", (_what, bytes) => {
+    ["truncated", [0x80]],
+  ])("are rejected if %s", (_what, bytes) => {
     expect(() => new ByteReader(Buffer.from(bytes)).varint()).toThrow(DecodeError);
   });
 });
 
-/** Gives a changed format record the checksum that fits it. */
+/** Recomputes the checksum of a modified format record. */
 function resealed(record: Buffer): Buffer {
   const content = record.subarray(0, record.length - 4);
   record.writeUInt32LE(crc32(Buffer.concat([formatKey, content])), content.length);

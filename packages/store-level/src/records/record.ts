@@ -8,7 +8,7 @@ import { ByteReader, DecodeError } from "./bytes.ts";
  * therefore fails verification like a corrupt one (R19).
  */
 export const kinds = {
-  /** No UTF-8 text begins with these bytes, so that keys of another program are not taken for ours. */
+  /** No UTF-8 text begins with these bytes, so another program's text keys cannot be mistaken for ours. */
   format: 0xb0,
   ring: 0xb1,
   meta: 0xb2,
@@ -22,18 +22,21 @@ export const ringSize = 64;
 export const bindingBytes = 16;
 
 const version = 1;
-/** A format record of this version also has the level of formats. Release 0.1.0 refuses it, and so the whole store (R26). */
+/**
+ * The version of a format record that includes the format level. Release 0.1.0 rejects it, and therefore the entire
+ * store (R26).
+ */
 const leveledVersion = 2;
 const checksumBytes = 4;
 const hasValue = 1;
 const sameProposer = 2;
 
-/** A checked record has a version this code does not know. */
+/** Thrown for a record that has a valid checksum but an unknown version. */
 export class UnknownVersion extends Error {
   override readonly name = "UnknownVersion";
 }
 
-/** The last batch, as the ring keeps it. */
+/** The record of one write batch. The most recent ones are kept in a ring of fixed size. */
 export interface RingRecord {
   readonly sequence: number;
   readonly registers: number;
@@ -41,7 +44,7 @@ export interface RingRecord {
 }
 
 /**
- * The record that identifies a store. While `erasing` is set, all other records are being deleted. A build refuses a
+ * The record that identifies a store. While `erasing` is set, all other records are being deleted. A release rejects a
  * `level` that it does not support.
  */
 export interface FormatRecord {
@@ -85,7 +88,7 @@ export const keysAsText: {
   readonly decode: (key: string) => string;
 } = { name: "quorate-key", format: "utf8", encode: (key) => key, decode: (key) => key.slice(1) };
 
-/** Encodes the format record, which is not bound to a binding id but carries it. */
+/** Encodes the format record. It contains the binding id, so its own checksum does not depend on that id. */
 export function encodeFormat({ binding, erasing, level }: FormatRecord): Buffer {
   const isLeveled = level > 1;
   const record = allocate(1 + bindingBytes + (isLeveled ? varintLength(level) : 0));

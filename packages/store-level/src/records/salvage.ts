@@ -25,7 +25,7 @@ export async function salvageHead(database: Database, directory: string): Promis
   return { codec, head: { ...last, meta, ...levelFields(level) } };
 }
 
-/** The records of a kind that pass their checks. */
+/** Returns the records of a kind that pass verification. */
 async function readable<Content>(
   database: Database,
   kind: number,

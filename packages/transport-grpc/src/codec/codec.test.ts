@@ -10,7 +10,7 @@ import { encodeFrame } from "./encode.ts";
 
 const wire = services.Peer.Exchange;
 
-/** The bytes of a frame as a broken sender might build it. */
+/** Serializes a frame without validation, as a faulty sender might. */
 function bytesOf(frame: WireFrame): Buffer {
   return wire.requestSerialize(frame);
 }
@@ -20,7 +20,7 @@ const observed = { epochs: [1], counters: [1], proposers: [1] };
 const absent = { epochs: [0], counters: [0], proposers: [0] };
 const member = { name: "n1", storeId: "s1", peerUrl: "http://a:1" };
 
-/** The same bytes with one inside of `text` broken. */
+/** Overwrites the first byte of `text` in `bytes` with one that is invalid in UTF-8. */
 function notUtf8(bytes: Buffer, text: string): Buffer {
   bytes[bytes.indexOf(text)] = 0xff;
   return bytes;
@@ -30,20 +30,20 @@ function around(message: PeerMessage): Buffer {
   return bytesOf({ processes: ["p"], messages: [message] });
 }
 
-describe("a frame on the wire", () => {
+describe("peer frame codec", () => {
   it.each(sampleMessages.map((message): [string, Message] => [`${message.kind} ${message.body.kind}`, message]))(
-    "is the same after encoding and decoding: %s",
+    "round-trips the message: %s",
     (_, message) => {
       expect(decodeFrame(encodeFrame(frameWith([message])))).toStrictEqual(frameWith([message]));
     },
   );
 
-  it("keeps the announcement of a shutdown", () => {
+  it("preserves the shutdown and full-disk flags", () => {
     const frame = { ...frameWith([]), isLeaving: true, isFull: true } as const;
     expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
   });
 
-  it("takes no more room than the sender reckons with when it fills a frame", () => {
+  it("encodes each message within the size that the sender estimates for it", () => {
     const header = encodeFrame(frameWith([])).length;
     for (const message of sampleMessages) {
       const bytes = encodeFrame(frameWith([message])).length - header;
@@ -51,14 +51,14 @@ describe("a frame on the wire", () => {
     }
   });
 
-  it("names a process once, however many ballots it drew", () => {
+  it("encodes a process id once in the process table, however many ballots refer to it", () => {
     const one = encodeFrame(frameWith(sampleMessages.slice(0, 1)));
     const many = encodeFrame(frameWith(Array.from({ length: 100 }, () => sampleMessages.slice(0, 1)).flat()));
     expect(occurrences(one, "0123456789abcdef")).toBe(2);
     expect(occurrences(many, "0123456789abcdef")).toBe(2);
   });
 
-  it("is smaller by far where rounds of many keys begin or end together, and the same after it", () => {
+  it("encodes consecutive accepts and their responses compactly, and round-trips them", () => {
     const proposer = "0123456789abcdef" as ProposerId;
     const messages = Array.from({ length: 100 }, (_, index): Message => {
       const ballot = { epoch: 3, counter: index + 7, proposer };
@@ -79,7 +79,7 @@ describe("a frame on the wire", () => {
     }
   });
 
-  it("answers no other attempts than it was given answers to, and nobody else's", () => {
+  it("preserves attempt numbers, processes and ballots of messages that cannot share a run", () => {
     const answer = (attempt: number, process: string): Message => {
       return {
         kind: "answer",
@@ -104,18 +104,18 @@ describe("a frame on the wire", () => {
     expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
   });
 
-  it("is what the generated codec writes and reads too", () => {
+  it("is compatible with the generated protobuf codec in both directions", () => {
     const frame = frameWith(sampleMessages);
     const received = wire.requestDeserialize(encodeFrame(frame));
     const kinds = sampleMessages.map(({ body }) => body.kind);
-    // The samples have reads in a row, and answers to some, each of which travel as one message.
+    // The samples contain consecutive reads and responses, and each such run is encoded as one message.
     const runs = new Set(["read", "observed", "confirmed"]);
     const sent = kinds.filter((kind, index) => !runs.has(kind) || kinds[index - 1] !== kind);
     expect(received.messages.map(({ body }) => body)).toEqual(sent);
     expect(decodeFrame(wire.requestSerialize(received))).toStrictEqual(frame);
   });
 
-  it("shares no memory with the bytes it was decoded from", () => {
+  it("decodes frames that share no memory with the input bytes", () => {
     const frame = frameWith(sampleMessages);
     const bytes = encodeFrame(frame);
     const decoded = decodeFrame(bytes);
@@ -123,15 +123,15 @@ describe("a frame on the wire", () => {
     expect(decoded).toStrictEqual(frame);
   });
 
-  it("is not encoded with numbers that would arrive as others", () => {
+  it("throws when encoding a number that is not a non-negative safe integer", () => {
     for (const epoch of [-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY]) {
       expect(() => encodeFrame({ ...frameWith([]), epoch })).toThrow(String(epoch));
     }
   });
 });
 
-describe("a frame of a later version", () => {
-  /** Field 103 of a message, with one byte, after its attempt and the place of the process that asked. */
+describe("decoding a frame from a later protocol version", () => {
+  /** Encodes a message with an attempt number, a process index, and a one-byte body in the unknown field 103. */
   const later = (attempt: number, process: number): Buffer => {
     const message = Buffer.concat([
       bytesOf({ messages: [{ attempt, process }] }).subarray(2),
@@ -140,7 +140,7 @@ describe("a frame of a later version", () => {
     return Buffer.concat([Buffer.of(0x5a, message.length), message]);
   };
 
-  it("is read but for the questions that it brought, of which the attempts remain, and the answers", () => {
+  it("skips unknown messages, and records the attempt numbers of the unknown requests", () => {
     const frame = frameWith(sampleMessages);
     const bytes = Buffer.concat([encodeFrame(frame), later(77, 0), later(78, 1), later(79, 0)]);
     expect(decodeFrame(bytes)).toStrictEqual({ ...frame, unread: [77, 79] });
@@ -149,26 +149,30 @@ describe("a frame of a later version", () => {
   });
 });
 
-describe("a frame of a broken sender", () => {
+describe("decoding a malformed frame", () => {
   const link = { configuration: { epoch: 1, id: "i", stable: { members: [member] } }, ballot };
   const configuration = (own: object) => around({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
   const whole = "must be an integer";
   const limits = "out of range";
   const cases: readonly (readonly [fault: string, bytes: Buffer, message: string])[] = [
     ["a fractional epoch", bytesOf({ epoch: 1.5 }), whole],
-    ["a negative durable batch", bytesOf({ durable: -1 }), whole],
-    ["an epoch that is no number", bytesOf({ epoch: Number.NaN }), whole],
+    ["a negative durable batch number", bytesOf({ durable: -1 }), whole],
+    ["an epoch that is NaN", bytesOf({ epoch: Number.NaN }), whole],
     ["an attempt above the safe integers", around({ attempt: 2 ** 53, probe: {} }), whole],
-    ["no body", around({ attempt: 1 }), "no body"],
-    ["two bodies of a later version", Buffer.of(0x5a, 8, 0xba, 0x06, 1, 1, 0xba, 0x06, 1, 1), "two bodies"],
+    ["a message without a body", around({ attempt: 1 }), "no body"],
+    [
+      "a message with two bodies of a later version",
+      Buffer.of(0x5a, 8, 0xba, 0x06, 1, 1, 0xba, 0x06, 1, 1),
+      "two bodies",
+    ],
     ["a prepare without a ballot", around({ prepare: { key: "k" } }), 'field "ballot"'],
-    ["a collection without a ballot", around({ collect: { key: "k" } }), 'field "ballot"'],
+    ["a collect request without a ballot", around({ collect: { key: "k" } }), 'field "ballot"'],
     ["an accept without a ballot", around({ accept: { keys: ["k"] } }), "a per-message field has 0 entries"],
-    ["a read's answer without a ballot", around({ observed: { epochs: [1] } }), "a per-message field has 0 entries"],
+    ["a read response without a ballot", around({ observed: { epochs: [1] } }), "a per-message field has 0 entries"],
     ["a confirmation without a ballot", around({ confirm: { keys: ["k"] } }), "a per-message field has 0 entries"],
-    ["more acceptances than anybody asked for", around({ accepted: { count: 2 ** 31 } }), "at most 65536"],
-    ["more confirmations than anybody asked for", around({ confirmed: 2 ** 31 }), "at most 65536"],
-    ["two bodies", Buffer.of(0x5a, 6, 0x98, 0x02, 1, 0x98, 0x02, 1), "two bodies"],
+    ["an accepted count above the message limit", around({ accepted: { count: 2 ** 31 } }), "at most 65536"],
+    ["a confirmed count above the message limit", around({ confirmed: 2 ** 31 }), "at most 65536"],
+    ["a message with two bodies", Buffer.of(0x5a, 6, 0x98, 0x02, 1, 0x98, 0x02, 1), "two bodies"],
     ["a counter above 2^52", around({ conflict: { ...ballot, counter: 2 ** 52 + 1 } }), limits],
     ["a fractional counter", around({ conflict: { ...ballot, counter: 0.5 } }), limits],
     [
@@ -183,38 +187,42 @@ describe("a frame of a broken sender", () => {
     ],
     ["an accepted ballot without a value", around({ observed }), "both be present"],
     ["a promise without a floor", around({ promised: { accepted: {} } }), 'field "floor"'],
-    ["a refusal without a reason", around({ refused: {} }), "unknown rejection reason"],
-    ["a refusal with an unknown reason", around({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
+    ["a rejection without a reason", around({ refused: {} }), "unknown rejection reason"],
+    ["a rejection with an unknown reason", around({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
     ["an unknown phase", around({ announce: { phase: 99 as 1 } }), "unknown phase"],
-    ["a progress without a phase", around({ announce: {} }), "unknown phase"],
+    ["a progress report without a phase", around({ announce: {} }), "unknown phase"],
     ["an unknown stage", around({ probed: { stage: 99 as 1 } }), "unknown membership state"],
-    ["a link without a configuration", around({ install: { ballot } }), 'field "configuration"'],
-    ["a link without a ballot", around({ install: { ...link, ballot: null } }), 'field "ballot"'],
-    ["a configuration of no kind", configuration({}), 'field "member set"'],
+    ["a history entry without a configuration", around({ install: { ballot } }), 'field "configuration"'],
+    ["a history entry without a ballot", around({ install: { ...link, ballot: null } }), 'field "ballot"'],
+    ["a configuration that is neither stable nor joint", configuration({}), 'field "member set"'],
     ["a configuration without members", configuration({ stable: {} }), "at least one member"],
     [
-      "a configuration with a store twice",
+      "a configuration with a duplicate store",
       configuration({ stable: { members: [member, { ...member, name: "n2" }] } }),
       "two members have the same store: s1",
     ],
     ["a configuration without a parent", configuration({ epoch: 2, stable: { members: [member] } }), "no parent"],
-    ["bytes that are no frame", Buffer.of(0xff, 0x01), "wire type 7"],
-    ["a frame cut short", encodeFrame(frameWith(sampleMessages)).subarray(0, -1), "beyond its message"],
+    ["bytes that are not a protobuf message", Buffer.of(0xff, 0x01), "wire type 7"],
+    ["a truncated frame", encodeFrame(frameWith(sampleMessages)).subarray(0, -1), "beyond its message"],
     ["a key that is not UTF-8", notUtf8(around({ read: { keys: ["key"] } }), "key"), "not valid UTF-8"],
     ["a process that is not UTF-8", notUtf8(bytesOf({ processes: ["p1"] }), "p1"), "not valid UTF-8"],
-    ["a text longer than its message", Buffer.of(0x52, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01), "beyond its message"],
+    [
+      "a string that extends beyond its message",
+      Buffer.of(0x52, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01),
+      "beyond its message",
+    ],
   ];
 
-  it.each(cases)("is refused as a whole: %s", (_, bytes, message) => {
+  it.each(cases)("rejects the entire frame for %s", (_, bytes, message) => {
     expect(() => decodeFrame(bytes)).toThrow(message);
   });
 
-  it("would be taken without its fault", () => {
+  it("accepts the same test frames once their fault is removed", () => {
     expect(decodeFrame(around({ install: link })).messages).toHaveLength(1);
     expect(decodeFrame(around({ observed: { ...observed, values: [Buffer.of(1)] } })).messages).toHaveLength(1);
   });
 
-  it("is either refused or a frame that can be sent on, whatever bytes are changed", () => {
+  it("either rejects randomly corrupted bytes or returns a frame that round-trips", () => {
     const original = encodeFrame(frameWith(sampleMessages));
     const changes = fc.array(fc.tuple(fc.nat(original.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 });
     const property = fc.property(changes, fc.nat(original.length), (edits, length) => {

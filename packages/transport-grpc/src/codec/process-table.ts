@@ -19,10 +19,10 @@ export class ProcessTable {
   }
 }
 
-/** The frame's table of process ids, with the empty id in front. */
+/** A frame's table of process ids. Index 0 is the empty id. */
 export type Processes = readonly string[];
 
-/** The process at a position of the frame's table. */
+/** Returns the process id at an index of the frame's table. Throws if the index is out of range. */
 export function processAt(position: number, processes: Processes): ProposerId {
   const process = processes[position];
   if (process !== undefined) return process as ProposerId;

@@ -37,7 +37,7 @@ describe.each(Object.entries(messages))("the value in a received %s message", (_
     expect(retainsFrame([message])).toBe(true);
   });
 
-  it("is copied if it would retain other values", () => {
+  it("is copied if a view would keep other values of the frame in memory", () => {
     expect(retainsFrame([message, { ...message, attempt: 2 }])).toBe(false);
   });
 });

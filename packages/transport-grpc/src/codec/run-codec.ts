@@ -121,7 +121,10 @@ function travelling(ballot: Ballot): Ballot {
   throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
 
-/** The piggybacked ballot. The acceptor requires the same epoch and proposer, so only its counter is encoded. */
+/**
+ * Validates the ballot that an accept carries for the next round. The acceptor requires the same epoch and proposer, so
+ * only its counter is encoded.
+ */
 function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
   if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return travelling(next);
   throw new RangeError(
