@@ -5,7 +5,7 @@ import { AlarmScheduler } from "./alarm-scheduler.ts";
 
 const day = 1_700_000_000_000;
 
-/** A register with alarms after so many milliseconds. */
+/** Creates a register whose alarms are due after the given delays, in milliseconds. */
 const withAlarms = (alarms: Readonly<Record<string, number>>, set = "op"): Current => ({
   payload: new Uint8Array(0),
   revision: "r",
@@ -34,7 +34,7 @@ function clockOf({ rank = 0, behindMs = 0 } = {}) {
   return { clock, alarms, rung, state };
 }
 
-it("rings each alarm when its time has come, the next one of an instance after it", async () => {
+it("fires the alarms of an instance in order, each when it is due", async () => {
   const { clock, alarms, rung } = clockOf();
   alarms.stored("machine/m/a", withAlarms({ late: 9_000, soon: 1_000 }), true);
   alarms.stored("machine/m/b", withAlarms({ taken: 2_000 }), true);
@@ -49,19 +49,19 @@ it("rings each alarm when its time has come, the next one of an instance after i
   expect(rung.map(([, name]) => name)).toEqual(["soon", "late"]);
 });
 
-it("R24: rings by the time that the members agree on, and not by its own", async () => {
+it("R24: fires alarms by the cluster time, not by the local clock", async () => {
   const { clock, alarms, rung, state } = clockOf({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
   await clock.move(500_000);
   expect(rung).toEqual([]);
-  // The clock that was wrong is set right.
+  // The wrong clock is corrected.
   state.behindMs = 0;
   alarms.stored("machine/m/a", withAlarms({ two: 501_000 }, "later"), true);
   await clock.move(1_300);
   expect(rung).toEqual([["machine/m/a", "two"]]);
 });
 
-it("another member rings what the one that changed the instance last does not", async () => {
+it("fires an alarm after a takeover delay if another member last wrote the instance", async () => {
   const { clock, alarms, rung } = clockOf();
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), false);
   await clock.move(1_300);
@@ -70,7 +70,7 @@ it("another member rings what the one that changed the instance last does not", 
   expect(rung).toEqual([["machine/m/a", "one"]]);
 });
 
-it("rings what became due while all were away in the order of its time, and tries again after a failure", async () => {
+it("fires alarms that are overdue at startup in order of due time, and retries a failed one", async () => {
   const { clock, alarms, rung, state } = clockOf({ behindMs: -100_000 });
   state.failures = 1;
   for (const ms of [5_000, 1_000, 9_000, 3_000]) {
@@ -82,7 +82,7 @@ it("rings what became due while all were away in the order of its time, and trie
   expect(rung.map(([register]) => register.slice(10))).toEqual(["3000", "5000", "9000", "1000"]);
 });
 
-it("rings in time what another member left, though no alarm could ring for long before", async () => {
+it("takes over another member's alarm promptly after a long period of failed firings", async () => {
   const { clock, alarms, rung, state } = clockOf();
   state.failures = Number.POSITIVE_INFINITY;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
@@ -98,7 +98,7 @@ it("rings in time what another member left, though no alarm could ring for long 
   ]);
 });
 
-it("tries again when it is told to, unless there is another alarm by then", async () => {
+it("retries an alarm after the requested delay, unless a new alarm has replaced it", async () => {
   const { clock, alarms, rung, state } = clockOf();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
@@ -111,7 +111,7 @@ it("tries again when it is told to, unless there is another alarm by then", asyn
   expect(rung.at(-1)).toEqual(["machine/m/a", "two"]);
 });
 
-it("rings in time though the time of day has jumped, as it does when the machine has slept", async () => {
+it("fires an alarm on time after the wall clock jumps forward", async () => {
   const { clock, alarms, rung, state } = clockOf();
   alarms.stored("machine/m/a", withAlarms({ one: 600_000 }), true);
   await clock.move(10_000);
@@ -123,7 +123,7 @@ it("rings in time though the time of day has jumped, as it does when the machine
   alarms.stop();
 });
 
-it("calls an instance once at a time, and again for what came meanwhile", async () => {
+it("does not fire an instance's next alarm until the previous firing has finished", async () => {
   const clock = new MovedClock();
   const alarms = new AlarmScheduler(clock);
   const rung: (readonly [name: string, atMs: number])[] = [];
@@ -146,7 +146,7 @@ it("calls an instance once at a time, and again for what came meanwhile", async 
   alarms.stop();
 });
 
-it("takes over from another member as soon as before, however often it tried what it cannot ring", async () => {
+it("does not lengthen the takeover delay because of repeated retries of a stuck alarm", async () => {
   const { clock, alarms, rung, state } = clockOf();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ stuck: 1_000 }), false);
@@ -159,7 +159,7 @@ it("takes over from another member as soon as before, however often it tried wha
   alarms.stop();
 });
 
-it("is not held up by alarms that are set for the past", async () => {
+it("fires an alarm on time while other alarms keep being set in the past", async () => {
   const { clock, alarms, rung } = clockOf();
   await clock.move(20_000);
   alarms.stored("machine/m/a", withAlarms({ one: 21_000 }), true);
@@ -171,7 +171,7 @@ it("is not held up by alarms that are set for the past", async () => {
   alarms.stop();
 });
 
-it("an alarm that was set while the clocks were wrong comes in time once they are right", async () => {
+it("fires an alarm that was set while the clocks were wrong promptly after they are corrected", async () => {
   const { clock, alarms, rung, state } = clockOf({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 5_000 }), true);
   await clock.move(4_000);

@@ -160,7 +160,10 @@ export class AlarmScheduler {
     return at < this.#timeOfDay() - lateMs;
   }
 
-  /** Lets the running task finish first. Otherwise the scheduler would count it as done late by another member. */
+  /**
+   * Runs the callback after the current task has finished. Otherwise the scheduler would record that another member
+   * completed the task late.
+   */
   #afterwards(task: () => void): void {
     this.#clock.after(0, task);
   }

@@ -85,13 +85,13 @@ describe.each<[string, (node: RequestContext, replica: MemoryReplica) => Promise
   });
 });
 
-it("concurrent transitions fire each alarm once", async () => {
+it("concurrent transitions fire each due alarm only once", async () => {
   const { node, state } = await setUp(3_500);
   await Promise.all([1, 2, 3].map(() => run(node, "pay")));
   expect(await state()).toEqual(["remind", "warn", "pay", "pay", "pay"]);
 });
 
-it("a transaction does not write on the strength of a state whose alarm is due", async () => {
+it("a transaction evaluates its comparisons after the due alarms have fired", async () => {
   const { node } = await setUp(8_000);
   const { revision = "" } = await readState(node, "order", "a", soon());
   const target = { kind: "revision", revision } as const;
@@ -107,7 +107,7 @@ it("an alarm that is always due does not block its instance", async () => {
   expect(await state()).toEqual(["pay"]);
 });
 
-it("an alarm that only other code can run does not block its instance", async () => {
+it("an alarm that needs another version of the code does not block its instance", async () => {
   const { node, state } = await setUp(8_000);
   const machine = node.machines.get("order") as HostedMachine;
   const check: HostedMachine["check"] = async (id, transition, input) =>

@@ -7,7 +7,7 @@ import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { fireAlarm, isPostponed } from "./fire.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
-/** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */
+/** Alarms can keep setting other alarms that are already due. After this many passes the transition runs anyway. */
 const passesMax = 32;
 
 /** The time up to which the alarms of an instance must have fired; undefined if the operation does not wait for them. */
@@ -43,7 +43,10 @@ export async function afterDueAlarms<Result>(
   attempt: (dueBy: DueBy) => Promise<Result>,
 ): Promise<Result> {
   let now: number | undefined;
-  /** Instances with an alarm that waits for other code or for space in the outbox. It must not block them that long. */
+  /**
+   * Instances whose alarm waits for another version of the code or for space in the outbox. Operations do not wait for
+   * such an alarm.
+   */
   const skipped = new Set<string>();
   for (let pass = 0; ; pass++) {
     try {

@@ -34,7 +34,7 @@ function setUp(machine: AnyMachine = bell) {
   return { replica, node, run, state, alarm };
 }
 
-it("R24: an alarm rings once, however many nodes ring it", async () => {
+it("R24: an alarm fires once even if several nodes fire it concurrently", async () => {
   const { node, run, state, alarm } = setUp();
   await run("set");
   const first = alarm();
@@ -50,7 +50,7 @@ it("R24: an alarm rings once, however many nodes ring it", async () => {
   expect(await pendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
 });
 
-it("R24: an alarm of an attempt that was not chosen neither fires nor clears the chosen one", async () => {
+it("R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
   const { node, run, state, alarm } = setUp();
   await run("set");
   const chosen = alarm();
@@ -58,7 +58,7 @@ it("R24: an alarm of an attempt that was not chosen neither fires nor clears the
   expect([state(), alarm()]).toEqual([0, chosen]);
 });
 
-it("an alarm is over when its machine says no, and stays through other changes", async () => {
+it("an alarm survives other transitions, and is cleared when its own transition rejects it", async () => {
   const { node, run, state, alarm } = setUp();
   await run("ring");
   await run("set");
@@ -68,7 +68,7 @@ it("an alarm is over when its machine says no, and stays through other changes",
   await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
 });
 
-it("all that is due of an instance rings at once, in the order of its time, and what that sets has its own turn", async () => {
+it("one call fires all due alarms of an instance in order, but not the alarms that they set", async () => {
   const chime = defineMachine({
     name: "bell",
     initial: [] as string[],
@@ -100,9 +100,9 @@ it("all that is due of an instance rings at once, in the order of its time, and 
   expect((await pendingAlarms(node, "bell", "a/b", soon())).map(({ name }) => name)).toEqual(["again", "later"]);
 });
 
-describe("an alarm that cannot ring here", () => {
+describe("an alarm that this node cannot run", () => {
   const hour = 60 * 60_000;
-  /** The node as it is with other code for its machine, or with none. */
+  /** Returns the node with a modified version of its machine, or without the machine. */
   const withCode = (
     node: RequestContext,
     change?: (machine: HostedMachine) => Partial<HostedMachine>,
@@ -114,7 +114,7 @@ describe("an alarm that cannot ring here", () => {
   const stopped = (isUntried: boolean) =>
     ({ kind: "rejected", message: "stopped", isMistake: true, isFinal: true, isLate: false, isUntried }) as const;
 
-  it("is left to the nodes that have the code which set it, and dropped when there can be none", async () => {
+  it("is kept for nodes that have the code that set it, and dropped after a grace period", async () => {
     const { replica, node, run, state, alarm } = setUp();
     await run("set");
     const other = withCode(node, () => ({ fingerprint: "older", check: unknown }));
@@ -130,7 +130,7 @@ describe("an alarm that cannot ring here", () => {
     await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
   });
 
-  it("holds up no other one of its instance", async () => {
+  it("does not block the other alarms of its instance", async () => {
     const { node, run, state, alarm } = setUp();
     await run("set");
     await run("again");
@@ -144,7 +144,7 @@ describe("an alarm that cannot ring here", () => {
     expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
   });
 
-  it("is dropped at once by the very code that set it", async () => {
+  it("is dropped immediately if this node has the code that set it", async () => {
     const { node, run, alarm } = setUp();
     await run("set");
     expect(
@@ -158,7 +158,7 @@ describe("an alarm that cannot ring here", () => {
   });
 
   it.each(["check", "change"] as const)(
-    "stays if its %s was not tried, and is over if that does not end",
+    "is retried if its %s never started, and dropped if that had to be killed",
     async (what) => {
       const { node, run, alarm } = setUp();
       const stopping = (isUntried: boolean) =>

@@ -25,7 +25,7 @@ interface Instance {
   readonly id: string;
   readonly register: string;
   readonly deadline: number;
-  /** Whether the format level allows failures. Otherwise a failed alarm is dropped. */
+  /** Whether the format level supports failure records. Otherwise a failed alarm is dropped. */
   readonly keepsFailures: boolean;
 }
 
@@ -41,8 +41,8 @@ interface Fired {
 }
 
 /**
- * Alarms that share a consensus round. A failed alarm stays set until its failure is stored. The later ones are held
- * back meanwhile, or another node could run it again after them, out of order.
+ * Alarms that share a consensus round. A failed alarm stays set until its failure is stored. The later alarms are
+ * deferred until then; otherwise another node could rerun the failed one after them, out of order.
  */
 interface Batch {
   failedIndex: number;

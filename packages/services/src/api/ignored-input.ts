@@ -3,8 +3,8 @@ import type { Services } from "../assembly/services.ts";
 const logged = new WeakMap<object, Set<string>>();
 
 /**
- * Logs, once per node, that a harmless part of a request is ignored (R28). The message must not quote the request: its
- * distinct values then number no more than the operations.
+ * Logs, once per node, that a harmless part of a request is ignored (R28). The message must not quote the request, so
+ * that the set of distinct messages stays bounded.
  */
 export function warnOfIgnored({ log }: Pick<Services, "log">, message: string): void {
   const messages = logged.get(log) ?? new Set();

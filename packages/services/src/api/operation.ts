@@ -35,11 +35,14 @@ export interface Call extends Partial<TraceHeaders> {
   /** A time on the node's clock. */
   readonly deadline: number;
   readonly idempotencyKey?: string | undefined;
-  /** What TLS verified of a peer's certificate; undefined for a client. */
+  /** Which part of a peer's certificate TLS verified; undefined for a client. */
   readonly peer?: "ca" | "name" | undefined;
   /** Aborted when the client stops waiting. Only set for operations that block. */
   readonly signal?: AbortSignal | undefined;
-  /** Encodes the request for a voter, in case this node relays it (G2). The operations of sessions need none. */
+  /**
+   * Encodes the request for a voter, in case this node is a standby that proxies it (G2). Session operations do not
+   * need it.
+   */
   readonly toRelayed?: (() => RelayedRequest<unknown>) | undefined;
   /** Whether a response can no longer reach the client. */
   isClosed(): boolean;

@@ -24,7 +24,7 @@ function setUp() {
   return { node, arriving, pipeline: new Pipeline(node), run, operation, call, isMemoryFree };
 }
 
-describe("the pipeline", () => {
+describe("Pipeline", () => {
   it("does not start a call that was cancelled while it waited for memory, and releases the memory", async () => {
     const { node, arriving, pipeline, run, operation, call, isMemoryFree } = setUp();
     void arriving.take(large, 0);

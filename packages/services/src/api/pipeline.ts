@@ -12,7 +12,7 @@ import { warnOfIgnored } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { relay } from "./relayed.ts";
 
-/** How often the pipeline looks for overdue calls. */
+/** How often the pipeline checks for overdue calls. */
 const sweepMs = 50;
 
 /** A call that receives its result through methods, which saves a promise per request. Exactly one of them is called, once. */
@@ -21,11 +21,13 @@ export interface PendingCall<Output> extends Call {
   readonly bytes: number;
   resolve(output: Output): void;
   reject(error: ServiceError): void;
-  /** Tells the adapter that the call waits for memory, so that it can stop reading. */
+  /** Notifies the adapter that the call is waiting for memory, so that it can stop reading. */
   waitsForMemory?(admission: Promise<void>): void;
 }
 
-/** Stands in for a request that names no valid operation. Only an authenticated user learns the cause. */
+/**
+ * The operation that runs in place of an invalid request. Only an authenticated user receives the cause of the error.
+ */
 export const rejection: Operation<Error, never> = {
   permission: () => anyUser,
   run: (_, error) => Promise.reject(error),
@@ -33,7 +35,8 @@ export const rejection: Operation<Error, never> = {
 
 /**
  * Runs operations for all interfaces: in-flight accounting, memory admission, tracing, authorization, idempotency key,
- * cancellation, deadline, error mapping and, on a node that is not a voter, relaying. A small request with authentication disabled waits for nothing but its handler.
+ * cancellation, deadline, error mapping and, on a node that is not a voter, proxying. A small request with
+ * authentication disabled waits for nothing but its handler.
  */
 export class Pipeline {
   readonly #services: Services;
@@ -48,7 +51,7 @@ export class Pipeline {
     this.#anonymous = withCaller(services, services.access.anonymous);
   }
 
-  /** Identifies the caller. The credentials are not read unless they matter. */
+  /** Returns the request context for the caller. The credentials are read only if the operation needs them. */
   contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: { credentials(): Credentials }): RequestContext {
     const { access, role } = this.#services;
     // A voter may learn before this node that authentication is enabled.
@@ -89,12 +92,12 @@ export class Pipeline {
     return new Promise((resolve, reject) => this.start(context, operation, input, { ...call, bytes, resolve, reject }));
   }
 
-  /** For input that an adapter drops before it reaches an operation. See {@link warnOfIgnored}. */
+  /** Logs input that an adapter drops before it reaches an operation. See {@link warnAboutIgnoredInput}. */
   warnOfIgnored(message: string): void {
     warnOfIgnored(this.#services, message);
   }
 
-  /** Answers the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
+  /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
     for (const call of this.#running.keys()) if (matches(call)) this.#fail(call, overdueError());
   }
@@ -151,7 +154,7 @@ export class Pipeline {
     }
   }
 
-  /** A call that was cancelled or answered while it waited must not start. */
+  /** Throws if the call was cancelled or timed out while it waited, so that it does not start. */
   #checkWanted(call: PendingCall<never>): void {
     if (call.isClosed() || !this.#running.has(call)) throw overdueError();
   }
@@ -160,7 +163,7 @@ export class Pipeline {
     if (this.#finish(call)) call.reject(clientErrorOf(this.#services, call.name, thrown));
   }
 
-  /** Returns false if the call was already answered as overdue. */
+  /** Releases the resources of a call. Returns false if the call has already been failed as overdue. */
   #finish(call: PendingCall<never>): boolean {
     if (!this.#running.delete(call)) return false;
     if (call.bytes > smallBytes && this.#admitted.delete(call)) this.#services.arriving.give(call.bytes);
@@ -182,8 +185,8 @@ export class Pipeline {
 }
 
 /**
- * Checks the caller's permission (R27). Returns undefined if the call may proceed at once, or a promise if the node must
- * first refresh its users. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED.
+ * Checks the caller's permission (R27). Returns undefined if the call may proceed immediately, or a promise if the node
+ * must first refresh its users. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED.
  */
 export function authorize<Input>(
   { access, caller, role }: RequestContext,
@@ -198,11 +201,13 @@ export function authorize<Input>(
     if (!access.isOff) access.check({ caller, call: name, required, on: rule.auditSubject?.(input) });
   };
   if (peer === "name") return check();
-  // A node that relays learns of a new token only with its next health check.
+  // A proxying node learns of a new token only with its next health check, so it refreshes the users before it denies a
+  // call.
   if (role.relays && access.isConfirmed && !caller.isAnonymous && refusalOf(caller.rights, required) !== undefined) {
     return access.refreshIfPossible(true)?.then(check);
   }
-  // A peer is served without a quorum, but if there is one, it tells whether the certificate belongs to a user.
+  // A peer is served even without a quorum. If there is one, the refresh reveals whether the certificate belongs to a
+  // user.
   const refresh =
     peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();
   return refresh === undefined ? check() : refresh.then(check);

@@ -24,7 +24,10 @@ const timer = defineMachine({
 const put: TxnStep = { kind: "put", key: "a", value: Buffer.from("v") };
 const start: TxnStep = { kind: "execute", machine: "timer", id: "t", transition: "start", inputJson: "" };
 
-/** A cluster with authentication, whose second node relays every transaction. Ann and Bob may write, and Eve may not. */
+/**
+ * Creates a cluster with authentication, whose second node forwards every transaction. Ann and Bob may write, and Eve
+ * may not.
+ */
 async function setUp(hasOtherCode = false) {
   const { clock, nodes } = await routedCluster({ machines: [timer] });
   const [coordinator, sender, other] = nodes;
@@ -54,14 +57,14 @@ async function setUp(hasOtherCode = false) {
   return { clock, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
 }
 
-it("relays only what the caller may do", async () => {
+it("does not forward a transaction of an unauthorized or unauthenticated caller", async () => {
   const { sender, send, ranThere } = await setUp();
   await expect(send(sender, "eve", [put], "key")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
   await expect(send(sender, "nobody", [put], "key")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   expect(ranThere).not.toHaveBeenCalled();
 });
 
-it("scopes the idempotency key of a relayed write to its user", async () => {
+it("scopes the idempotency key of a forwarded write to its user", async () => {
   const { sender, other, send } = await setUp();
   const versionOf = async (node: RequestContext, user: string) => (await send(node, user, [put], "key")).results[0];
   expect(await versionOf(sender, "ann")).toMatchObject({ version: 1 });
@@ -71,7 +74,7 @@ it("scopes the idempotency key of a relayed write to its user", async () => {
   expect(await versionOf(other, "bob")).toMatchObject({ version: 2 });
 });
 
-it("records the user in an alarm that a relayed transition sets", async () => {
+it("records the user in an alarm that a forwarded transition sets", async () => {
   const { clock, sender, send, ranThere } = await setUp();
   await send(sender, "bob", [put, start]);
   expect(ranThere).toHaveBeenCalledOnce();
@@ -80,7 +83,7 @@ it("records the user in an alarm that a relayed transition sets", async () => {
   );
 });
 
-it("runs a transition locally if the coordinator has other code for it", async () => {
+it("runs a transition locally if the coordinator has a different version of the machine", async () => {
   const { sender, send, ranThere } = await setUp(true);
   expect(await send(sender, "bob", [put, start])).toMatchObject({ succeeded: true });
   expect(ranThere).not.toHaveBeenCalled();

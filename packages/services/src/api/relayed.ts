@@ -5,9 +5,9 @@ import { Maintenance, registers } from "./operations/maintenance.ts";
 import { operationFor } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
 
-// Which operations a node relays (G2).
+// Decides which operations a node that is not a voter proxies to a voter (G2).
 
-/** A relayed request as a voter has decoded it. */
+/** A proxied request as a voter has decoded it. */
 export interface ReceivedOperation extends Pick<Call, "name" | "idempotencyKey"> {
   readonly operation: Operation<unknown, unknown>;
   readonly input: unknown;
@@ -23,7 +23,10 @@ const perNode: ReadonlySet<unknown> = new Set([
   Standby.Heartbeat,
 ]);
 
-/** Whether this node relays an operation. A member has a configuration, so it serves those that need no quorum. */
+/**
+ * Whether this node proxies an operation. A member has a configuration, so it serves the operations that need no quorum
+ * itself.
+ */
 export function isRelayed<Input>(
   { role }: Pick<RequestContext, "role">,
   rule: AccessRule<Input>,

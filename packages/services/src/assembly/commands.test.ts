@@ -22,7 +22,7 @@ const counter = defineMachine({
 const machines = travellingMachines([counter]);
 const run = commandsOf(machines);
 
-/** The only machine of a node that runs it. */
+/** Returns the hosted form of a machine. */
 function hosted(machine: AnyMachine): HostedMachine {
   const [found] = travellingMachines([machine]).values();
   if (found === undefined) throw new Error("there is one");
@@ -31,9 +31,9 @@ function hosted(machine: AnyMachine): HostedMachine {
 const value = Uint8Array.of(1, 2, 3);
 const current: Current = { payload: new TextEncoder().encode("7"), revision: "3.4.größe.0", version: 7 };
 
-/** What another node makes of a command, with its output as the first node reads it. */
+/** Runs a command as a remote node would, and decodes its output as the sender would. */
 function made(command: Command<unknown>, on: Current | undefined) {
-  // As it arrives.
+  // The copy imitates the transfer over the network.
   const change = run(new Uint8Array(command.encode()));
   if (change === undefined) throw new Error("the command is not known");
   const decision = change(on);
@@ -42,11 +42,15 @@ function made(command: Command<unknown>, on: Current | undefined) {
 
 const cases: readonly (readonly [string, Change<unknown>, Command<unknown>])[] = [
   ["a put", putChange(value), putCommand(value)],
-  ["a put of nothing", putChange(new Uint8Array(0)), putCommand(new Uint8Array(0))],
+  ["a put of an empty value", putChange(new Uint8Array(0)), putCommand(new Uint8Array(0))],
   ["a delete", deleteChange(), deleteCommand(undefined)],
-  ["a delete of a revision", deleteChange(current.revision), deleteCommand(current.revision)],
-  ["a delete of another revision", deleteChange("r"), deleteCommand("r")],
-  ["a creation", compareAndSetChange({ kind: "absent" }, value), compareAndSetCommand({ kind: "absent" }, value)],
+  ["a delete conditional on the current revision", deleteChange(current.revision), deleteCommand(current.revision)],
+  ["a delete conditional on another revision", deleteChange("r"), deleteCommand("r")],
+  [
+    "a create-if-absent",
+    compareAndSetChange({ kind: "absent" }, value),
+    compareAndSetCommand({ kind: "absent" }, value),
+  ],
   ...["3.4.größe.0", "r", "\ufeff3.4.größe.0", `3.4.größe.0${"x".repeat(65_536)}`, "x".repeat(65_536)].map(
     (revision): (typeof cases)[number] => {
       const expected = { kind: "revision", revision } as const;
@@ -59,22 +63,22 @@ const cases: readonly (readonly [string, Change<unknown>, Command<unknown>])[] =
   ),
   ["a transition", hosted(counter).change("c1", ["add"]), transitionCommand(hosted(counter), "c1", ["add"])],
   [
-    "a transition that says no",
+    "a transition that rejects",
     hosted(counter).change("c1", ["fail", '{"a":1}']),
     transitionCommand(hosted(counter), "c1", ["fail", '{"a":1}']),
   ],
 ];
 
-describe("a command at another node", () => {
-  it.each(cases)("makes the same change and answers the same: %s", (_, change, command) => {
+describe("a forwarded command", () => {
+  it.each(cases)("makes the same change and returns the same output as local execution: %s", (_, change, command) => {
     for (const on of [undefined, current]) expect(made(command, on)).toEqual(change(on));
   });
 
-  it("is not known where its machine is not", () => {
+  it("is declined by a node that does not have its state machine", () => {
     expect(run(transitionCommand({ ...hosted(counter), name: "other" }, "c1", ["add"]).encode())).toBeUndefined();
   });
 
-  it("is not known where the machine of that name has other code", () => {
+  it("is declined by a node that has a different version of its state machine", () => {
     const apply = (state: number) => ({ state: state + 2, output: { now: state + 2 } });
     const changed = defineMachine({
       name: "counter",
@@ -84,12 +88,12 @@ describe("a command at another node", () => {
     expect(run(transitionCommand(hosted(changed), "c1", ["add"]).encode())).toBeUndefined();
   });
 
-  it("is not known of release 0.1.0, which names a machine and not its code", () => {
+  it("is declined in the format of release 0.1.0, which has no code fingerprint", () => {
     const sent = Buffer.concat([Uint8Array.of(4), Buffer.from(JSON.stringify(["counter", "add"]))]);
     expect(run(sent)).toBeUndefined();
   });
 
-  it("is not known of a later version", () => {
+  it("is declined if its kind is unknown, and throws if it is malformed", () => {
     expect(run(Uint8Array.of(99))).toBeUndefined();
     expect(run(Uint8Array.of())).toBeUndefined();
     expect(() => run(Uint8Array.of(7, 0xff))).toThrow();

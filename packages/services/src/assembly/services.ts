@@ -65,13 +65,13 @@ export interface ServicesOptions {
   readonly log: Logger;
   /** The state machines that this node runs. Default: none. */
   readonly machines?: Machines;
-  /** No other node has different machine code, so nothing waits for a rollout. */
+  /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
   /** Pass it if the machine runner reports to the same log. */
   readonly failureLog?: FailureLog;
   /** The failure domain of this node. */
   readonly zone?: string | undefined;
-  /** Connects to other nodes, to relay calls while this node is not a voter. Without it, no node is reachable. */
+  /** Connects to other nodes, to proxy calls while this node is not a voter. Without it, no node is reachable. */
   readonly connect?: Connect;
   /** An administrator's token, with which a standby registers for the first time while authentication is enabled. */
   readonly token?: string | undefined;
@@ -221,7 +221,10 @@ function fail(reason: ErrorReason, message: string): never {
   throw new ServiceError(reason, message);
 }
 
-/** Ends watches, lock waits and polls when the node loses its quorum, or when its role gives them another path. */
+/**
+ * Creates the health monitor. It ends watches, lock waits and polls when the node loses its quorum, and when the node
+ * starts or stops proxying.
+ */
 function healthMonitorOf(
   node: BaseContext & Pick<Services, "access" | "role">,
   { watchers, lockWaiters, effects }: Pick<Services, "watchers" | "lockWaiters" | "effects">,
@@ -246,7 +249,7 @@ function healthMonitorOf(
 
 const noConnection: Connect = () => ({ ready: Promise.resolve(undefined), cancel: () => {} });
 
-/** The services that know which nodes belong to the cluster, and which users. They depend on each other. */
+/** Creates the services that track the nodes and the users of the cluster. They depend on each other. */
 function membershipServices(
   base: BaseContext,
   { zone, machines, connect = noConnection, token, peerKeys = () => undefined, hasPeerCa }: ServicesOptions,
@@ -284,13 +287,13 @@ function membershipServices(
   return { role, directory, relay, access };
 }
 
-/** Executes the commands that other nodes forward, and declines unknown kinds. */
+/** Returns the handler for commands that other nodes forward. It declines unknown kinds. */
 export function commandsOf(machines: Machines, host?: TransitionHost): Commands {
   const handlers = { ...kvCommands, ...lockCommands, ...deleteStateCommands, ...transitionCommands(machines, host) };
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 
-/** Serves a request that another member relayed. */
+/** Dispatches a request from another member to the service that handles it. */
 function serveRelayed(
   services: Services,
   ...[request, origin, deadline]: Parameters<RelayHandler>
@@ -300,7 +303,7 @@ function serveRelayed(
   return isSurvey(request) ? serveSurvey(services, request) : coordinate(services, request, origin, deadline);
 }
 
-/** Routes the writes of the local store to the services that follow them. */
+/** Creates the subscription that routes writes of the local store to the services that track them. */
 function attentionOf(
   {
     access,

@@ -21,11 +21,14 @@ export interface AccessOptions {
   readonly isMember: (store: string) => boolean;
   /** The store of the node that has registered this token hash in the directory. */
   readonly storeOfToken?: (hash: string) => string | undefined;
-  /** Whether authentication was enabled when this node last knew the users, of which it stores no copy. */
+  /** Whether authentication was last known to be enabled, while this node has no copy of the users. */
   readonly lacksUsers?: () => boolean;
   /** The timeout of a background read. */
   readonly askMs: number;
-  /** Whether the peer service can require neither a certificate nor, at the present format level, the peer key. */
+  /**
+   * Whether peers are unauthenticated: the peer service requires no certificate, and the format level is too low for
+   * the peer key.
+   */
   readonly arePeersUnchecked?: () => boolean;
 }
 
@@ -75,8 +78,8 @@ export class Access {
   }
 
   /**
-   * The member token of this node and of a program that embeds it. It is valid here at once, and on other members
-   * shortly after.
+   * The member token of this node and of a program that embeds it. It is valid on this node immediately, and on other
+   * members shortly after.
    */
   get pass(): string | undefined {
     return this.#pass;
@@ -134,7 +137,7 @@ export class Access {
     else void this.ask(this.#options.clock.now() + this.#options.askMs).catch(() => {});
   }
 
-  /** Reads the users from a quorum. Rejects if no quorum responds. */
+  /** Reads the users from a quorum and adopts them. Rejects if no quorum responds. */
   async ask(deadline: number): Promise<void> {
     const { clock, read } = this.#options;
     const [askedAt, askedAtWall] = [clock.now(), clock.wall?.() ?? 0];
@@ -143,7 +146,7 @@ export class Access {
     this.heardOf(answer, askedAt, askedAtWall);
   }
 
-  /** Records the result of a quorum read that started at `askedAt`. */
+  /** Records the result of a quorum read that started at `startedAt`. */
   heardOf(
     current: Current | undefined,
     askedAt: number,
@@ -216,7 +219,7 @@ export class Access {
     return reason === "UNAUTHENTICATED" ? unknownCaller(caller) : denied(caller, required);
   }
 
-  /** Whether the user with this id may still execute the instance on which it set an alarm. */
+  /** Whether the user with this id still has execute permission on the instance in which the user set an alarm. */
   async mayExecute(id: string, register: string): Promise<boolean> {
     await this.refreshIfStale();
     return !this.#userIndex.users.isEnabled || this.#userIndex.ofId(id)?.rights.allows("execute", register) === true;

@@ -27,7 +27,7 @@ export interface Credentials {
  * The lookup is cached until the users change.
  */
 export class Caller {
-  /** What the caller presented. A node that relays its call passes it on (G2). */
+  /** The credentials that the caller presented. A node that proxies the call passes them on (G2). */
   readonly credentials: Credentials;
   readonly from: () => string;
   /** The hash of the presented token; undefined if there is none. */
@@ -76,7 +76,7 @@ export class Caller {
     return this.#userIndex().users.isEnabled && known?.isNode !== true ? known?.id : undefined;
   }
 
-  /** False if the call was relayed by a node that is no longer authenticated (G2). */
+  /** False if the call was proxied by a node that is no longer authenticated (G2). */
   get hasTrustedRelay(): boolean {
     return true;
   }

@@ -8,22 +8,28 @@ const after = (...changes: readonly UsersChange[]): Users =>
 const added = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
 const reason = (expected: string) => expect.objectContaining({ reason: expected });
 
-describe("a name", () => {
-  it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])("may be %s", (name) => {
-    const users = after(added(name), { kind: "addRole", role: name }, { kind: "giveRole", user: name, role: name });
-    expect(users.users).toMatchObject([{ name, roles: [name] }]);
-    expect(() => changeUsers(users, added(name), operator)).toThrow(reason("NAME_EXISTS"));
-  });
+describe("user and role names", () => {
+  it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])(
+    "accepts the name %s and rejects a duplicate of it",
+    (name) => {
+      const users = after(added(name), { kind: "addRole", role: name }, { kind: "giveRole", user: name, role: name });
+      expect(users.users).toMatchObject([{ name, roles: [name] }]);
+      expect(() => changeUsers(users, added(name), operator)).toThrow(reason("NAME_EXISTS"));
+    },
+  );
 
-  it("is one, however its accents are written", () => {
+  it("treats names with the same Unicode normalization as equal", () => {
     const users = after(added("Zoe\u0308"));
     expect(() => changeUsers(users, added("Zo\u00eb"), operator)).toThrow(reason("NAME_EXISTS"));
     expect(changeUsers(users, { kind: "deleteUser", user: "Zo\u00eb", id: "" }, operator).users).toEqual([]);
   });
 
-  it.each(["", " ada", "ada\n", "a\u0000", "a\u202eb", "\ud800", "x".repeat(257)])("is not %j", (name) => {
-    expect(() => after(added(name))).toThrow(reason("INVALID_ARGUMENT"));
-  });
+  it.each(["", " ada", "ada\n", "a\u0000", "a\u202eb", "\ud800", "x".repeat(257)])(
+    "rejects the invalid name %j",
+    (name) => {
+      expect(() => after(added(name))).toThrow(reason("INVALID_ARGUMENT"));
+    },
+  );
 });
 
 describe("users and roles at their size limit", () => {
@@ -32,26 +38,26 @@ describe("users and roles at their size limit", () => {
   });
   const full: Users = { ...after(added("ada")), roles: [{ name: "r", grants }] };
 
-  it("cannot grow", () => {
+  it("reject a change that adds data", () => {
     expect(() => changeUsers(full, added("bob"), operator)).toThrow(reason("VALUE_TOO_LARGE"));
   });
 
-  it("can be deleted, and do not keep a node from joining", () => {
+  it("still allow deleting a user and adding a node", () => {
     expect(changeUsers(full, { kind: "deleteUser", user: "ada", id: "" }, operator).users).toEqual([]);
     const node = { store: "s", hash: "h" };
     expect(changeUsers(full, { kind: "addNode", node, members: [] }, operator).nodes).toEqual([node]);
   });
 });
 
-describe("a permission", () => {
-  it("counts once where another one has it all, whatever their order", () => {
+describe("permissions", () => {
+  it("merges duplicate and nested grants regardless of their order", () => {
     const given = ["b/1", "a*", "b", "a/1", "b/*", "c", "a", "c", "b/1/*", "a*"];
     const grants = given.map((on) => ({ right: "read", on: on.replace("*", ""), isPrefix: on.endsWith("*") }) as const);
     const spans = new Rights(grants).within("read", "");
     expect(spans.map(({ on, isPrefix }) => on + (isPrefix ? "*" : ""))).toEqual(["a*", "b", "b/*", "c"]);
   });
 
-  it("may be one of thousands that many users have", () => {
+  it("applies a change quickly when many users share thousands of grants", () => {
     const grants = Array.from(
       { length: 8_000 },
       (_, at) => ({ right: "read", on: `kv/${at}/`, isPrefix: true }) as const,
@@ -65,7 +71,7 @@ describe("a permission", () => {
     expect(changeUsers(before, added("one more"), operator).users).toHaveLength(12);
   }, 5_000);
 
-  it("is found as fast among ten thousand as among ten, and is the one that a look at each of them finds", () => {
+  it("a lookup among 10,000 grants matches a linear scan and takes sublinear time", () => {
     const named = (at: number): string => `kv/${String(at).padStart(5, "0")}`;
     const rightsOn = (count: number): Rights => {
       const grants = Array.from(
@@ -86,7 +92,7 @@ describe("a permission", () => {
       }
       return rights;
     };
-    // The shortest of some: whatever else the machine does takes nothing off it.
+    // The minimum of several runs is the least affected by other load on the machine.
     const timeOf = (rights: Rights): number => {
       const times = Array.from({ length: 5 }, () => {
         const began = performance.now();
@@ -96,11 +102,11 @@ describe("a permission", () => {
       return Math.min(...times);
     };
     const [few, many] = [rightsOn(10), rightsOn(10_000)];
-    // It was a thousand times as long.
+    // A linear scan would take about a thousand times as long.
     expect(timeOf(many)).toBeLessThan(50 * timeOf(few));
   });
 
-  it("is on one key, or on all that begin so, and nowhere else", () => {
+  it("a grant covers exactly one key or one prefix, and cannot name internal registers", () => {
     const grant = (on: string, isPrefix: boolean) => ({ right: "read", on, isPrefix }) as const;
     const may = (rights: Rights, on: string) => refusalOf(rights, { kind: "each", wanted: [{ right: "read", on }] });
     const one = new Rights([grant("kv/app", false)]);

@@ -44,7 +44,9 @@ const tokensMax = 100;
 const deletedMax = 256;
 /** The whole register is replicated on every change, so its size is limited. */
 const bytesMax = 512 * 1024;
-/** The changes that the limit applies to. A full register must not prevent a revocation, or a node from joining. */
+/**
+ * The changes that the size limit applies to. A full register must not prevent a revocation or the joining of a node.
+ */
 const growing: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole", "addToken", "addRole", "grant"]);
 
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
@@ -89,7 +91,10 @@ function authorIn({ users }: Users, { user: id, token }: Author): User | undefin
   return token === undefined || author?.tokens.some(({ hash }) => hash === token) ? author : undefined;
 }
 
-/** The cluster knows that a user has a certificate only if the author has just presented it. */
+/**
+ * Whether the user is known to have credentials. A certificate counts only if the author of the change has just
+ * presented it.
+ */
 function canProve({ id, tokens }: User, by: Author | typeof operator): boolean {
   return tokens.length > 0 || (by !== operator && by.user === id && by.token === undefined);
 }

@@ -9,7 +9,7 @@ export interface AuthContext {
   readonly caller: Caller;
 }
 
-/** The same services for another principal. */
+/** Returns a copy of the context with another principal. */
 export function withCaller<Context>(context: Context, caller: Caller): Context & Pick<AuthContext, "caller"> {
   return { ...context, caller };
 }

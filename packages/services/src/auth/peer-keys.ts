@@ -38,7 +38,9 @@ export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, fre
   return users;
 }
 
-/** A register as it goes into a backup: reading a backup must not give access to the running cluster. */
+/**
+ * Removes the peer keys from a register for a backup, so that reading a backup gives no access to the running cluster.
+ */
 export function withoutPeerKeys(register: Kept): Kept {
   if (register.key !== accessRegister) return register;
   const { peerKeys, ...users } = decodeUsers(register.payload);
@@ -55,7 +57,7 @@ export function presentsKey(credential: string | undefined, key: string): boolea
   return [current, ...previous].map(hashOf).includes(hashOf(key));
 }
 
-/** The reverse of {@link credentialOf}; undefined if the credential is missing or malformed. */
+/** The inverse of {@link encodePeerKeys}. Returns undefined if the credential is missing or malformed. */
 export function keysIn(credential: string | undefined, cluster: string): PeerKeys | undefined {
   if (credential === undefined || credential === "" || !credentialForm.test(credential)) return undefined;
   const [current = "", ...previous] = credential.split(",");

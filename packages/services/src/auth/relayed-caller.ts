@@ -5,8 +5,8 @@ import { UserIndex } from "./user-index.ts";
 const noUsers = new UserIndex();
 
 /**
- * The principal of a request that another node has authorized and relayed (R27). It has the user's id but no permissions,
- * so a request that needs a further check must not be relayed.
+ * The principal of a request that another node has authorized and forwarded (R27). It has the user's id but no
+ * permissions, so a request that needs a further check must not be forwarded.
  */
 export class RelayedCaller extends Caller {
   readonly #actor: string | undefined;

@@ -115,7 +115,7 @@ function onAt(spans: readonly Span[], place: number): string {
   return (spans[place] as Span).on;
 }
 
-/** The only span that can cover `name`: any span that starts between the two would be nested in it. */
+/** Returns the only span that can cover `name`. Spans do not overlap, so an earlier one ends before this one starts. */
 function lastUpTo(spans: readonly Span[], name: string): Span | undefined {
   return spans[firstPlace(spans.length, (place) => compareKeys(onAt(spans, place), name) > 0) - 1];
 }

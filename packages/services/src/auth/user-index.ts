@@ -24,7 +24,7 @@ export class UserIndex {
   readonly #byToken = new Map<string, User>();
   readonly #byName = new Map<string, User>();
   readonly #byId = new Map<string, User>();
-  /** Filled on first lookup. */
+  /** The cached identities, computed on first lookup. */
   readonly #known = new Map<User, Identity>();
 
   /**

@@ -39,7 +39,7 @@ async function addWitness(cluster: VirtualCluster): Promise<void> {
 }
 
 describe("a dead voter", () => {
-  it("is replaced once, after replace-after, and the status announces it", async () => {
+  it("is replaced exactly once after the replace-after delay, which the status announces", async () => {
     const { cluster, members, status } = await setUp(["s1", "s2"]);
     await cluster.sleep(replaceAfterMs);
     expect(await status()).toMatchObject({ state: "idle", reason: "healthy" });
@@ -65,7 +65,7 @@ describe("a dead voter", () => {
     await cluster.until(() => members() === "n1 n2 s1");
   });
 
-  it("is replaced by its own machine, which returned with an empty disk", async () => {
+  it("is replaced by a node of the same name that restarted with an empty disk", async () => {
     const { cluster, register, status } = await setUp([]);
     await cluster.stop("n3");
     await cluster.until(async () => (await status()).reason === "no-standby");
@@ -75,7 +75,7 @@ describe("a dead voter", () => {
     await cluster.until(() => cluster.node("n3").replica().status().stage.kind === "member");
   });
 
-  it("is not credited with the silence before an observer's restart", async () => {
+  it("is replaced only a full replace-after delay after the restart of an observing voter", async () => {
     const { cluster, members } = await setUp(["s1"]);
     await cluster.sleep(replaceAfterMs);
     await cluster.stop("n3");
@@ -96,7 +96,7 @@ describe("a dead voter", () => {
   });
 });
 
-it("replaces no voter that one other voter still reaches", async () => {
+it("autopilot does not replace a voter that another voter can still reach", async () => {
   const { cluster, epoch, status } = await setUp(["s1"]);
   const before = epoch();
   cluster.network.cut("n1", "n2");
@@ -104,7 +104,7 @@ it("replaces no voter that one other voter still reaches", async () => {
   expect([epoch(), (await status()).reason]).toEqual([before, "degraded"]);
 });
 
-it("does not undo an operator's change that overtakes its own", async () => {
+it("autopilot does not undo an operator's membership change that races with its own", async () => {
   const { cluster, configure, members } = await setUp(["s1", "s2"]);
   await cluster.start("manual");
   for (const name of ["n1", "n2", "n3"]) {
@@ -121,7 +121,7 @@ it("does not undo an operator's change that overtakes its own", async () => {
   expect(members()).toBe("manual n1 n2 n3");
 });
 
-it("grows to the target, keeps voters that an operator adds, and shrinks when the target is lowered", async () => {
+it("autopilot grows to the target size, keeps voters that an operator adds, and shrinks when the target is lowered", async () => {
   const { cluster, configure, members, status } = await setUp(["s1", "s2"], ["n1"]);
   await configure({ kind: "set", voters: 3 });
   await cluster.until(async () => members() === "n1 s1 s2" && (await status()).state === "idle");
@@ -136,14 +136,14 @@ it("grows to the target, keeps voters that an operator adds, and shrinks when th
   await cluster.until(() => members() === "n1");
 });
 
-it("spreads the voters over zones, one change per replace-after", async () => {
+it("autopilot spreads the voters over zones, with one change per replace-after period", async () => {
   const { cluster, members } = await setUp(["s1@a", "s2@b", "s3@c"], ["n1@a", "n2@a", "n3@a"]);
   const firstAtMs = await cluster.until(() => members() === "n1 n2 s2");
   expect((await cluster.until(() => members() === "n1 s2 s3")) - firstAtMs).toBeGreaterThanOrEqual(replaceAfterMs);
 });
 
 describe("a leaving voter", () => {
-  it("hands over its vote without waiting for replace-after, also if all voters leave", async () => {
+  it("is replaced without waiting for replace-after, even if all voters leave together", async () => {
     const { cluster, configure, members } = await setUp(["s1", "s2", "s3"]);
     await configure({ kind: "set", replaceAfterMs: 3_600_000 });
     const leave = async (name: string): Promise<boolean> => {
@@ -159,7 +159,7 @@ describe("a leaving voter", () => {
     expect(invited.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
   });
 
-  it("waits through a loss of quorum while a standby could still take over", async () => {
+  it("keeps waiting during a loss of quorum if a standby could still take over", async () => {
     const { cluster } = await setUp(["s1"]);
     await cluster.sleep(2_000);
     cluster.network.filter(() => "drop");
@@ -169,7 +169,7 @@ describe("a leaving voter", () => {
     expect(await left).toBe(true);
   });
 
-  it("is not removed on the mark of its previous process after all nodes restart", async () => {
+  it("is not removed because of a stale leaving flag after all nodes restart", async () => {
     const { cluster, register, members, status } = await setUp([]);
     expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
     await cluster.until(async () => (await status()).nodes.some(({ note }) => note === "leaving"));
@@ -183,7 +183,7 @@ describe("a leaving voter", () => {
     await cluster.node("n1").autopilot.configure({ kind: "resume" }, Infinity);
     await cluster.sleep(replaceAfterMs);
     expect([members(), (await status()).history]).toEqual(["n1 n2 n3", []]);
-    // With the mark cleared, a short outage is not mistaken for a departure.
+    // With the flag cleared, a short outage is not mistaken for a departure.
     await cluster.stop("n3");
     await cluster.until(async () => (await status()).reason === "voter-unreachable");
   });
@@ -203,7 +203,7 @@ describe("a leaving voter", () => {
   });
 });
 
-it("replaces a suspended voter, and keeps the witness", async () => {
+it("autopilot replaces a suspended voter and keeps the witness", async () => {
   const { cluster, configure, members, status } = await setUp(["s1"], ["n1", "n2"]);
   await addWitness(cluster);
   await expect(configure({ kind: "set", voters: 3 })).rejects.toThrow("voters must be 2 in a cluster with a witness");
@@ -216,7 +216,7 @@ it("replaces a suspended voter, and keeps the witness", async () => {
   ]);
 });
 
-it("replaces a dead suspended voter immediately if the sole voter is leaving", async () => {
+it("autopilot replaces a dead suspended voter immediately if the sole voter is leaving", async () => {
   const { cluster, configure, members } = await setUp(["s1", "s2"], ["n1", "n2"]);
   await addWitness(cluster);
   await configure({ kind: "set", replaceAfterMs: 3_600_000 });
@@ -227,7 +227,7 @@ it("replaces a dead suspended voter immediately if the sole voter is leaving", a
   await cluster.until(() => members("w") === "s1 s2 w");
 });
 
-it("does no work while it is off", async () => {
+it("autopilot sends no probes or reads while it is disabled", async () => {
   const { cluster, configure } = await setUp(["s1"]);
   await cluster.sleep(2_000);
   await configure({ kind: "disable" });
@@ -239,7 +239,7 @@ it("does no work while it is off", async () => {
   ).toEqual([]);
 });
 
-it("requires format level 4", async () => {
+it("enabling autopilot requires format level 4", async () => {
   const { autopilot } = (await VirtualCluster.of(["n1"], { level: 3 })).node("n1");
   await expect(autopilot.configure({ kind: "set" }, Infinity)).rejects.toThrow("then run `quorate upgrade`");
 });

@@ -53,7 +53,7 @@ export interface AutopilotContext extends BaseContext {
 const leavingMs = 100;
 /** A leaving voter gives up after this long without a usable standby. */
 const hopelessMs = 10_000;
-/** These errors say nothing about the action, which therefore gets no backoff. */
+/** These errors come from races and do not mean that the action is bad, so they cause no backoff. */
 const races: ReadonlySet<string> = new Set(["EPOCH_MISMATCH", "RECONFIG_IN_PROGRESS", "NOT_READY", "DRAINING"]);
 
 /**
@@ -65,7 +65,7 @@ export class Autopilot {
   /** The number of changes that this process has coordinated, by cause and outcome. */
   readonly changes: Map<`${AutopilotAction["cause"]} ${"done" | "failed"}`, number> = new Map();
   #latest: AutopilotStatus | undefined;
-  /** The local store's copy of the register, which tells this node to start reading it. */
+  /** The local store's copy of the register. Its presence makes this node start to read the register from a quorum. */
   #stored: Uint8Array | undefined;
   #loggedReason: string | undefined;
   #state: AutopilotState | undefined;
@@ -123,8 +123,9 @@ export class Autopilot {
   }
 
   /**
-   * Hands this node's vote to a standby, because the node is leaving for good (G7). Resolves with true once its store is
-   * not a member. Resolves with false if autopilot is off or paused, if no standby can take over, or at the deadline.
+   * Hands this node's vote to a standby, because the node is leaving permanently (G7). Resolves with true once its
+   * store is not a member. Resolves with false if autopilot is off or paused, if no standby can take over, or at the
+   * deadline.
    */
   async leave(deadline: number): Promise<boolean> {
     const { clock, replica } = this.#node;
@@ -270,7 +271,7 @@ export class Autopilot {
     const nowMs = this.#node.clock.now();
     const key = `${id} ${outcome}`;
     if (!this.#seenAtMs.has(key)) this.#seenAtMs.set(key, nowMs);
-    // The register holds far fewer attempts.
+    // The limit is safe because the register holds far fewer attempts.
     if (this.#seenAtMs.size > 64) this.#seenAtMs = new Map([...this.#seenAtMs].slice(1));
     return nowMs - (this.#seenAtMs.get(key) ?? nowMs);
   }
@@ -337,7 +338,7 @@ export class Autopilot {
     } catch (error) {
       const { reason = "", outcome = "unknown", message } = error as Partial<OperationError>;
       log.warn({ ...fields, reason }, `autopilot: failed to ${description}: ${message}`);
-      // The configuration will show an unknown outcome.
+      // If the outcome is unknown, it is derived from the configuration later.
       if (outcome === "unknown") result = { outcome: "running" };
       else if (!races.has(reason)) result = { outcome: "failed", error: message?.slice(0, 500) };
     }

@@ -17,7 +17,7 @@ import type { StoreId } from "@quorate/synod";
 /** Clients can reach only `kv/`, `machine/` and `time/`. The register exists only while autopilot is on. */
 export const autopilotRegister = "autopilot/state";
 
-/** Older attempts are forgotten. */
+/** The maximum number of stored attempts. Older ones are dropped. */
 const attemptsMax = 16;
 
 export interface StoredAttempt extends AutopilotAttempt {
@@ -32,9 +32,9 @@ export interface StoredAttempt extends AutopilotAttempt {
 export interface AutopilotState {
   readonly cluster: string;
   readonly settings: AutopilotSettings;
-  /** The members that are leaving for good. */
+  /** The members that are leaving permanently. */
   readonly leaving: readonly StoreId[];
-  /** The process that set each mark in `leaving`. Release 0.3.0 neither sets nor reads it. */
+  /** The process that added each entry of `leaving`. Release 0.3.0 neither sets nor reads it. */
   readonly leavingProcesses?: Readonly<Record<StoreId, string>> | undefined;
   /** Oldest first. */
   readonly attempts: readonly StoredAttempt[];
@@ -44,7 +44,7 @@ export function encodeState(state: AutopilotState): Uint8Array {
   return Buffer.from(JSON.stringify(state));
 }
 
-/** The state of another cluster does not count: autopilot is off after a restore. */
+/** Decodes the state. State that another cluster wrote is ignored, so autopilot is off after a restore. */
 export function decodeState(payload: Uint8Array | undefined, cluster: string | undefined): AutopilotState | undefined {
   const state = payload && (JSON.parse(Buffer.from(payload).toString()) as AutopilotState);
   return state?.cluster === cluster ? state : undefined;
@@ -70,7 +70,7 @@ export function reconciled(
   };
 }
 
-/** Marks a member as leaving on behalf of `process`, or clears its mark if that is undefined. */
+/** Flags a member as leaving on behalf of `process`, or clears its flag if `process` is undefined. */
 export function withLeaving(state: AutopilotState, store: StoreId, process: string | undefined): AutopilotState {
   if (process === undefined) return keepingMarks(state, (each) => each !== store);
   const leaving = state.leaving.includes(store) ? state.leaving : [...state.leaving, store];
@@ -79,7 +79,10 @@ export function withLeaving(state: AutopilotState, store: StoreId, process: stri
 
 type Surveyed = Pick<AutopilotView, "configuration" | "observations">;
 
-/** Clears the marks of members that have restarted since they set them. A suspended voter cannot do so itself (G7). */
+/**
+ * Clears the leaving flags of members that have restarted since they set them. A suspended voter cannot do so itself
+ * (G7).
+ */
 export function withoutRestarted(
   state: AutopilotState,
   { observations }: Pick<Surveyed, "observations">,
@@ -92,7 +95,10 @@ export function withoutRestarted(
   });
 }
 
-/** The marks that count: the process that set the mark reported in the latest survey, or a majority missed it (G7). */
+/**
+ * Returns the members whose leaving flag is confirmed: the process that set the flag reported in the latest survey, or
+ * a majority could not reach it (G7).
+ */
 export function confirmedLeaving(state: AutopilotState, view: Surveyed): readonly StoreId[] {
   const hasReported = (store: StoreId): boolean => view.observations.some(({ observer }) => observer === store);
   return withoutRestarted(state, view).leaving.filter(

@@ -6,13 +6,13 @@ const standbyOf = (name: string, zone: string) =>
   ({ node: name, store: name, address: name, zone, machines: [] }) as unknown as Candidate;
 const crowd = Array.from({ length: 100 }, (_, index) => standbyOf(`a${index}`, "a"));
 
-it("probes a bounded number of standbys, from every zone", () => {
+it("a survey probes a bounded number of standbys, drawn from every zone", () => {
   const probed = shortlist([...crowd, standbyOf("b0", "b")], new Map()).map(({ node }) => node);
   expect(probed).toHaveLength(16);
   expect(probed).toContain("b0");
 });
 
-it("eventually probes every standby if the others are unusable", () => {
+it("successive surveys probe every standby if all probed ones are rejected", () => {
   const rejectedAtMs = new Map<Candidate["store"], number>();
   for (let survey = 0; survey < 7; survey++) {
     for (const { store } of shortlist(crowd, rejectedAtMs)) rejectedAtMs.set(store, survey);

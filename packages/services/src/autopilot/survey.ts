@@ -4,7 +4,7 @@ import type { BaseContext } from "../base/context.ts";
 
 // A survey asks every member to probe the members and some standbys. Observers keep no state, so a witness can be one.
 
-/** The first byte of a relayed survey. Relayed transactions use the low values. */
+/** The first byte of a survey request. Forwarded transactions use the low values. */
 const surveyFormat = 0x80;
 
 /** A survey probes at most this many standbys, which bounds its cost and the connections of each member. */
@@ -15,15 +15,15 @@ interface SurveyRequest {
   readonly targets: readonly { readonly store: StoreId; readonly address: string; readonly isStandby: boolean }[];
 }
 
-/** Null if the observer stalled, so that its probes may have timed out by its own fault. */
+/** Null if the observer stalled, because its probes may then have timed out through no fault of the targets. */
 type SurveyResponse = (Pick<SurveyReport, "process" | "full"> & { readonly reached: readonly boolean[] }) | null;
 
-/** Whether a relayed request is a survey. */
+/** Whether a peer request is a survey. */
 export function isSurvey(request: Uint8Array): boolean {
   return request[0] === surveyFormat;
 }
 
-/** Serves a survey that a voter relayed. */
+/** Serves a survey request from a voter. */
 export async function serveSurvey(node: BaseContext, request: Uint8Array): Promise<Uint8Array> {
   const survey = JSON.parse(Buffer.from(request.subarray(1)).toString()) as SurveyRequest;
   return Buffer.from(JSON.stringify(await probeAll(node, survey)));
@@ -50,7 +50,7 @@ export async function runSurvey(
   const ask = async ({ store }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
     const asked = node.replica().relay?.ask?.(store, encoded, deadline);
-    // Waiting for a member that missed this node's probe would double the duration of every survey.
+    // Does not wait for a member that failed this node's probe, which would double the duration of every survey.
     const response = await Promise.race([asked, own.then((mine) => (mine?.reached[index] ? asked : undefined))]);
     return response === undefined ? null : (JSON.parse(Buffer.from(response).toString()) as SurveyResponse);
   };

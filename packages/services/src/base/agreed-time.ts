@@ -10,7 +10,7 @@ export function agreedTime({ replica, clock }: BaseContext): number {
 /** How often a node that has just started checks whether it knows the other members' clocks. */
 const checkMs = 10;
 
-/** The cluster time and the random seed that the transitions of one operation see. */
+/** Returns the cluster time and the random seed that the transitions of one operation see. */
 export async function momentAt({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const time = (): number | undefined => replica().timeAtMost?.();
   const isToCome = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
@@ -21,7 +21,10 @@ export async function momentAt({ clock, replica, random }: BaseContext, deadline
   return { now, seed: random.uint32() };
 }
 
-/** The estimate narrows as members exchange their times, so it can move back slightly. Steps below this are hidden. */
+/**
+ * The time estimate narrows as members exchange their times, so it can move back slightly. Backward steps below this
+ * are suppressed.
+ */
 const steadyMs = 1_000;
 const latest = new WeakMap<Clock, number>();
 

@@ -55,8 +55,8 @@ export class ByteBudget {
   }
 
   /**
-   * Counts bytes that are already in memory, until the returned function is called. They count for at most `lentMs`, so
-   * that a client that does not read its response cannot block others.
+   * Accounts for bytes that are already in memory, until the returned function is called. They count for at most
+   * `chargeMsMax`, so that a client that does not read its response cannot block others.
    */
   lend(bytes: number): () => void {
     this.#bytes += bytes;
@@ -79,7 +79,10 @@ export class ByteBudget {
     return this.#bytes <= 0 || this.#bytes + bytes <= this.#bytesMax;
   }
 
-  /** Deferred, because bytes that one stage of a request returns are often counted again by the next. */
+  /**
+   * Admits waiting requests on the next tick, because bytes that one stage of a request releases are often counted
+   * again by the next.
+   */
   #admitLater(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;

@@ -1,8 +1,8 @@
 import { type Change, Unready } from "@quorate/replica";
 
 /**
- * The first byte of a command, which a node sends to have another node make a change. 4 and 5 are retired: they were
- * transitions without a code fingerprint (release 0.1.0) and without a moment (R30).
+ * The first byte of a command, which a node forwards to have another node make a change. 4 and 5 are retired: they were
+ * transitions without a code fingerprint (release 0.1.0) and without a time and random seed (R30).
  */
 export const commandKind = {
   put: 1,
@@ -10,7 +10,7 @@ export const commandKind = {
   compareAndSet: 3,
   lock: 6,
   transition: 7,
-  /** The steps that release 0.2.0 would misread as kind 6. It declines this kind. */
+  /** The lock queue operations that release 0.2.0 would misread as kind 6. That release declines this kind. */
   lockQueue: 8,
   /** A transition that yields to due alarms. Release 0.2.0 would not yield, and declines this kind. */
   transitionAfterAlarms: 9,
@@ -20,7 +20,10 @@ export const commandKind = {
   deleteState: 11,
 } as const;
 
-/** By command kind: turns the content of a received command into its change, or declines it with undefined. */
+/**
+ * The handler of each command kind. It converts the content of a received command into a change, or returns undefined
+ * to decline it.
+ */
 export type CommandHandlers = Readonly<Record<number, (content: Uint8Array) => Change<Uint8Array> | undefined>>;
 
 /** The same change with its output encoded for the node that sent the command. */

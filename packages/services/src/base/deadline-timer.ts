@@ -18,7 +18,7 @@ export class DeadlineTimer {
     this.#clock = clock;
   }
 
-  /** Calls `late` shortly after the deadline, unless the returned function is called first. */
+  /** Calls `onTimeout` shortly after the deadline, unless the returned function is called first. */
   until(deadline: number, late: () => void): () => void {
     const wait = { deadline, late };
     this.#waits.add(wait);
@@ -26,7 +26,7 @@ export class DeadlineTimer {
     return () => void this.#waits.delete(wait);
   }
 
-  /** Settles like `result`, or rejects with the error from `late` shortly after the deadline. */
+  /** Settles like `result`, or rejects with the error from `timeoutError` shortly after the deadline. */
   within<Result>(deadline: number, result: Promise<Result>, late: () => Error): Promise<Result> {
     return new Promise((resolve, reject) => {
       const done = this.until(deadline, () => reject(late()));

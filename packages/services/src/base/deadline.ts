@@ -2,7 +2,9 @@ import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
-/** Time reserved for the response, which tells the client more than its own timeout would. */
+/**
+ * The time reserved for sending the response. An error from the node is more informative than the client's own timeout.
+ */
 const answerMarginMs = 50;
 /** The replica responds by its deadline. If it is this much later, something is broken and the request fails anyway. */
 export const graceMs = 1_000;

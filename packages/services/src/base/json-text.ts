@@ -1,4 +1,4 @@
-/** Deeper than any state may be nested, and far from a stack overflow in code that traverses the value. */
+/** This limit exceeds the nesting allowed in any state, and is far below the depth that would overflow the stack. */
 const depthMax = 250;
 
 /**

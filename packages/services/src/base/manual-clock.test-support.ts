@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 
-/** A clock that a test moves. */
+/** A clock that advances only when the test advances it. */
 export class MovedClock implements Clock {
   #now = 0;
   readonly #timers = new Set<{ readonly atMs: number; readonly task: () => void }>();
@@ -22,7 +22,7 @@ export class MovedClock implements Clock {
       if (next === undefined || next.atMs > until) return;
       this.#timers.delete(next);
       next.task();
-      // The task may have begun something.
+      // Lets the promises that the task started settle.
       for (let turn = 0; turn < 10; turn++) await Promise.resolve();
     }
   }

@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { MovedClock } from "./manual-clock.test-support.ts";
 import { Scheduler, type SchedulerOptions } from "./scheduler.ts";
 
-it("runs each task once, in order and when it is due, however tasks are replaced and cancelled", async () => {
+it("runs each task once at its due time, after random rescheduling and cancellation", async () => {
   const [clock, random] = [new MovedClock(), streamOf(Number(process.env["SEED"] ?? 1))];
   const scheduler = new Scheduler(clock);
   const [expected, ran] = [new Map<string, number>(), [] as (readonly [string, number])[]];

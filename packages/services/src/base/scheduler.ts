@@ -55,8 +55,8 @@ interface ScheduledTask extends HeapItem {
 type Queue = Heap<ScheduledTask>;
 
 /**
- * Runs a task for each register when it is due. The first-ranked member runs it at once, and the others take over in
- * turn. All tasks share one timer, and a task costs no CPU time while it waits.
+ * Runs a task for each register when it is due. The first-ranked member runs it immediately, and the others take over
+ * in rank order. All tasks share one timer, and a task costs no CPU time while it waits.
  */
 export class Scheduler {
   readonly #clock: Clock;
@@ -101,7 +101,7 @@ export class Scheduler {
     this.#cancelTimer();
   }
 
-  /** Starts no task for this long. */
+  /** Starts no task for the given duration. */
   hold(ms: number): void {
     this.#heldUntil = Math.max(this.#heldUntil, this.#clock.now() + ms);
     this.#wakeAt(this.#heldUntil);
@@ -151,7 +151,7 @@ export class Scheduler {
     this.#wakeAt(untilMs);
   }
 
-  /** Ensures that the timer fires no later than this. */
+  /** Ensures that the timer fires no later than `atMs`. */
   #wakeAt(atMs: number): void {
     if (atMs >= this.#wakesAtMs || this.#isStopped) return;
     this.#cancelTimer();

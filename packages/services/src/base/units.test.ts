@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes, UnitError } from "./units.ts";
 
-describe("a duration", () => {
+describe("durations", () => {
   it.each([
     ["1ms", 1],
     ["250ms", 250],
@@ -10,7 +10,7 @@ describe("a duration", () => {
     ["1h", 3_600_000],
     [" 10s ", 10_000],
     ["0.5s", 500],
-  ])("%s is %d milliseconds", (text, expected) => {
+  ])("parses %s as %d milliseconds", (text, expected) => {
     expect(parseDurationMs(text)).toBe(expected);
   });
 
@@ -30,12 +30,12 @@ describe("a duration", () => {
     "NaNs",
     "1s2s",
     "5constructor",
-  ])("%j is refused with the value and what to write instead", (text) => {
+  ])("rejects %j with an error that quotes the value", (text) => {
     expect(() => parseDurationMs(text)).toThrow(UnitError);
     expect(() => parseDurationMs(text)).toThrow(`"${text}" is not a duration`);
   });
 
-  it("is written as a person would", () => {
+  it("formats milliseconds in human-readable units", () => {
     expect([1, 250, 1_000, 1_540, 60_000, 125_000].map(formatDurationMs)).toEqual([
       "1ms",
       "250ms",
@@ -47,7 +47,7 @@ describe("a duration", () => {
   });
 });
 
-describe("a size", () => {
+describe("sizes", () => {
   it.each([
     ["1", 1],
     ["512", 512],
@@ -56,19 +56,19 @@ describe("a size", () => {
     ["1MiB", 1_048_576],
     ["1.5KiB", 1_536],
     ["2GiB", 2_147_483_648],
-  ])("%s is %d bytes", (text, expected) => {
+  ])("parses %s as %d bytes", (text, expected) => {
     expect(parseSizeBytes(text)).toBe(expected);
   });
 
   it.each(["", "MiB", "0", "-1KiB", "1MB", "1mib", "1 MiB", "1e9", "99999999999999GiB"])(
-    "%j is refused with the value and what to write instead",
+    "rejects %j with an error that quotes the value",
     (text) => {
       expect(() => parseSizeBytes(text)).toThrow(UnitError);
       expect(() => parseSizeBytes(text)).toThrow(`"${text}" is not a size`);
     },
   );
 
-  it("is written with the largest unit that leaves a whole number", () => {
+  it("formats bytes with the largest unit that gives an integer", () => {
     expect([1, 1_500, 65_536, 1_048_576, 3 * 1024 ** 3].map(formatSizeBytes)).toEqual([
       "1B",
       "1500B",

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { isLoopback, parseListenUrl, parsePeerUrl, UrlError } from "./url.ts";
 
-describe("a listen URL", () => {
+describe("parseListenUrl", () => {
   it.each([
     ["http://127.0.0.1:4270", "127.0.0.1", 4270],
     ["http://127.0.0.1:0", "127.0.0.1", 0],
     ["http://Example.ORG:80/", "example.org", 80],
     ["http://[::1]:4270", "[::1]", 4270],
-  ])("%s is read", (text, host, port) => {
+  ])("parses the host and port of %s", (text, host, port) => {
     expect(parseListenUrl(text)).toEqual({ host, port });
   });
 
@@ -22,31 +22,31 @@ describe("a listen URL", () => {
     "http://u@a:1",
     "ftp://a:1",
     "http://a b:1",
-  ])("%j is refused with the value", (text) => {
+  ])("rejects %j with an error that quotes the value", (text) => {
     expect(() => parseListenUrl(text)).toThrow(UrlError);
     expect(() => parseListenUrl(text)).toThrow(`"${text}"`);
   });
 
-  it("says whether TLS is spoken there", () => {
+  it("marks an https URL as secure", () => {
     expect(parseListenUrl("HTTPS://a:1")).toEqual({ host: "a", port: 1, secure: true });
     expect(parsePeerUrl("https://[::1]:4270/")).toBe("https://[::1]:4270");
   });
 });
 
-describe("a peer URL", () => {
-  it("is written in one form", () => {
+describe("parsePeerUrl", () => {
+  it("returns the URL in canonical form", () => {
     expect(parsePeerUrl("HTTP://N1.example:4270/")).toBe("http://n1.example:4270");
   });
 
   it.each(["http://n1:0", "http://0.0.0.0:4270", "http://[::]:4270"])(
-    "%s is refused, nobody can connect to it",
+    "rejects %s because other nodes cannot connect to it",
     (text) => {
       expect(() => parsePeerUrl(text)).toThrow(UrlError);
     },
   );
 });
 
-describe("loopback", () => {
+describe("isLoopback", () => {
   it.each([
     ["http://127.0.0.1:1", true],
     ["http://127.9.9.9:1", true],
@@ -55,7 +55,7 @@ describe("loopback", () => {
     ["http://0.0.0.0:1", false],
     ["http://10.0.0.1:1", false],
     ["http://127.example.com:1", false],
-  ])("%s: %s", (url, expected) => {
+  ])("for %s returns %s", (url, expected) => {
     expect(isLoopback(parseListenUrl(url))).toBe(expected);
   });
 });

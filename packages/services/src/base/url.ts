@@ -41,12 +41,12 @@ export function parsePeerUrl(text: string): string {
   return formatUrl(url);
 }
 
-/** Writes `http://HOST:PORT` or `https://HOST:PORT`. */
+/** Formats a URL as `http://HOST:PORT` or `https://HOST:PORT`. */
 export function formatUrl({ host, port, secure }: NodeUrl): string {
   return `${secure === true ? "https" : "http"}://${host}:${port}`;
 }
 
-/** Whether only this machine can connect there. */
+/** Whether the host is a loopback address, to which only this machine can connect. */
 export function isLoopback({ host }: NodeUrl): boolean {
   return host === "localhost" || host === "[::1]" || /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(host);
 }

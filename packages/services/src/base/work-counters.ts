@@ -1,4 +1,4 @@
-/** The kinds of work that an instance leaves for later, and that can therefore fail with no caller to receive the error. */
+/** The kinds of deferred work that an instance schedules. Such work can fail with no caller to receive the error. */
 export const workKinds = ["alarm", "message", "effect"] as const;
 
 /** One of {@link workKinds}. */

@@ -40,22 +40,25 @@ describe("a member with a full disk", () => {
     ["a suspended voter", "n2", ["n1", "n2", "w"]],
     ["one of three voters", "n2", ["n1", "n2", "n3"]],
     ["the reporting voter", "n1", ["n1", "n2", "n3"]],
-  ])("counts as failed in every report if it is %s, until it has space", async (_, name, members) => {
-    const cluster = await setUp(members, ["s"]);
-    cluster.host(name).room = "low";
-    await cluster.sleep(3_000);
-    const cause = expect.stringContaining(`the disk of ${name} is full; free space there`);
-    expect(await reportsOf(cluster)).toEqual({
-      tolerated: 0,
-      health: cause,
-      autopilot: "blocked disk-full",
-      explanation: cause,
-    });
-    await checkReady(cluster.node("n1"), Infinity);
-    cluster.host(name).room = "ample";
-    await cluster.until(async () => (await reportsOf(cluster)).autopilot === "idle healthy");
-    expect(await reportsOf(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
-  });
+  ])(
+    "counts as failed in status, health check and autopilot until space is freed, if it is %s",
+    async (_, name, members) => {
+      const cluster = await setUp(members, ["s"]);
+      cluster.host(name).room = "low";
+      await cluster.sleep(3_000);
+      const cause = expect.stringContaining(`the disk of ${name} is full; free space there`);
+      expect(await reportsOf(cluster)).toEqual({
+        tolerated: 0,
+        health: cause,
+        autopilot: "blocked disk-full",
+        explanation: cause,
+      });
+      await checkReady(cluster.node("n1"), Infinity);
+      cluster.host(name).room = "ample";
+      await cluster.until(async () => (await reportsOf(cluster)).autopilot === "idle healthy");
+      expect(await reportsOf(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
+    },
+  );
 
   it("catches up once it has space, if its disk was already full when it started", async () => {
     const cluster = await VirtualCluster.of(["n1", "n2", "n3"]);
@@ -73,7 +76,7 @@ describe("a member with a full disk", () => {
     await cluster.until(() => isBehind() === false);
   });
 
-  it("leaves five voters healthy, with one failure to spare", async () => {
+  it("leaves a cluster of five voters healthy and able to tolerate one more failure", async () => {
     const cluster = await setUp(["n1", "n2", "n3", "n4", "n5"]);
     // Without autopilot's probes, only the ordinary traffic reports the disk.
     await cluster.node("n1").autopilot.configure({ kind: "disable" }, Infinity);
@@ -115,7 +118,7 @@ describe("a standby with a full disk", () => {
     expect(statusOf(cluster.node("n1")).epoch).toBe(1);
   });
 
-  it("is passed over by autopilot", async () => {
+  it("is not promoted by autopilot", async () => {
     const cluster = await setUp(["n1", "n2", "n3"], ["s1", "s2"]);
     cluster.host("s1").room = "low";
     await cluster.stop("n3");

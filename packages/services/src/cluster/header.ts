@@ -4,7 +4,10 @@ import type { BaseContext } from "../base/context.ts";
 import type { Directory } from "../directory/directory.ts";
 import type { LocalRole } from "../directory/local-role.ts";
 
-/** What a node knows about its cluster. A standby has no configuration, only what a voter last told it. */
+/**
+ * What a node knows about its cluster. A standby has no configuration, only the view that it last received from a
+ * voter.
+ */
 export interface ClusterContext extends BaseContext {
   readonly role?: Pick<LocalRole, "current" | "zone" | "relays" | "view">;
   readonly directory?: Pick<Directory, "zoneOf">;

@@ -3,7 +3,7 @@ import { HealthMonitor } from "./health.ts";
 import { silentLog } from "../testing/platform.test-support.ts";
 import type { RequestContext } from "../assembly/services.ts";
 
-/** A watch over a node that reaches a quorum or not, and what it said; `look` waits until it has looked once more. */
+/** Creates a health monitor and captures its log. `runCheck` runs one health check, with or without a quorum. */
 function watched(...stages: string[]) {
   const said: { level: string; msg: string }[] = [];
   const at = (level: string) => (msg: string) => void said.push({ level, msg });
@@ -33,8 +33,8 @@ function watched(...stages: string[]) {
   return { look, lines };
 }
 
-describe("the health watch", () => {
-  it("says once that the quorum is lost, and once that it is back", async () => {
+describe("HealthMonitor", () => {
+  it("logs the loss and the recovery of the quorum once each", async () => {
     const { look, lines } = watched("member");
     for (const quorum of [true, false, false, true, true]) await look(quorum);
     expect(lines()).toMatchObject([
@@ -49,7 +49,7 @@ describe("the health watch", () => {
     expect(lines()).toEqual([]);
   });
 
-  it("says nothing of a node that is no member", async () => {
+  it("logs nothing while the node is not a member", async () => {
     const { look, lines } = watched("joining");
     for (const quorum of [false, false, true]) await look(quorum);
     expect(lines()).toEqual([]);

@@ -50,7 +50,7 @@ export class HealthMonitor {
     this.#cancel = this.#node.clock.after(serving ? intervalMs : soonMs, () => void this.#look());
   }
 
-  /** Logs each change once. */
+  /** Logs the loss or recovery of the quorum, once per change. */
   #tell(serving: boolean): void {
     const { name, log } = this.#node;
     if (serving === this.#hasQuorum) return;

@@ -19,8 +19,8 @@ const stored = (key: string, more: Partial<StoredRegister> = {}): StoredRegister
 });
 const nobody = { key: "", machine: "", id: "" };
 
-describe("what a node's own store holds", () => {
-  it("is shown with its lease, and with its value only if that is asked for", async () => {
+describe("inspectStored", () => {
+  it("returns the ballots and lease of a register, and its value only on request", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", { tag: "l1" })], last: true });
     const { members, stage, register } = await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, false);
@@ -31,13 +31,13 @@ describe("what a node's own store holds", () => {
     expect(asked.register?.value).toEqual(Buffer.from("v"));
   });
 
-  it("is nothing where only a longer key begins so", async () => {
+  it("returns null if only a longer key with the same prefix exists", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/ab")], last: true });
     expect((await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, true)).register).toBeNull();
   });
 
-  it("tells the alarms of an instance without their input, its transaction, and a bare promise", async () => {
+  it("reports transaction state, alarms without their input, and a register that has only a promise", async () => {
     const replica = new MemoryReplica();
     const tag = JSON.stringify({
       alarms: { due: { at: 5, transition: "expire", input: '"secret"', set: "s", code: "c" } },
@@ -61,7 +61,7 @@ describe("what a node's own store holds", () => {
     });
   });
 
-  it("tells a user of no register and no lease beyond its rights", async () => {
+  it("hides lease ids and the names of registers that the caller may not read", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
     const grants = [{ right: "read", on: "kv/a", isPrefix: true }] as const;
@@ -88,7 +88,7 @@ describe("what a node's own store holds", () => {
     expect(await shownOf({ tag: "~1", ...mine })).toMatchObject({ lease: "~1", home: "kv/a", unfinished: ["kv/ab"] });
   });
 
-  it("refuses what names no register, and a node without a cluster", async () => {
+  it("rejects an invalid subject, and fails with NOT_READY on a node without a cluster", async () => {
     const replica = new MemoryReplica();
     for (const subject of [
       nobody,

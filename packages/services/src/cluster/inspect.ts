@@ -17,7 +17,7 @@ export interface Subject {
   readonly id: string;
 }
 
-/** A register as the local store has it, and the members that vote on it according to this node. */
+/** A register as it is in the local store, and the members that vote on it according to this node. */
 export interface Inspected {
   readonly storeId: string;
   readonly stage: ReplicaStatus["stage"]["kind"];

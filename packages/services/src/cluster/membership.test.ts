@@ -19,31 +19,31 @@ function namesIn({ target }: ReturnType<typeof requestOf>): readonly string[] {
   return target.map(({ node }) => node);
 }
 
-describe("what an administrator asks for", () => {
-  it("an addition is the present set and the newcomer, right only for the present epoch", () => {
+describe("building a reconfiguration request", () => {
+  it("adds the new member to the current set and requires the current epoch", () => {
     const request = requestOf({ kind: "add", name: "n4", peerUrl: "HTTP://n4.example:1/" }, plain, three);
     expect(namesIn(request)).toEqual(["n1", "n2", "n3", "n4"]);
     expect(request?.target.at(-1)?.address).toBe("http://n4.example:1");
     expect(request).toMatchObject({ replace: [], expectedEpoch: 5, dryRun: false });
   });
 
-  it("a removal is the present set without the member", () => {
+  it("removes the named member from the current set", () => {
     expect(namesIn(requestOf({ kind: "remove", name: "n2" }, plain, three))).toEqual(["n1", "n3"]);
   });
 
-  it("a replacement under the same name and URL forces a new store", () => {
+  it("requires a new store for a replacement with the same name and URL", () => {
     const { address } = memberNamed("n2");
     const request = requestOf({ kind: "replace", oldName: "n2", newName: "n2", peerUrl: address }, plain, three);
     expect(namesIn(request)).toEqual(["n1", "n2", "n3"]);
     expect(request.replace).toEqual(["n2"]);
   });
 
-  it("a replacement under another name takes the old one's place", () => {
+  it("puts a replacement with another name at the position of the old member", () => {
     const request = requestOf({ kind: "replace", oldName: "n2", newName: "n4", peerUrl: "http://n4:1" }, plain, three);
     expect(namesIn(request)).toEqual(["n1", "n4", "n3"]);
   });
 
-  it("a whole set is right for any epoch unless the administrator names one", () => {
+  it("requires no epoch for an explicit member list unless the caller gives one", () => {
     const set = { kind: "set", members: [{ name: "n9", peerUrl: "http://n9:1" }] } as const;
     expect(requestOf(set, plain, three).expectedEpoch).toBeUndefined();
     expect(requestOf(set, { expectedEpoch: 4, dryRun: true }, three)).toMatchObject({ expectedEpoch: 4, dryRun: true });
@@ -61,18 +61,18 @@ describe("what an administrator asks for", () => {
     [{ kind: "replace", oldName: "n1", newName: "n2", peerUrl: "http://x:1" }, "MEMBER_EXISTS"],
     [{ kind: "set", members: [] }, "INVALID_ARGUMENT"],
     [{ kind: "set", members: [{ name: "n1", peerUrl: "" }] }, "INVALID_ARGUMENT"],
-  ] as const)("%o is refused with %s", (change, reason) => {
+  ] as const)("rejects %o with %s", (change, reason) => {
     expect(() => requestOf(change, plain, three)).toThrow(expect.objectContaining({ reason, outcome: "not-applied" }));
   });
 
-  it("the last member cannot be removed", () => {
+  it("rejects the removal of the last member", () => {
     const one = membershipOf(stableOf(["n1"]));
     expect(() => requestOf({ kind: "remove", name: "n1" }, plain, one)).toThrow(
       expect.objectContaining({ reason: "LAST_MEMBER" }),
     );
   });
 
-  it("while a change runs nothing is judged here: the replica refuses with the progress", () => {
+  it("skips validation during a joint configuration, so that the replica reports the running change", () => {
     const joint = enterJoint(stableOf(["n1", "n2"], 5), [memberNamed("n1")], "c2" as Configuration["id"]);
     expect(() =>
       requestOf({ kind: "add", name: "n1", peerUrl: "http://x:1" }, plain, membershipOf(joint)),
@@ -80,8 +80,8 @@ describe("what an administrator asks for", () => {
   });
 });
 
-describe("a change through a node that belongs to no cluster", () => {
-  it("is refused in words that send the client to another node", async () => {
+describe("a membership change through a node that belongs to no cluster", () => {
+  it("fails with NOT_READY, so that the client tries another node", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = undefined;
     for (const change of [
@@ -94,8 +94,8 @@ describe("a change through a node that belongs to no cluster", () => {
   });
 });
 
-describe("a change through a node that has missed one", () => {
-  it("is built again from the newer set", async () => {
+describe("a membership change through a node with a stale configuration", () => {
+  it("is retried with a request built from the newer configuration", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = stableOf(["n1"], 1);
     const reconfigure = stubReconfigure(replica);
@@ -114,7 +114,7 @@ describe("a change through a node that has missed one", () => {
     expect(request?.expectedEpoch).toBe(3);
   });
 
-  it("is refused with the epoch in force if the administrator named another", async () => {
+  it("fails with the current epoch if the caller specified a different one", async () => {
     const replica = new MemoryReplica();
     replica.reconfigure = () => Promise.reject(new OperationError("EPOCH_MISMATCH", "not-applied", "epoch 1, not 7"));
     const options = { expectedEpoch: 7, dryRun: false };

@@ -69,7 +69,7 @@ describe("a cluster with a witness", () => {
     expect(statusOf(a)).toMatchObject({ failuresTolerated: 1, degraded: false });
   });
 
-  it("tolerates no failure while the witness does not answer", async () => {
+  it("reports that it tolerates no failure while the witness is down", async () => {
     const cluster = await withWitness();
     await cluster.stop("w");
     await cluster.until(() => statusOf(cluster.node("a")).failuresTolerated === 0);
@@ -77,7 +77,7 @@ describe("a cluster with a witness", () => {
   });
 });
 
-describe("a request with a role or zone", () => {
+describe("a membership request with a role or zone", () => {
   const member = (name: string, fields: object = {}) => ({
     name,
     peerUrl: `http://${name}:1`,
@@ -106,14 +106,14 @@ describe("a request with a role or zone", () => {
     expect(statusOf(a).epoch).toBe(epoch);
   });
 
-  it("is rejected below format level 4", async () => {
+  it("is rejected if it adds a witness below format level 4", async () => {
     const a = (await VirtualCluster.of(["a", "b"], { level: 3 })).node("a");
     await expect(call(a, "MemberChange", { add: member("w", witness) })).rejects.toThrow("quorate upgrade");
   });
 });
 
 describe("a standby", () => {
-  it("is listed apart from the members, and MemberRemove unregisters it without a new epoch", async () => {
+  it("is listed separately from the members, and MemberRemove unregisters it without a new epoch", async () => {
     const cluster = await VirtualCluster.of(["a", "b", "c"], {
       optionsOf: (name) => (name === "a" ? { zone: "z1" } : {}),
     });

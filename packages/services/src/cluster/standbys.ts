@@ -5,7 +5,7 @@ import type { Directory } from "../directory/directory.ts";
 import { type WireMember, membershipOf } from "./header.ts";
 import type { ChangeOptions, MembershipChange } from "./membership.ts";
 
-/** The registered standbys, as this node last heard of them. */
+/** Returns the registered standbys in this node's copy of the directory. */
 export function wireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
   return directory.standbys().map(({ name, store, url, zone, neverPromote }) => ({
     name,
@@ -17,7 +17,10 @@ export function wireStandbys(directory: Pick<Directory, "standbys">): readonly W
   }));
 }
 
-/** Explains why a standby that must not be promoted cannot join. Its answer to the probe would not say why. */
+/**
+ * Throws if the change adds a standby that must not be promoted. The probe would fail too, but without this
+ * explanation.
+ */
 export function rejectForbiddenPromotion(directory: Pick<Directory, "standbys">, change: MembershipChange): void {
   const added = change.kind === "set" ? change.members : "peerUrl" in change ? [change] : [];
   const standby = directory
@@ -29,8 +32,8 @@ export function rejectForbiddenPromotion(directory: Pick<Directory, "standbys">,
 }
 
 /**
- * Unregisters a standby, including one that has stopped and may still return. This takes no epoch (G1). Resolves with
- * the current configuration, or with undefined if the name is a member's or is unknown.
+ * Unregisters a standby, including one that has stopped and may still return. The epoch does not change (G1). Resolves
+ * with the current configuration, or with undefined if the name is a member's or is unknown.
  */
 export async function unregisterStandby(
   node: BaseContext & { readonly directory: Directory },

@@ -126,7 +126,7 @@ export const readyMsMax = 1_000;
 export async function checkReady(node: HealthContext, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
-  // A standby keeps relaying while it is promoted.
+  // A standby keeps proxying while it is promoted.
   if (stage.kind === "joining" && node.role?.relays !== true) {
     throw new ServiceError(
       "NOT_READY",
@@ -134,7 +134,8 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
     );
   }
   try {
-    // Any register would do. Reading the users, which rarely change, also keeps the user index up to date (R27).
+    // Any register would prove the quorum. Reading the users, which rarely change, also keeps the user index up to date
+    // (R27).
     await node.access.ask(deadline);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
@@ -146,8 +147,8 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
 }
 
 /**
- * Like {@link checkReady}, and also requires that this node has caught up, that no voter is suspended, and that full
- * disks leave a failure to spare. Only then is it safe to stop the next node (R29, R31).
+ * Like {@link checkReady}, and also requires that this node has caught up, that no voter is suspended, and that the
+ * cluster tolerates a failure despite any full disks. Only then is it safe to stop the next node (R29, R31).
  */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);

@@ -19,8 +19,8 @@ const invitationMs = 60_000;
 /** One node in the directory. */
 export interface DirectoryEntry {
   /**
-   * - `standby`: a node that is not a member, and relays calls.
-   * - `member`: a member that has a zone or relays calls. The configuration has its role.
+   * - `standby`: a node that is not a member, and proxies calls.
+   * - `member`: a member that has a zone or proxies calls. The configuration has its role.
    * - `absent`: a standby that has stopped, or a voter that was replaced. It is not listed, and may register again.
    */
   readonly kind: "standby" | "member" | "absent";
@@ -52,7 +52,7 @@ export function encodeDirectory(cluster: string, entries: Entries): Uint8Array {
   return Buffer.from(JSON.stringify({ cluster, entries }));
 }
 
-/** The entries of another cluster, as after a restore, do not count. */
+/** Decodes the directory. Entries that another cluster wrote, as after a restore, are ignored. */
 export function decodeDirectory(payload: Uint8Array | undefined, cluster: string | undefined): Entries {
   if (payload === undefined) return [];
   const stored = JSON.parse(Buffer.from(payload).toString()) as { cluster: string; entries: Entries };
@@ -71,7 +71,7 @@ export interface Retention {
   readonly nowMs: number;
 }
 
-/** A member or standby, and the URL at which it should answer. */
+/** A member or standby, and the URL at which it should respond. */
 export type Claim = Pick<DirectoryEntry, "store" | "url">;
 
 /** The members that have either the name or the URL of a node. One that has both is a node that has lost its store. */
@@ -91,7 +91,7 @@ export function originalOf(entries: Entries, node: Registration): DirectoryEntry
   );
 }
 
-/** The nodes that prevent a registration if they still answer at their URLs. */
+/** Returns the nodes that prevent a registration if they still respond at their URLs. */
 export function claimsAgainst(entries: Entries, node: Registration, configuration: Configuration): readonly Claim[] {
   if (isCommitted(configuration, node.store)) return [];
   return [
@@ -105,10 +105,11 @@ export function claimsAgainst(entries: Entries, node: Registration, configuratio
 
 /**
  * Adds or updates the entry of a node. A standby supersedes an entry with its name or URL if that entry is evidently
- * its own, or if `isAlive` rejects it. Throws if the name or URL is taken, or if the node is a removed member.
+ * its own, or if `isAlive` returns false for it. Throws if the name or URL is taken, or if the node is a removed
+ * member.
  *
- * `answered` has the results of probing {@link claimsAgainst}, by store. A standby may have the name or URL of a member
- * that did not answer, so that it can replace that member.
+ * `responded` has the results of probing {@link conflictingClaims}, by store. A standby may have the name or URL of a
+ * member that did not respond, so that it can replace that member.
  */
 export function withRegistration(
   entries: Entries,

@@ -17,12 +17,12 @@ import { missedSweepsMax, sweepMs } from "./directory.ts";
 
 const node = (name: string, store = name) => ({ name, url: `http://${name}:1`, store, tokenHash: store });
 
-describe("the entries of the directory", () => {
+describe("directory entries", () => {
   const configuration = stableOf(["n1", "n2"]);
   const register = (entries: Entries, entry: ReturnType<typeof node>, isAlive = true): Entries =>
     withRegistration(entries, entry, configuration, () => isAlive);
 
-  it("are bounded", () => {
+  it("are limited in number, for both standbys and absent nodes", () => {
     let entries: Entries = [];
     for (const nowMs of [1, 2]) {
       for (let index = 0; index < standbysMax; index++) entries = register(entries, node(`s${nowMs}-${index}`));
@@ -33,7 +33,7 @@ describe("the entries of the directory", () => {
     expect(reconciled(entries, configuration, 2 + absentMsMax)).toEqual([]);
   });
 
-  it("give a name and a URL to one running node", () => {
+  it("reject a standby whose name or URL belongs to a running node", () => {
     const entries = register([], node("s"));
     const namesake = { ...node("s", "other"), url: "http://other:1" };
     expect(() => register(entries, namesake)).toThrow("conflicts with standby s");
@@ -42,7 +42,7 @@ describe("the entries of the directory", () => {
     expect(register(entries, namesake, false)).toMatchObject([{ store: "other" }]);
   });
 
-  it("accept a node that has lost its store", () => {
+  it("accept a node that returns with a new store", () => {
     expect(register(register([], node("s")), node("s", "new"))).toMatchObject([{ store: "new" }]);
     expect(register([], { ...node("n2", "new"), url: "http://127.0.0.1:4050" })).toMatchObject([{ kind: "standby" }]);
   });
@@ -51,7 +51,7 @@ describe("the entries of the directory", () => {
 describe("the directory", () => {
   const expiryMs = (2 * missedSweepsMax + 3) * sweepMs;
 
-  it("lists 20 standbys that start concurrently, without an epoch or a write for their heartbeats", async () => {
+  it("lists 20 standbys that start concurrently, with no epoch change and no writes for heartbeats", async () => {
     const bed = await StandbyCluster.of(["a", "b", "c"]);
     const epochOf = () => bed.node("a").replica().status().configuration?.epoch;
     const epoch = epochOf();
@@ -62,7 +62,7 @@ describe("the directory", () => {
     expect([bed.node("a").directory.version, epochOf()]).toEqual([names.length, epoch]);
   });
 
-  it("drops a standby that is gone, and keeps one that reaches only some voters", async () => {
+  it("removes a stopped standby, and keeps one that reaches only some voters", async () => {
     const bed = await StandbyCluster.of(["a", "b", "c"]);
     await Promise.all([bed.standby("gone", "a"), bed.standby("half", "a")]);
     const lists = new Set<string>();

@@ -29,9 +29,9 @@ export const sweepMs = 5_000;
  * many. A standby that reaches any voter clears the mark, so one bad link does not remove it.
  */
 export const missedSweepsMax = 6;
-/** After this many, another standby may take its name or URL. */
+/** After this many sweeps without a heartbeat, another standby may take a standby's name or URL. */
 const missedSweepsAlive = 2;
-/** How long a node gets to answer when a standby claims its name or URL. */
+/** The timeout for probing a node whose name or URL a standby claims. */
 const probeMs = 1_000;
 
 /** The dependencies of the directory. */
@@ -50,7 +50,10 @@ export class Directory {
   #entries: Entries = [];
   /** The version of the register that {@link entries} comes from. The register is never deleted. */
   #version = 0;
-  /** The sweeps since each standby's last heartbeat, by store. A paused voter counts none, unlike a clock. */
+  /**
+   * The number of sweeps since each standby's last heartbeat, by store. Unlike elapsed time, it does not grow while
+   * this voter is paused.
+   */
   readonly #missed = new Map<string, number>();
   readonly #listeners = new Set<() => void>();
   #reading: Promise<void> | undefined;
@@ -137,7 +140,7 @@ export class Directory {
     this.#scheduleSweep();
   }
 
-  /** Records the heartbeat of a standby. */
+  /** Records a heartbeat that this voter received from a standby. */
   heard(store: string): void {
     this.#missed.delete(store);
   }
@@ -242,7 +245,10 @@ export class Directory {
     return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
   }
 
-  /** Throws if the node runs on a copy of another running node's data directory. Both would answer as one store (R12). */
+  /**
+   * Throws if the node runs on a copy of another running node's data directory. Both would respond with the same store
+   * id (R12).
+   */
   async #rejectCopy(node: Registration, deadline: number): Promise<void> {
     const original = originalOf(this.#entries, node);
     if (original === undefined || node.isMember === true) return;
@@ -250,14 +256,14 @@ export class Directory {
     const probes = [original.url, node.url].map(async (url) => await this.#node.replica().probe?.(url, until));
     const [there, here] = await Promise.all(probes);
     if (there?.store !== original.store) return;
-    // A node that only changed its advertised URL may still answer at the old one.
+    // A node that only changed its advertised URL may still respond at the old one.
     if (there.node === node.name && there.process === here?.process) return;
     const cause = `the data directory of ${node.name} at ${node.url} is a copy of that of ${original.name}, which is running at ${original.url}`;
     const message = `${cause}; start this node with an empty data directory and its own name`;
     throw new ServiceError("STORE_MISMATCH", message, { copyOf: original.name });
   }
 
-  /** Resolves with whether each store answers at its URL. */
+  /** Resolves with whether each store responds at its URL. */
   async #probe(claims: readonly Claim[], deadline: number): Promise<ReadonlyMap<string, boolean>> {
     const replica = this.#node.replica();
     const until = Math.min(deadline, this.#node.clock.now() + probeMs);
@@ -335,7 +341,7 @@ const fields = [
   "sinceMs",
 ];
 
-/** A form in which equal directories are equal strings. */
+/** Returns a canonical string for comparing directories. */
 function textOf(entries: Entries): string {
   return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
 }

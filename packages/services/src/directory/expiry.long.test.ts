@@ -9,7 +9,7 @@ it.each([
   ["ahead", fortyDaysMs],
   ["behind", -fortyDaysMs],
 ])(
-  "keeps the invitation of a replaced voter if one clock is %s, until a majority has passed its end",
+  "keeps the invitation of a replaced voter while one clock is %s, until a majority of the clocks pass its expiry",
   async (_, errorMs) => {
     const cluster = await VirtualCluster.of(["n1", "n2", "n3", "old"]);
     const { directory, replica } = cluster.node("n1");

@@ -20,9 +20,12 @@ export class LocalRole {
   readonly zone: string | undefined;
   /** Undefined while the node is neither a member nor a standby. A standby stays one until its promotion is committed. */
   current: NodeRole | undefined;
-  /** Whether the node relays client calls to a voter (G2). A field, because every request reads it. */
+  /**
+   * Whether the node proxies client calls to a voter (G2). This is a field rather than a getter, because every request
+   * reads it.
+   */
   relays = false;
-  /** What a node that relays last heard from a voter. A standby has no configuration of its own. */
+  /** The view that a proxying node last received from a voter. A standby has no configuration of its own. */
   view: ClusterView | undefined;
   /** The result of the last health check. */
   isServing = false;
@@ -62,7 +65,7 @@ export class LocalRole {
     for (const listener of this.#listeners) listener();
   }
 
-  /** Calls the listener whenever the node starts or stops relaying. */
+  /** Calls the listener whenever the node starts or stops proxying. */
   onRelayingChange(listener: () => void): void {
     let relayed = this.relays;
     this.onChange(() => {

@@ -38,12 +38,12 @@ describe("a standby with the name or URL of a member", () => {
     ]);
   });
 
-  it.each(["n1", "n2"])("is rejected while %s answers", async (name) => {
+  it.each(["n1", "n2"])("is rejected while the member %s responds", async (name) => {
     const cluster = await VirtualCluster.of(["n1", "n2"]);
     await expect(register(cluster, name, "s", "s")).rejects.toMatchObject({ reason: "MEMBER_EXISTS" });
   });
 
-  it("is taken off the list when the member returns", async () => {
+  it("is unregistered when the member returns", async () => {
     const cluster = await VirtualCluster.of(["n1", "n2", "n3"]);
     await cluster.stop("n3");
     const store = await register(cluster, "n3", "s", "s");
@@ -55,7 +55,7 @@ describe("a standby with the name or URL of a member", () => {
   });
 });
 
-it("gives a name and URL that two standbys claim to the one that answers there", async () => {
+it("if two standbys claim the same name and URL, the one that responds at that URL keeps them", async () => {
   const cluster = await VirtualCluster.of(["n1"]);
   const first = await register(cluster, "s", "s");
   await expect(register(cluster, "s", "s", "clone")).rejects.toMatchObject({ reason: "NAME_EXISTS" });
@@ -83,7 +83,7 @@ it("rejects a copy of a running standby, and accepts it once the original has st
   expect(directory.standbys()).toMatchObject([{ name: "s", url: "copy" }]);
 });
 
-it("lets a standby change its advertised URL while it still answers at the old one", async () => {
+it("lets a standby change its advertised URL while it still responds at the old one", async () => {
   const cluster = await VirtualCluster.of(["n1"]);
   const { directory, replica } = cluster.node("n1");
   const store = await register(cluster, "s", "s");

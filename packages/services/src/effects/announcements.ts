@@ -7,18 +7,18 @@ import { readEffects } from "./store.ts";
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
 // know them therefore announce the effects that stay unclaimed (R34). An announcement only prompts a read.
 
-/** The first byte of a relayed announcement. */
+/** The first byte of an announcement request. */
 const announcementFormat = 0x88;
 const timeoutMs = 2_000;
 
 type Announced = readonly (readonly [register: string, topic: string])[];
 
-/** Whether a relayed request is an announcement of effects. */
+/** Whether a peer request is an announcement of effects. */
 export function isAnnouncement(request: Uint8Array): boolean {
   return request[0] === announcementFormat;
 }
 
-/** Announces offers to the other voters, and reads those that turn out to be stale. */
+/** Announces unclaimed effects to the other voters, and rereads the instances that those report as stale. */
 export async function announce(node: EffectContext, offers: readonly Offer[]): Promise<void> {
   const { relay } = node.replica();
   const { configuration, store: self, stage } = node.replica().status();
@@ -33,7 +33,10 @@ export async function announce(node: EffectContext, offers: readonly Offer[]): P
   await readAll(node, stale, node.clock.now() + timeoutMs);
 }
 
-/** Reads the announced instances that this node's workers would miss. Responds with those that have no such offer. */
+/**
+ * Reads the announced instances whose effects this node's workers would miss. Responds with the instances that turn out
+ * to have no such effect.
+ */
 export async function serveAnnouncement(node: EffectContext, request: Uint8Array): Promise<Uint8Array> {
   const { effects } = node;
   const isMissing = ([register, topic]: Announced[number]): boolean =>

@@ -3,10 +3,15 @@ import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
 // The life cycle of an effect's attempts (R34). Pure.
 
-/** The errors of all effects of an instance must fit in the space that transitions leave free in its register. */
+/**
+ * The limit on a stored error message. The errors of all effects of an instance must fit in the space that transitions
+ * leave free in its register.
+ */
 const errorBytesMax = 80;
 
-/** The effects that wait for a worker, now or after a backoff. An effect behind another in its queue does not. */
+/**
+ * Returns the effects that wait for a worker, now or after a backoff. Only the first effect of each queue qualifies.
+ */
 export function claimable<Effect extends Pick<PendingEffect, "queue" | "claim">>(effects: readonly Effect[]): Effect[] {
   const busy = new Set<string>();
   return effects.filter(({ queue, claim }) => {
@@ -28,7 +33,10 @@ export function isSuspect({ attempt, attempts, error }: PendingEffect): boolean 
   return error === lostMessage && attempt >= 2 && attempt === attempts - 1;
 }
 
-/** Ends the claim of a suspect effect, so that any node can tell from a poll whether the worker runs one. */
+/**
+ * The suffix of a suspect effect's claim. It lets any node see from a poll whether the worker is running such an
+ * effect.
+ */
 export const suspectMark = "s";
 
 /** The remaining backoff. A first attempt never waits, because `at` may come from a clock that is slightly ahead. */

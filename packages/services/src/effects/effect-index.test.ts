@@ -24,7 +24,7 @@ function indexOf() {
   return { clock, workCounters, index, store, take };
 }
 
-it("does not scan the effects that a worker may not run in each of its polls", () => {
+it("a poll does not rescan effects that its worker has no permission to run", () => {
   const { store, take } = indexOf();
   for (let id = 0; id < 1_000; id++) store(`other/${id}`);
   const rights = new Rights([{ right: "write", on: "machine/job/mine/", isPrefix: true }]);
@@ -35,7 +35,7 @@ it("does not scan the effects that a worker may not run in each of its polls", (
   expect(allows.mock.calls.length).toBeLessThan(5);
 });
 
-it("keeps the place of an instance that is written again, and lets the last writer go first", async () => {
+it("a rewritten instance keeps its queue position, and effects written by another node are offered after a delay", async () => {
   const { clock, store, take } = indexOf();
   store("elsewhere", false);
   for (const id of ["1", "2", "1"]) {
@@ -47,7 +47,7 @@ it("keeps the place of an instance that is written again, and lets the last writ
   expect(take(allRights, 10)).toEqual(["machine/job/elsewhere"]);
 });
 
-it("ignores the result of a read if the store has reported a write meanwhile", () => {
+it("the effect index ignores the result of a read if the store has reported a write meanwhile", () => {
   const { index, store, workCounters } = indexOf();
   const record = index.observe("machine/job/1");
   store("1");
@@ -55,7 +55,7 @@ it("ignores the result of a read if the store has reported a write meanwhile", (
   expect(workCounters.effectsPending).toBe(1);
 });
 
-it("sets no timer once the last effect has finished", async () => {
+it("the effect index sets no timer after the last effect has finished", async () => {
   const { clock, index, store } = indexOf();
   store("1");
   index.stored("machine/job/1", undefined, true);

@@ -28,7 +28,7 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   readonly rolloutLeftMs: (at: number) => number;
   /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
   readonly expire: (register: string) => Promise<number | undefined>;
-  /** Tells the other voters about offers that no worker has taken. */
+  /** Notifies the other voters of effects that no worker has claimed. */
   readonly announce: (offers: readonly Offer[]) => Promise<void>;
 }
 
@@ -51,7 +51,7 @@ interface Entry {
  */
 const yieldMsMin = 30;
 const yieldMsMax = 300;
-/** How long a claim may be known without its lease before a quorum is asked. */
+/** How long this node may see a claim without its worker's lease before it reads the lease from a quorum. */
 const leaseLookMs = 2_000;
 /** The interval of the announcements, and of the check for a time jump. */
 const tickMs = 1_000;
@@ -175,7 +175,10 @@ export class EffectIndex {
     this.#tickLater();
   }
 
-  /** An offer keeps its place until its effect is claimed. The instance's next effect then queues behind all others. */
+  /**
+   * Computes the offers of an instance. An offer keeps its queue position until its effect is claimed. The instance's
+   * next effect then queues behind all others.
+   */
   #offersOf(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
     const { clock, random } = this.#options;
     const time = this.#time();
@@ -233,7 +236,7 @@ export class EffectIndex {
     this.#tickLater();
   }
 
-  /** The next offers that have been ready for a whole tick. Successive calls rotate through the index. */
+  /** Returns the next offers that have been ready for at least one tick. Successive calls rotate through the index. */
   #nextWaiting(): Offer[] {
     const readyBy = this.#options.clock.now() - tickMs;
     const waiting: Offer[] = [];
@@ -257,7 +260,10 @@ function workersOf(effects: readonly Summary[]): string[] {
   return effects.flatMap(({ claim }) => workerOf(claim) ?? []);
 }
 
-/** Identifies the deadlines. An unrelated write must not postpone the check that is scheduled for them. */
+/**
+ * Returns a string that changes only if a deadline does, so that an unrelated write does not postpone the scheduled
+ * check.
+ */
 function deadlinesOf(effects: readonly Summary[]): string {
   return effects.flatMap(({ claim, at }) => [claim, at]).join();
 }

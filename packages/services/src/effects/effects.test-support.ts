@@ -53,7 +53,7 @@ export class Jobs {
     return this.nodes.cluster.sleep(ms);
   }
 
-  /** Starts or cancels effects of the type `mail`, whose results the instance notes by default. */
+  /** Starts or cancels effects of the type `mail`. By default their results are appended to the instance's state. */
   async begin(id: string, effects: Record<string, Partial<Effect> | null>, via = "a", alarms?: object): Promise<void> {
     const filled = Object.entries(effects).map(([name, effect]) => [
       name,

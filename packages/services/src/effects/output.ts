@@ -5,7 +5,7 @@ import { isObject } from "../transitions/tag.ts";
 // The output of a handler that succeeded. Rejecting it would let the attempt time out, and then the handler would run
 // again or `onError` would be called. An output that cannot be stored therefore makes the effect a failure (R34). Pure.
 
-/** The code of such a failure. */
+/** The error code of an effect whose output cannot be stored. */
 export const invalidOutputCode = "INVALID_OUTPUT";
 const failureKey = "quorate.failure";
 
@@ -31,7 +31,7 @@ export function outputOf(parse: () => unknown): Output {
   return { cause: { reason: "EFFECT_FAILED", code: text(report["code"]), message: text(report["message"]) } };
 }
 
-/** The reserved output that stands for one that cannot be stored. */
+/** Returns the reserved output that replaces one that cannot be stored. */
 export function unstorableOutput(error: Error): unknown {
   const message = `the handler succeeded, but its output cannot be stored: ${error.message}`;
   return [{ [failureKey]: { code: invalidOutputCode, message } }];

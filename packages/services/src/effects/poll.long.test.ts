@@ -5,7 +5,7 @@ import { Jobs } from "./effects.test-support.ts";
 const names = ["a", "b", "c"];
 const hour = { timeoutMs: 3_600_000 };
 
-describe("a poll", () => {
+describe("polling for effects", () => {
   it("returns as soon as an effect of one of its types is started", async () => {
     const jobs = await Jobs.start();
     const polled = jobs.poll("b", { types: ["sms", "mail"] });
@@ -64,7 +64,7 @@ describe("a poll", () => {
     expect(effects.length).toBeLessThanOrEqual(21);
   });
 
-  it("shares a backlog with the polls on other nodes, and rarely competes for an instance", async () => {
+  it("concurrent polls on different nodes claim each effect of a backlog once, with few conflicts", async () => {
     const jobs = await Jobs.start();
     await Promise.all(Array.from({ length: 300 }, (_, id) => jobs.begin(String(id), { x: hour }, names[id % 2])));
     await jobs.sleep(400);
@@ -78,7 +78,7 @@ describe("a poll", () => {
     expect(spies.flatMap((spy) => spy.mock.calls).length).toBeLessThan(345);
   });
 
-  it("gets an effect whose write its node has missed", async () => {
+  it("returns an effect whose write the polled node has missed", async () => {
     const jobs = await Jobs.start();
     // Repair would eventually report the write, so it is hidden from the index itself.
     const stored = vi.spyOn(jobs.nodes.node("c").effects, "stored").mockImplementation(() => {});
@@ -115,7 +115,7 @@ describe("a poll", () => {
     expect(jobs.now() - cancelledAt).toBeLessThan(300);
   });
 
-  it("reports a cancellation whose write its node has missed", async () => {
+  it("reports a cancellation whose write the polled node has missed", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: hour });
     const running = [await jobs.take("c")];
@@ -127,7 +127,7 @@ describe("a poll", () => {
     expect(polled.cancelled).toEqual([running[0]?.claim]);
   });
 
-  it("works through a standby, and after a restart", async () => {
+  it("delivers effects through a standby, and through a voter after its restart", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: {}, y: {} });
     await jobs.nodes.standby("s", "http://a:1");
@@ -141,14 +141,14 @@ describe("a poll", () => {
     expect(await jobs.take("b")).toMatchObject({ name: "y" });
   });
 
-  it("ends when its node loses the quorum", async () => {
+  it("fails with NO_QUORUM when the node loses its quorum", async () => {
     const jobs = await Jobs.start();
     const polled = jobs.poll("a", { waitMs: 30_000 });
     for (const other of ["b", "c"]) jobs.nodes.cluster.network.cut("a", other);
     await expect(polled).rejects.toMatchObject({ reason: "NO_QUORUM" });
   });
 
-  it("names the invalid part of a request", async () => {
+  it("rejects an invalid request with a message that names the field", async () => {
     const jobs = await Jobs.start();
     for (const [request, message] of [
       [{ types: [] }, "types must list at least one effect type"],
@@ -163,7 +163,7 @@ describe("a poll", () => {
 });
 
 describe("the lease of a worker", () => {
-  it("keeps a claim while the worker polls any node, and ends it within seconds afterwards", async () => {
+  it("keeps a claim while the worker polls any node, and ends it within seconds after the worker stops", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: hour });
     const worker = { worker: "w", ttlMs: 3_000 };
@@ -186,7 +186,7 @@ describe("the lease of a worker", () => {
     expect(await jobs.state("1")).toMatchObject([{ code: "WORKER_LOST", attempts: 1 }]);
   });
 
-  it("gives a worker one last attempt at a time after repeated losses, beside other effects", async () => {
+  it("gives a worker at most one effect that is suspected of crashing workers, alongside other effects", async () => {
     const jobs = await Jobs.start();
     const thrice = { ...hour, retry: { attempts: 3 } };
     await jobs.begin("1", { x: thrice, y: thrice, z: thrice });
@@ -205,7 +205,7 @@ describe("the lease of a worker", () => {
     expect((await next).effects).toMatchObject([{ name: "z" }]);
   });
 
-  it("releases a claim whose response was lost without using up an attempt, and no claim of another worker", async () => {
+  it("releases a claim whose response was lost without counting an attempt, and keeps other workers' claims", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: hour, y: hour });
     const [lost, other] = [await jobs.take("a", { worker: "w" }), await jobs.take("a", { worker: "other" })];
@@ -216,7 +216,7 @@ describe("the lease of a worker", () => {
   });
 });
 
-describe("with authentication", () => {
+describe("effect workers with authentication", () => {
   /** Gives `guest` a permission on the instances `mine/*`. Returns its token, and a function that revokes it. */
   async function restricted(jobs: Jobs, right: "execute" | "write") {
     const guest = await jobs.nodes.enableAuthentication("a");
@@ -248,7 +248,7 @@ describe("with authentication", () => {
     expect(jobs.now() - revokedAt).toBeLessThan(1_500);
   });
 
-  it("a user who may run transitions cannot report the result of an effect", async () => {
+  it("a user with only execute permission can neither poll nor report the result of an effect", async () => {
     const jobs = await Jobs.start();
     const { guest } = await restricted(jobs, "execute");
     jobs.token = guest;
@@ -262,7 +262,7 @@ describe("with authentication", () => {
     await expect(jobs.poll("a")).rejects.toMatchObject(denied);
   });
 
-  it("the result needs the permission of the user who started the effect", async () => {
+  it("a result fails if the user who started the effect has lost the permission", async () => {
     const jobs = await Jobs.start();
     const { guest, revoke } = await restricted(jobs, "execute");
     jobs.token = guest;

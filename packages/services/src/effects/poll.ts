@@ -42,7 +42,7 @@ export interface Polled {
 
 /** A response holds at most about twice this many bytes of input. */
 const inputBytesMax = 1024 * 1024;
-/** One slow register must not hold back the other claims of a poll for long. */
+/** The timeout of one claim, so that a slow register does not delay the other claims of a poll for long. */
 const claimMsMax = 2_000;
 /** The estimate of the cluster time may have changed by this much since the index timed a backoff. */
 const clockMarginMs = 20;
@@ -128,13 +128,16 @@ async function wait(
   await woken;
   cancelTimer();
   for (const queue of queues) queue.waiters.delete(wake);
-  // By then this poll has taken its share, and the next one gets the rest.
+  // Deferred until this poll has taken its share, so that the next poll gets the rest.
   clock.defer(() => {
     for (const queue of queues) ready.dispatch(queue);
   });
 }
 
-/** The claims that have ended. The index may lag or hold a value that was not chosen, so a quorum confirms each. */
+/**
+ * Returns the claims that have ended. The index may lag or contain a value that was not chosen, so a quorum read
+ * confirms each.
+ */
 async function endedAmong(node: EffectContext, running: ReadonlyMap<string, string>): Promise<string[]> {
   const rights = rightsOf(node);
   const reads = new Map<string, Promise<readonly PendingEffect[]>>();
@@ -184,7 +187,7 @@ async function claimReady(
   const others = node.effects.ready.take(queues, limit, inputBytesMax);
   const offers = suspect === undefined ? others : [...others, suspect];
   if (offers.length === 0) return [];
-  // A claim without a lease would count as lost.
+  // The lease is renewed first, because a claim without a lease would count as lost.
   if (lease !== undefined) await renewWorker(node, lease, soon(node));
   const results = await Promise.allSettled(
     offers.map(({ register, type }, index) => {

@@ -22,7 +22,7 @@ interface Item extends HeapItem {
   readonly offer: Offer;
 }
 
-/** What decides which effects of a topic a worker may claim. */
+/** The properties of a worker that determine which effects of a topic it may claim. */
 export interface WorkerScope {
   readonly rights: Rights;
   /** The highest version of the machine whose effects the worker can run. */
@@ -44,7 +44,7 @@ export interface ReadyQueue extends WorkerScope {
 const unusedMs = 60_000;
 /** Each type has two queues, one of them for suspect effects. */
 const typesMax = 50_000;
-/** A taken offer returns after this long, unless the claim has replaced it by then. */
+/** A taken offer becomes available again after this long, unless the claim has replaced it by then. */
 const takenMs = 1_000;
 
 /** Suspect effects have their own topic, so that they do not block the others while a worker may not take them. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Jobs } from "./effects.test-support.ts";
 
 describe("the result of an effect", () => {
-  it("is applied once, although every node receives it", async () => {
+  it("is applied once even if every node receives it", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: { input: { to: "ann" } } });
     const effect = await jobs.take("b");
@@ -36,7 +36,7 @@ describe("the result of an effect", () => {
     expect(await jobs.pending("2")).toMatchObject([{ attempt: 0 }]);
   });
 
-  it("comes after a due alarm, which may cancel the effect", async () => {
+  it("is processed after a due alarm, which may cancel the effect", async () => {
     const jobs = await Jobs.start();
     for (const name of ["a", "b", "c"]) jobs.nodes.node(name).alarms.stop();
     await jobs.begin("1", { x: {} }, "a", {
@@ -72,7 +72,7 @@ describe("the result of an effect", () => {
     expect(await jobs.pending("1")).toHaveLength(100);
   });
 
-  it("becomes a failure without onError if its output cannot be stored, unless no transition takes it", async () => {
+  it("becomes a failure and skips onError if its output cannot be stored, unless no transition uses the output", async () => {
     const jobs = await Jobs.start();
     const outputs = [`"${"x".repeat(128 * 1024)}"`, "NaN", "9007199254740993", '{"a":1,"a":2}'];
     for (const [index, outputJson] of [...outputs, "NaN"].entries()) {
@@ -108,7 +108,7 @@ describe("the result of an effect", () => {
   });
 });
 
-describe("a failed attempt", () => {
+describe("a failed effect attempt", () => {
   it("is retried with a growing delay and the same id, until onError runs", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: { retry: { attempts: 4, delayMs: 2_000, maxDelayMs: 5_000 } } });
@@ -136,7 +136,7 @@ describe("a failed attempt", () => {
     expect(await jobs.state("1")).toEqual([1]);
   });
 
-  it("is not retried if it is permanent, and is listed without onError", async () => {
+  it("is not retried if the error is permanent, and is listed as a failure if there is no onError", async () => {
     const jobs = await Jobs.start();
     await jobs.begin("1", { x: { onError: undefined } });
     await jobs.fail("a", await jobs.take(), { permanent: true, code: "BAD" });

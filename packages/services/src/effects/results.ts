@@ -42,7 +42,7 @@ class Postponed extends ServiceError {
   }
 }
 
-/** What every report of a worker has. */
+/** The fields common to all reports of a worker. */
 interface Report {
   /** The version of the machine that the worker's handlers are written for. Default: the one that started the effect. */
   readonly version?: number | undefined;
@@ -184,7 +184,7 @@ async function endAttempt(
   // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
   const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
   const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
-  // An expiry is found again by the next check, and must leave the effect open to a late output until then.
+  // The next check finds an expiry again, so it is not stored. Until then the effect must still accept a late output.
   const isExpiry = code === timeoutCode || code === lostCode;
   const isEnded = await (isExpiry ? finish : finishOrStore)(
     node,
@@ -266,9 +266,9 @@ async function finish(node: EffectContext, register: string, result: Result, dea
   return await recordFailure(node, register, work, cause, deadline);
 }
 
-/** For an effect without a transition. */
+/** The change for an effect that has no result transition. */
 const succeed: Change<Ran> = withoutTransition({ kind: "applied", output: "null" });
-/** For a transition that cannot run, so that the effect stays until its failure is recorded. */
+/** The change for a transition that cannot run. The effect stays pending until its failure is recorded. */
 const refuse: Change<Ran> = withoutTransition({ kind: "rejected", message: "" });
 
 /** The result transition, in the form in which a failure stores it for a retry. */

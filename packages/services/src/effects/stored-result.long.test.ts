@@ -33,7 +33,7 @@ async function redeployed(machine: AnyMachine, input?: string) {
 
 const ended = (jobs: Jobs) => jobs.nodes.cluster.until(async () => (await jobs.pending("1")).length === 0);
 
-describe("R34: a result that the receiving node has no code for", () => {
+describe("R34: an effect result whose transition the receiving node lacks", () => {
   it.each([
     ["UNKNOWN_TRANSITION", removed],
     ["INVALID_ARGUMENT", stricter],
@@ -61,7 +61,7 @@ describe("R34: a result that the receiving node has no code for", () => {
     expect([await jobs.state("1"), await jobs.failures()]).toEqual([["sent"], []]);
   });
 
-  it("is also kept if it is a final error", async () => {
+  it("is stored and applied later if it is a permanent error", async () => {
     const { jobs, effect, deploy } = await redeployed(removed);
     expect(await jobs.fail("a", effect, { permanent: true, code: "BAD" })).toBe(true);
     deploy("c", job);

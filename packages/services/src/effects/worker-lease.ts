@@ -6,7 +6,7 @@ import { workerPrefix } from "./worker-prefix.ts";
 
 /** The lease on which the claims of a worker depend (R34). An idle worker has none. */
 export interface WorkerLease {
-  /** Names the lease in claims. */
+  /** The key by which claims refer to the lease. */
   readonly key: string;
   readonly ttlMs: number;
 }
@@ -30,7 +30,7 @@ export async function renewWorker(node: EffectContext, { key, ttlMs }: WorkerLea
   await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);
 }
 
-/** Whether the lease with this key exists. Only a quorum can tell that it does not. */
+/** Whether the lease with this key exists. Its absence is confirmed with a quorum read. */
 export async function isWorkerAlive(node: EffectContext, key: string, deadline: number): Promise<boolean> {
   const register = workerPrefix + key;
   return node.leaseExpiry.tracks(register) || (await node.replica().read(register, deadline)) !== undefined;

@@ -7,7 +7,7 @@ import { callsOn, due, job } from "./failures.test-support.ts";
 const names = ["n1", "n2", "n3"] as const;
 const optionsOf = () => ({ machines: inlineMachines([job]) });
 
-it("R35: every alarm is applied once while all nodes retry its failure and nodes restart", async () => {
+it("R35: a failed alarm is applied exactly once when all nodes retry it concurrently after restarts", async () => {
   const cluster = await VirtualCluster.of(names, { optionsOf });
   const on = (name: string) => callsOn(cluster.node(name));
   const stored = (count: number) =>
@@ -71,7 +71,7 @@ describe("R35: a failure is stored in one transaction", () => {
     return { ...calls, failed };
   }
 
-  it("if it is larger than the value limit", async () => {
+  it("stores, retries and discards a failure that is larger than the value limit", async () => {
     const { run, failed, list, pending, retry, discard, firstId } = await start(1_024);
     const input = "€".repeat(60_000);
     const send = [1, 2].map(() => ({ machine: "job", id: "b", transition: "crash" }));
@@ -85,7 +85,7 @@ describe("R35: a failure is stored in one transaction", () => {
     expect(await discard(await firstId())).toBe(true);
   });
 
-  it("beside the largest state, and can be retried", async () => {
+  it("stores and retries a failure of an instance whose state has the maximum size", async () => {
     const valueBytesMax = 2 * 1024 * 1024;
     const { run, failed, pending, retry, firstId } = await start(valueBytesMax);
     await run("do", { state: ["x".repeat(valueBytesMax - 4)], alarms: { wake: due("gated", "€".repeat(60_000)) } });

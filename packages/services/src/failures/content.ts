@@ -16,7 +16,7 @@ export type FailedWork =
 
 /**
  * The size limit of a failure, which is independent of the configured value limit. It fits an effect and its result, of
- * 256 KiB each, and leaves enough of a peer message for the largest instance.
+ * 256 KiB each, and leaves enough space in a peer message for the largest instance.
  */
 export const failureBytesMax: number = 640 * 1024;
 
@@ -48,10 +48,13 @@ export function causeOf({ message, code, details, isMistake }: Rejection): Failu
   return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code };
 }
 
-/** How long a failure is kept if it {@link expires}. */
+/** How long a failure is kept if {@link isExpiring} is true for it. */
 export const rejectedAlarmTtlMs: number = 24 * 60 * 60_000;
 
-/** An alarm whose transition called `reject` did what its author intended. It is listed for a while, and needs no action. */
+/**
+ * Whether the failure expires. An alarm whose transition called `reject` did what its author intended, so it is listed
+ * for a while and needs no action.
+ */
 export function expires({ work, cause, hadError }: StoredFailure): boolean {
   const isDeliberate = cause.reason === "REJECTED_BY_TRANSITION" && cause.code !== undefined;
   return work.kind === "alarm" && isDeliberate && hadError !== true;

@@ -6,7 +6,7 @@ import { pendingWork } from "../machines/pending-work.ts";
 import { type FailureQuery, listFailures } from "./list.ts";
 import { discardFailure, retryFailure } from "./resolve.ts";
 
-/** A machine whose state is the list of notes that it has taken. It accepts `gated` only after the note "open". */
+/** A machine whose state is a list of notes. It accepts the transition `gated` only after the note "open". */
 export const job: AnyMachine = defineMachine({
   name: "job",
   initial: [] as unknown[],

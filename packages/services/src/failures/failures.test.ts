@@ -50,7 +50,7 @@ function setUp(valueBytesMax = 1024 * 1024) {
 }
 
 describe("R35: a failed alarm", () => {
-  it("becomes one failure, however many nodes fire it", async () => {
+  it("is recorded as one failure even if several nodes fire it", async () => {
     const { node, run, pending, list } = setUp();
     const log = vi.spyOn(node.failureLog, "error");
     await run("do", { alarms: { wake: due("gated", 1), later: due("note", 2, 4e12) } });
@@ -91,7 +91,7 @@ describe("R35: a failed alarm", () => {
     expect(await list()).toMatchObject([{ work: { alarm: { name: "y" } } }]);
   });
 
-  it("does not block the later alarms or the next transition, and keeps a bounded message", async () => {
+  it("does not block later alarms or transitions, and has its error message truncated", async () => {
     const { run, state, list } = setUp();
     const alarms = { w: due("note", "w", 1), x: due("crash", undefined, 2), y: due("gated", "y", 3) };
     await run("do", { alarms: { ...alarms, z: due("note", "z", 4) } });
@@ -102,7 +102,7 @@ describe("R35: a failed alarm", () => {
     expect(Math.max(...lengths)).toBe(1_000);
   });
 
-  it("shares its failure and id with later failures of the same name", async () => {
+  it("shares its failure record and id with later failures of the same alarm name", async () => {
     const { failAlarm, firstId, list } = setUp();
     await failAlarm();
     const failureId = await firstId();
@@ -110,7 +110,7 @@ describe("R35: a failed alarm", () => {
     expect(await list()).toMatchObject([{ failureId, count: 2 }]);
   });
 
-  it("is stored in one transaction with the largest state, and can be retried", async () => {
+  it("is stored in one transaction with a state of the maximum size, and can be retried", async () => {
     const { replica, run, fire, firstId, retry } = setUp();
     await run("do", { state: ["x".repeat(1024 * 1024 - 4)], alarms: { wake: due("crash") } });
     const transact = vi.spyOn(replica, "transact");
@@ -128,7 +128,7 @@ describe("R35: a failed alarm", () => {
 });
 
 describe("an alarm", () => {
-  it("can delete its instance, whose messages remain", async () => {
+  it("can delete its instance without dropping undelivered messages", async () => {
     const { replica, run, fire, pending, soon } = setUp();
     await run("do", { alarms: { end: due("do", { delete: true }), never: due("note", 1, 2) } });
     await fire();
@@ -151,7 +151,7 @@ describe("an alarm", () => {
   });
 });
 
-describe("R35: a retry", () => {
+describe("R35: retrying a failure", () => {
   it("takes effect once among concurrent retries and discards", async () => {
     const { run, failMessage, firstId, retry, discard, pending, list } = setUp();
     await run("do", { send: [to("b")] });
@@ -166,7 +166,7 @@ describe("R35: a retry", () => {
     expect([retried === discarded, (await pending()).messages.length]).toEqual([false, Number(retried)]);
   });
 
-  it("or discard that is repeated does not affect the next failure of the same alarm", async () => {
+  it("a repeated retry or discard does not affect the next failure of the same alarm", async () => {
     const { failAlarm, fire, firstId, retry, discard, run, state } = setUp();
     await failAlarm();
     const first = await firstId();
@@ -197,7 +197,7 @@ describe("R35: a retry", () => {
     expect(await list()).toEqual([]);
   });
 
-  it("of an effect keeps its id and starts with the first attempt", async () => {
+  it("restarts an effect at its first attempt with the same id", async () => {
     const { replica, run, failEffect, firstId, retry, pending, soon } = setUp();
     await run("do", { effects: mail });
     const { payload, tag = "" } = (await replica.read(register, soon())) ?? {};
@@ -210,7 +210,7 @@ describe("R35: a retry", () => {
     expect([effect?.claim, effect?.error]).toEqual([undefined, undefined]);
   });
 
-  it("of a rejected result repeats the transition, or the effect if the result was too large to keep", async () => {
+  it("reruns the transition of a rejected effect result, or the effect if the result was too large to store", async () => {
     const { run, failEffect, firstId, retry, pending } = setUp();
     await run("do", { effects: mail });
     const { id } = await failEffect("1");
@@ -237,7 +237,7 @@ describe("R35: a retry", () => {
     expect([await deleteState(node, "job", "a", undefined, soon()), (await list()).length]).toEqual([0, 2]);
   });
 
-  it("keeps the failure if the name is in use again or the outbox is full", async () => {
+  it("fails and keeps the failure if the name is in use again or the outbox is full", async () => {
     const { run, failAlarm, failEffect, failMessage, retry, list } = setUp();
     await run("do", { effects: mail, send: [to("b")] });
     await Promise.all([failAlarm(), failEffect(), failMessage()]);
@@ -257,8 +257,8 @@ describe("R35: a retry", () => {
   );
 });
 
-describe("the list of failures", () => {
-  it("filters by instance and kind, in pages, with messages in the order of their failure", async () => {
+describe("listing failures", () => {
+  it("filters by instance and kind, paginates, and orders messages by time of failure", async () => {
     const { run, failAlarm, failMessage, page, list } = setUp();
     for (const id of ["a", "a/alarm", "a.b\n", "é".repeat(512)]) await failAlarm(id);
     await run("do", { send: Array.from({ length: 40 }, (_, index) => to(String(index))) });
@@ -273,7 +273,7 @@ describe("the list of failures", () => {
     expect([second.entries.length, second.next]).toEqual([1, undefined]);
   });
 
-  it("keeps the order of messages whose overlapping batches several nodes store, whatever their size", async () => {
+  it("keeps messages in order when overlapping batches of failures are stored concurrently", async () => {
     const { node, run, pending, list, soon } = setUp();
     const ids = Array.from({ length: 150 }, (_, index) => String(index));
     // Only some of the failures fit into a transaction beside this state.
@@ -289,7 +289,7 @@ describe("the list of failures", () => {
     expect(node.workCounters.failures.message).toBe(ids.length);
   });
 
-  it("includes a machine that is no longer loaded, and rejects a name that is unknown", async () => {
+  it("includes failures of a machine that is no longer loaded, and rejects an unknown machine name", async () => {
     const { node, failAlarm } = setUp();
     await failAlarm();
     const { list } = callsOn({ ...node, machines: new Map() });
@@ -298,12 +298,15 @@ describe("the list of failures", () => {
     await expect(list({ machine: "jbo" })).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
   });
 
-  it.each([{ id: "a" }, { kind: "alarms" }, { machine: "job/a" }, { limit: 10_001 }])("rejects %j", async (query) => {
-    await expect(setUp().list(query)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
-  });
+  it.each([{ id: "a" }, { kind: "alarms" }, { machine: "job/a" }, { limit: 10_001 }])(
+    "rejects the invalid query %j",
+    async (query) => {
+      await expect(setUp().list(query)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    },
+  );
 });
 
-describe("R35: with authentication", () => {
+describe("R35: failures with authentication", () => {
   const grant = (right: Grant["right"], id: string, isPrefix = false): Grant => ({
     right,
     on: `machine/job/${id}`,

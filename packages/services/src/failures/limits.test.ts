@@ -19,7 +19,7 @@ const work = {
   effect: (input: string) => ({ effects: { run: { type: "t", input, retry: { attempts: 2, delayMs: 0 } } } }),
 };
 
-/** The largest size that `fits`, which holds for 0. */
+/** Returns the largest size up to `limit` for which `fits` is true. It must be true for 0. */
 function largest(limit: number, fits: (size: number) => boolean): number {
   let [low, high] = [0, limit + 1];
   while (high - low > 1) {
@@ -32,7 +32,7 @@ function largest(limit: number, fits: (size: number) => boolean): number {
 
 describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (valueBytesMax) => {
   it.each(["alarm", "message", "effect"] as const)(
-    "the largest %s beside the largest state can fail, be retried by another user, and be discarded",
+    "a maximum-size %s of a maximum-size instance can fail, be retried by another user, and be discarded",
     async (kind) => {
       const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines, valueBytesMax }) });
       const node = withCaller(cluster.node("n1"), system);
@@ -80,7 +80,7 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
   );
 });
 
-it("R24: a rejected alarm is counted as expiring, and outlasts wall clocks that jump by 40 days", async () => {
+it("R24: the failure of a rejected alarm does not expire early when the wall clock jumps by 40 days", async () => {
   const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines }) });
   const { run, list } = callsOn(cluster.node("n1"));
   await run("do", { alarms: { rejected: due("gated", 1), thrown: due("crash") } });

@@ -68,7 +68,10 @@ async function checkHasFailures(
   throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...machines.keys()].join(",") });
 }
 
-/** Only readable failures determine the content and the end of a page, so neither reveals other instances. */
+/**
+ * Reads one page of failures. Only readable failures determine the content and the end of a page, so neither reveals
+ * other instances.
+ */
 async function scan(
   { clock, replica }: MachineContext,
   rights: Rights,

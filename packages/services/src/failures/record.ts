@@ -150,7 +150,10 @@ function alarmSlot({ failureIndex }: MachineContext, register: string, name: str
   return isKnown || failureIndex.alarmsOf(register) < alarmFailuresMax ? slot : "others";
 }
 
-/** A unique slot. It starts with the version of the instance, so that failures are listed in the order they occurred. */
+/**
+ * Returns a unique slot. It starts with the version of the instance, so that failures are listed in the order they
+ * occurred.
+ */
 function orderedSlot(node: MachineContext, instance: Current | undefined, index: number): string {
   return (
     (instance?.version ?? 0).toString(36).padStart(7, "0") + index.toString(36).padStart(2, "0") + randomText(node)

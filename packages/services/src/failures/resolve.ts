@@ -30,7 +30,7 @@ export async function discardFailure(node: MachineContext, failureId: string, de
   return (await node.replica().change(register, change, deadline)).output;
 }
 
-/** What replaces the origin of retried work. `key` is unique. */
+/** The values that retried work gets in place of its original ones. `key` is unique. */
 interface Retry {
   readonly at: number;
   readonly key: string;
@@ -45,7 +45,7 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
   const { register, instance, machine, nonce } = checkedId(failureId);
   const work = failureIn(await readRegister(node, register, deadline), nonce)?.work;
   if (work === undefined) return false;
-  // Delivery checks this too, but the caller would then only find another failure.
+  // Delivery checks this too, but the caller would then see a new failure instead of an error.
   if (work.kind === "message") {
     allow(node, "retry of a message", machinePermission("execute", work.message.machine, work.message.id));
   }
@@ -88,8 +88,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
 }
 
 /**
- * Keeps the versions, because the input is unchanged. With the fingerprint of code that has been replaced, the work would
- * wait for a node that still has that code.
+ * Returns the code stamp with the current fingerprint. With the fingerprint of replaced code, the work would wait for a
+ * node that still has that code. The versions are kept, because the input is unchanged.
  */
 function restamped({ machines }: MachineContext, machine: string, work: FailedWork, code: string): string {
   const creator = machines.get(machine);
@@ -99,7 +99,10 @@ function restamped({ machines }: MachineContext, machine: string, work: FailedWo
   return encodeStamp({ fingerprint: creator.fingerprint, version }, inputVersion);
 }
 
-/** Deletion and a newer alarm or effect with the same name would have cancelled the work. A message outlives its sender. */
+/**
+ * Returns the error that prevents a retry, if any. Deleting the instance, or starting a newer alarm or effect with the
+ * same name, would have cancelled the work. A message outlives its sender.
+ */
 function conflictOf(current: Current | undefined, work: FailedWork): ServiceError | undefined {
   if (work.kind === "message") return undefined;
   const { name } = work.kind === "alarm" ? work.alarm : work.effect;

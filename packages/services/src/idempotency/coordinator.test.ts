@@ -13,7 +13,7 @@ const counter = defineMachine({
   },
 });
 
-/** Relays a request with an idempotency key, and retries it with the keys of its input in another order. */
+/** Forwards a request with an idempotency key, and retries it with the keys of its input in another order. */
 async function retryReordered(firstLevel: number): Promise<unknown> {
   const { clock, nodes } = await routedCluster({ machines: [counter], firstLevel });
   const [, sender] = nodes;
@@ -28,10 +28,10 @@ async function retryReordered(firstLevel: number): Promise<unknown> {
   return await send('{"a":1,"b":2}');
 }
 
-it("R16: the coordinator records the canonical digest of a relayed request from format level 5", async () => {
+it("R16: from format level 5, a forwarded retry with reordered JSON keys returns the recorded result", async () => {
   expect(await retryReordered(5)).toMatchObject({ results: [{ outputJson: "1" }] });
 });
 
-it("R26: at format level 4, the coordinator records the digest that release 0.3.0 compares", async () => {
+it("R26: at format level 4, a forwarded retry with reordered JSON keys is rejected, as in release 0.3.0", async () => {
   await expect(retryReordered(4)).rejects.toThrow("already used for a different request");
 });

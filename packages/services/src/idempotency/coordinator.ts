@@ -18,8 +18,8 @@ const resultBytesMax = 256 * 1024;
 const unavailable: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY", "NOT_A_MEMBER", "NO_QUORUM"]);
 
 /**
- * Runs a transaction that another node relayed, and returns the encoded response. Rejects if the outcome is unknown; the
- * sender then resolves it through its session.
+ * Runs a transaction that another node forwarded, and returns the encoded response. Rejects if the outcome is unknown;
+ * the sender then resolves it through its session.
  */
 export async function coordinate(
   services: Omit<TxnContext, "caller">,
@@ -30,7 +30,7 @@ export async function coordinate(
   const { txn, ...header } = decodeRequest(request);
   const node = withCaller(services, new RelayedCaller(header.actor));
   const hasSameCode = header.machines.every(([name, code]) => node.machines.get(name)?.fingerprint === code);
-  // The sender found the request valid. If this node's limits differ, the sender's apply.
+  // The sender has validated the request. If this node's limits differ, it declines, so that the sender's limits apply.
   const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
   if (plan === undefined) return Uint8Array.of(relayStatus.declined);
   const windowMs = contentionWindowMs(node.replica().relay);
@@ -42,17 +42,18 @@ export async function coordinate(
   return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : done), result]);
 }
 
-/** The encoded result, or the status that tells the sender to run the transaction itself. */
+/** Runs the plan. Returns the encoded result, or a status that makes the sender run the transaction itself. */
 async function resultOf(
   node: TxnContext,
   plan: Plan,
   { slot, record }: RelayHeader,
   deadline: number,
 ): Promise<Buffer | number> {
-  // A transaction is relayed only once.
+  // A transaction is forwarded only once.
   const routed = { ...plan, shouldYield: () => false };
   const run = (inner?: Recorder) => runLocally(node, routed, slot && recorderFor(slot, inner), deadline);
-  // Nodes relay only from `recordsLevel`, even if this one has not adopted that level yet.
+  // Nodes forward transactions only from `recordsLevel` on, so that level applies even if this node has not adopted it
+  // yet.
   const { configuration } = node.replica().status();
   const level = Math.max(recordsLevel, configuration === undefined ? 1 : levelOf(configuration));
   const options = { level, checkLimit: () => checkCountdownLimit(node) };

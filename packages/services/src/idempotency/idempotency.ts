@@ -67,7 +67,10 @@ function nameOf(step: TxnStep): string {
   return "key" in step ? nameOfKey(step.key) : `${step.machine} ${shown(step.id)}`;
 }
 
-/** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
+/**
+ * Expresses the precondition as a comparison, because a failed comparison, unlike a rejection, can be recorded at every
+ * format level. The failure branch returns the revision that it found.
+ */
 function conditional({ success }: Plan, condition: Condition): Plan {
   const [{ register }] = success as readonly [Operation];
   const revisionOf = (current: Current | undefined) => visibleContent(register, current)?.revision;
@@ -115,7 +118,9 @@ function recordFor(node: TxnContext, idempotencyKey: string, txn: Txn<TxnStep>, 
   return recordNameOf({ idempotencyKey, content, canonical, user });
 }
 
-/** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
+/**
+ * Serializes a transaction for its digest. Without a `modifier` these are the bytes whose digest release 0.2.0 records.
+ */
 function contentOf(txn: Txn<TxnStep>, modifier?: string): Buffer {
   // `retry` differs between the attempts of one request.
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf({ ...txn, retry: undefined }));

@@ -34,7 +34,7 @@ const finalReasons: ReadonlySet<ErrorReason> = new Set([
 
 type Rejection = Pick<ServiceError, "reason" | "message" | "metadata">;
 
-/** The answer is a `TxnResponse` in base64. */
+/** The recorded result of a request. `answer` is a `TxnResponse` in base64. */
 type Result = { readonly answer: string } | { readonly rejection: Rejection };
 
 type Stored = Lease &
@@ -78,7 +78,7 @@ export interface RecordOptions {
   readonly checkLimit: () => void;
 }
 
-/** Ends a transaction, which has changed nothing, because it needs the user's own register too. */
+/** Aborts a transaction, which has changed nothing, so that it is rerun with the user's own register too. */
 class KeyCollision extends Error {}
 
 /**
@@ -108,7 +108,7 @@ function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasC
   const shared = `${leasePrefix}~done.${key}`;
   const own = hasCollided && user !== undefined ? `${shared}.${digestOf(user)}` : undefined;
 
-  /** Whether a record counts for this user. */
+  /** Whether a record applies to this user. */
   function isVisible(record: Stored): boolean {
     return user === undefined || (record.user ?? user) === user;
   }
@@ -123,13 +123,13 @@ function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasC
     const taken = contents.get(shared);
     const first = storedIn(taken);
     if (taken === undefined || own === undefined || !isRecord(first)) {
-      // A record that replaces the marker takes over its job.
+      // A record that replaces the marker must itself indicate that per-user records may exist.
       return new Map([[shared, encoded(first === undefined ? record : { ...record, successor: marker })]]);
     }
     const writes = new Map([[own, encoded(record)]]);
     // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
     if (level < recordsLevel) writes.set(shared, taken.payload);
-    // No renewal: one user must not extend the retention of another user's record.
+    // The record is not renewed, because one user must not extend the retention of another user's record.
     else if (first.successor === undefined) writes.set(shared, amended(taken, { ...first, successor: marker }));
     return writes;
   }
@@ -151,7 +151,7 @@ function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasC
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
       if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
-      // Without the record, a delayed copy of this request could be applied after its sender was told `not-applied`.
+      // Without the record, a delayed copy of this request could be applied after its sender received `not-applied`.
       const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
       return { writes: recording(contents, { rejection }), output: refusalOf(rejection) };
     }
@@ -183,7 +183,10 @@ function replay(record: Stored, { request, canonical }: RecordName): Answer | Re
   return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));
 }
 
-/** `recorded` tells the client that no earlier attempt with this key can still be applied. */
+/**
+ * Returns the error with the `recorded` flag, from which the client knows that no earlier attempt with this key can
+ * still be applied.
+ */
 export function recordedError({ reason, message, metadata }: Rejection): ServiceError {
   return new ServiceError(reason, message, { ...metadata, recorded: "true" });
 }

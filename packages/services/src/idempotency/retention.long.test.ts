@@ -35,14 +35,14 @@ async function setUp() {
   return { clock, nodes, write };
 }
 
-it("locks one record register for an authenticated user whose key no other user has", async () => {
+it("a request locks only one idempotency record if no other user has used its key", async () => {
   const { clock, nodes, write } = await setUp();
   const transact = vi.spyOn(nodes[0].replica(), "transact");
   await clock.run(write(nodes[0], "ann", "key"));
   expect(transact.mock.calls.map(([registers]) => registers.length)).toEqual([2]);
 });
 
-it("R16: users who share idempotency keys each have a retention period of their own", async () => {
+it("R16: users who use the same idempotency key have independent retention periods", async () => {
   const { clock, nodes, write } = await setUp();
   const stream = streamOf(seed);
   const requests = users.flatMap((user) => Array.from({ length: 20 }, (_, key) => [user, String(key)] as const));

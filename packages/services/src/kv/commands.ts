@@ -31,7 +31,7 @@ export function deleteCommand(ifRevision: string | undefined): Command<DeleteRes
 export function compareAndSetCommand(expected: Expected, value: Uint8Array): Command<CompareAndSetResult> {
   return {
     encode: () => {
-      // A revision is never empty.
+      // A revision is never empty, so the empty string encodes "absent".
       const revision = Buffer.from(expected.kind === "absent" ? "" : expected.revision);
       const length = new Uint8Array(4);
       new DataView(length.buffer).setUint32(0, revision.length);

@@ -114,7 +114,9 @@ export async function deleteKey(
   return output.kind === "deleted" ? output.count : 0;
 }
 
-/** The change if the condition holds. Otherwise the output is the revision that was found. */
+/**
+ * Wraps a change so that it applies only if the condition holds. Otherwise the output is the revision that was found.
+ */
 function provided<Output>(
   condition: Condition,
   change: Change<Output>,
@@ -143,7 +145,7 @@ export function checkText(what: string, text: string, bytesMax: number): void {
 /** Validates a value and copies it for storage. Throws VALUE_TOO_LARGE. */
 export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
-  // Values arrive as views on a received frame, and one of them would keep the whole frame in memory.
+  // Values arrive as views of a received frame. Without a copy, one value would keep the whole frame in memory.
   return copyBriefly(value);
 }
 

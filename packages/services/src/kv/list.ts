@@ -77,7 +77,7 @@ export async function readKeys(
   });
 }
 
-/** One page of the registers that start with `room`, limited to those that the caller may read. */
+/** Lists one page of the registers that start with `namespace`, limited to those that the caller may read. */
 export async function listPage<Entry>(
   node: KvContext & AuthContext,
   query: PageQuery & { readonly room: string; readonly keysOnly: boolean },

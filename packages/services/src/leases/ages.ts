@@ -36,7 +36,10 @@ export class LeaseAges {
   readonly #seen = new Map<string, Seen>();
   #log: AgeLog | undefined;
   #unsaved = new Set<string>();
-  /** Entries and lines in the log; infinite if it must be rewritten, as the times of an earlier run must. */
+  /**
+   * The number of entries and lines in the log. It is infinite if the log must be rewritten, as it must after a restart
+   * because its times belong to the previous process.
+   */
   #logged = Number.POSITIVE_INFINITY;
   #cancel = (): void => {};
   #isStopped = false;
@@ -125,7 +128,10 @@ export class LeaseAges {
     }
   }
 
-  /** At least one line, because each also records the present time. */
+  /**
+   * Serializes the ages of these registers. It yields at least one line, because each line also records the current
+   * time.
+   */
   *#lines(registers: Iterable<string>): Generator<string> {
     let entries: Entry[] = [];
     for (const register of registers) {
@@ -145,7 +151,7 @@ export class LeaseAges {
   }
 }
 
-/** A damaged line is skipped: a wrong time could end a lease early. */
+/** Parses a line of the log. Returns undefined for a corrupt line, because a wrong time could end a lease early. */
 function decoded(line: string): readonly [nowMs: number, entries: readonly Entry[]] | undefined {
   const json = line.slice(line.indexOf(" ") + 1);
   return line.startsWith(`${crc32(json)} [`) ? (JSON.parse(json) as readonly [number, readonly Entry[]]) : undefined;

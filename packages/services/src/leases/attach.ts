@@ -14,7 +14,7 @@ import { registerBytesMax } from "./register-limit.ts";
 /** The maximum number of keys of one lease, because all of them are deleted in one transaction. */
 const registersMax = 1_000;
 
-/** The part of a lease's register that is left for the fields that later writes add. */
+/** The bytes of a lease's register that are reserved for fields that later writes add. */
 const spareBytes = 128;
 
 /** When a key expires: together with a lease, or after its own TTL. */
@@ -77,7 +77,10 @@ export class LeaseChanges {
     this.#contents = contents;
   }
 
-  /** Attaches a key. Returns the error if the lease is missing or not the caller's, and "full" if it has no room. */
+  /**
+   * Attaches a key. Returns an error if the lease is missing or not the caller's, and "full" if it cannot take another
+   * key.
+   */
   attach(node: LeaseContext, { id, ttlMs }: LeaseTarget, register: string): ServiceError | "full" | undefined {
     if (ttlMs !== undefined) return void this.#changed.set(id, { lease: { ttlMs, registers: [register] } });
     const current = this.#contents.get(leasePrefix + id);
@@ -123,7 +126,10 @@ export function leaseFull(node: LeaseContext, id: string): ServiceError {
   return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
 }
 
-/** If a lease has no room for the `wanted` keys, drops those that were deleted or overwritten since they were attached. */
+/**
+ * If a lease has no space for the `wanted` keys, drops the keys that were deleted or overwritten since they were
+ * attached.
+ */
 export async function pruneLease(
   node: LeaseContext,
   id: string,

@@ -8,14 +8,17 @@ export const timePrefix = "time/";
 export const leasePrefix: string = `${timePrefix}lease/`;
 export const lockPrefix: string = `${timePrefix}lock/`;
 
-/** A keep-alive rewrites the payload unchanged. Every other write must go through {@link amended}. */
+/** A keep-alive rewrites the payload unchanged. Every other write must go through {@link encodeWithoutRenewal}. */
 export interface Lease {
   readonly ttlMs: number;
   /** The registers of the keys that were written with it. Some may have been deleted or overwritten since. */
   readonly registers: readonly string[];
   /** A random id that distinguishes this lease from earlier and later ones with the same lease id. */
   readonly grant?: string | undefined;
-  /** Set if no member ran release 0.2.0 when the lease was granted: every place of this lease then names its grant. */
+  /**
+   * Set if no member ran release 0.2.0 when the lease was granted. Every lock queue entry of this lease then records
+   * its grant.
+   */
   readonly strict?: true | undefined;
   /** The id of the user who was granted the lease; absent if authentication was disabled. */
   readonly owner?: string | undefined;
@@ -32,19 +35,19 @@ export interface Lease {
   readonly successor?: Lease | undefined;
 }
 
-/** An entry in the wait queue of a lock. It counts as long as its lease lives. */
+/** An entry in the wait queue of a lock. It is valid as long as its lease exists. */
 export interface Place {
   readonly lease: string;
   /** Distinguishes callers that share a lease. */
   readonly by: string;
-  /** The fencing token: higher than that of every earlier place. */
+  /** The fencing token, which is higher than that of every earlier entry. */
   readonly fence: number;
   readonly value: string;
   /** See {@link Lease.grant}. */
   readonly grant?: string | undefined;
   /**
-   * The requests that have claimed this place and not withdrawn, oldest first. A request that succeeds never withdraws. If the
-   * list is absent, an unknown number of callers may rely on the place.
+   * The requests that have claimed this entry and not withdrawn, oldest first. A request that succeeds never withdraws.
+   * If the list is absent, an unknown number of callers may rely on the entry.
    */
   readonly requests?: readonly string[] | undefined;
 }
@@ -107,7 +110,7 @@ export function amended(current: Current, lease: Lease): Uint8Array {
   return encoded({ ...lease, renewal: { revision: renewalOf(current), version: current.version + 1 } });
 }
 
-/** Whether a place was taken with this lease, and not with an expired one of the same id. */
+/** Whether a queue entry was created with this lease, and not with an expired one of the same id. */
 export function isOfGrant(place: Pick<Place, "grant">, { grant, strict }: Pick<Lease, "grant" | "strict">): boolean {
   return place.grant === undefined ? strict !== true : place.grant === grant;
 }

@@ -27,8 +27,8 @@ async function start(options: Parameters<typeof routedCluster>[0] = {}) {
   };
 }
 
-describe("at the memory limit of countdowns", () => {
-  it.each(["locally", "on the coordinator"])("a new idempotency key is rejected %s, but not a retry", async (where) => {
+describe("at the memory limit for TTLs and leases", () => {
+  it.each(["locally", "on the coordinator"])("rejects a new idempotency key %s, but accepts a retry", async (where) => {
     const { nodes, write, read, fill } = await start();
     const [, node] = nodes;
     if (where !== "locally") {
@@ -45,7 +45,7 @@ describe("at the memory limit of countdowns", () => {
     expect(await write("k", { idempotencyKey: "second" })).toMatchObject({ version: 2 });
   });
 
-  it("a new TTL is rejected below format level 4, but not the renewal of one", async () => {
+  it("rejects a new TTL below format level 4, but accepts the renewal of an existing one", async () => {
     const { write, fill } = await start({ firstLevel: 3 });
     await write("k", { expiry: { ttlMs } });
     await fill(1);
@@ -53,7 +53,7 @@ describe("at the memory limit of countdowns", () => {
     expect(await write("k", { expiry: { ttlMs } })).toMatchObject({ version: 2 });
   });
 
-  it("leases are granted until their reserve is used up", async () => {
+  it("grants leases until their additional 25% reserve is exhausted", async () => {
     const { grant, fill } = await start();
     await fill(1);
     await grant("first");

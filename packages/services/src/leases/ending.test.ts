@@ -50,12 +50,12 @@ async function deletionGroups(node: RequestContext): Promise<number[]> {
   return groups;
 }
 
-describe("a lease at its limits (R24)", () => {
+describe("a lease at its size limits (R24)", () => {
   it.each([
     { how: "revoked", level: 5, limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
     { how: "left to expire", level: 4, limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
   ])(
-    "loses $keys keys of $keyBytes bytes in one transaction when it is $how at level $level",
+    "deletes $keys keys of $keyBytes bytes in one transaction when it is $how at level $level",
     async ({ how, level, limit, ...shape }) => {
       const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
       const { cluster, node, hasKeys, isLocked } = await start(shape, options);
@@ -69,7 +69,7 @@ describe("a lease at its limits (R24)", () => {
     },
   );
 
-  it("grows only as far as a member of level 4 can renew it, and then drops its deleted keys", async () => {
+  it("at level 4, rejects keys beyond the value limit until deleted keys can be pruned", async () => {
     const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
     const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);
     const fourth = "3/".padEnd(1_024, "k");
@@ -78,7 +78,7 @@ describe("a lease at its limits (R24)", () => {
     expect(await put(fourth)).toMatchObject({ created: true });
   });
 
-  it("splits a batch of puts that does not fit into a commit record beside its keys", async () => {
+  it("splits a batch of puts that would exceed the size limit of a commit record", async () => {
     const options = { optionsOf: () => ({ valueBytesMax: 2 * mebibyte }) };
     const { node, put } = await start({ keys: 0, keyBytes: 0, valueBytes: 100_000 }, options);
     const registers = Array.from({ length: 980 }, (_, index) => `kv/old${index}`.padEnd(1_027, "k"));
@@ -118,7 +118,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     expect(await isLocked()).toBe(false);
   });
 
-  it("ends in one transaction below level 5, where a member could renew it after it has lost keys", async () => {
+  it("is deleted in one transaction below format level 5", async () => {
     const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
     const groups = await deletionGroups(node);
     expect(await revokeLease(node, "l", soon(node))).toBe(true);
@@ -126,7 +126,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     expect(groups).toEqual([17]);
   });
 
-  it("is revoked while the disks are full", async () => {
+  it("can be revoked while the disks are full", async () => {
     const { cluster, node, hasKeys } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
     cluster.host("n1").room = "low";
     expect([await revokeLease(node, "l", soon(node)), await hasKeys()]).toEqual([true, false]);

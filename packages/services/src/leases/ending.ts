@@ -8,13 +8,14 @@ import { readEach } from "./read-each.ts";
 // Deletes a lease together with its keys (R24).
 
 /**
- * The size of the values up to which a lease ends in one transaction. Locking a key sends its value to every voter and keeps
- * it in memory, so a lease with more ends in several, which are small enough for a busy node.
+ * A lease whose values total at most this size is deleted in one transaction. Locking a key sends its value to every
+ * voter and keeps it in memory, so a larger lease is deleted in several transactions that are small enough for a busy
+ * node.
  */
 const atomicBytesMax = 16 * 1024 * 1024;
 const partBytesMax = 4 * 1024 * 1024;
 
-/** Below this format level, a member may ignore the mark of an ending lease, and renew it after it has lost keys. */
+/** Below this format level, a member may ignore the `isEnding` flag and renew a lease that has already lost keys. */
 const partsLevel = 5;
 
 /** The highest value limit that any node may have had. */
@@ -76,8 +77,8 @@ function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
 }
 
 /**
- * All keys if their values total at most `bytesMax`, and otherwise the first ones that make a small transaction. The sizes
- * are hints, and do not affect what is deleted.
+ * Selects the keys for the next transaction: all of them if their values total at most `bytesMax`, and otherwise the
+ * first ones that make a small transaction. The sizes are hints, and do not affect what is deleted.
  */
 export async function batchOf(
   node: LeaseContext,

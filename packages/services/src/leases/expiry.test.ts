@@ -28,7 +28,7 @@ function keeperOf(rank: number | undefined, current?: () => Current | undefined)
   return { clock, leaseExpiry, ended, state };
 }
 
-it("R24: a lease ends once this node has seen one revision of it for its whole time", async () => {
+it("R24: a lease expires only after this node has observed the same revision for the full TTL", async () => {
   const { clock, leaseExpiry, ended } = keeperOf(0);
   leaseExpiry.stored(register, lease("r1"));
   await clock.move(2_900);
@@ -46,7 +46,7 @@ it("R24: a lease ends once this node has seen one revision of it for its whole t
   expect(leaseExpiry.leases).toBe(0);
 });
 
-it("members take turns: the second one ends what the first did not", async () => {
+it("the second-ranked member expires a lease only if the first has not done so in time", async () => {
   const { clock, leaseExpiry, ended } = keeperOf(1);
   leaseExpiry.stored(register, lease("r1"));
   await clock.move(3_300);
@@ -55,18 +55,18 @@ it("members take turns: the second one ends what the first did not", async () =>
   expect(ended).toEqual([["r1", 3_400]]);
   leaseExpiry.stored(register, lease("r2"));
   await clock.move(3_100);
-  // The first one was there.
+  // The first-ranked member has deleted the lease.
   leaseExpiry.stored(register, undefined);
   await clock.move(10_000);
   expect(ended).toHaveLength(1);
 });
 
-it("the second member does not wait for long because the first one was away for long before", async () => {
+it("a long outage does not lengthen the takeover delay of the second-ranked member", async () => {
   const { clock, leaseExpiry, ended, state } = keeperOf(1);
   state.failure = new Error("no quorum");
   leaseExpiry.stored(register, lease("r1"));
   await clock.move(60_000);
-  // The first one ends it as soon as there is a quorum, and dies.
+  // The first-ranked member deletes the lease as soon as there is a quorum, and then crashes.
   leaseExpiry.stored(register, undefined);
   state.failure = undefined;
   ended.length = 0;
@@ -75,7 +75,7 @@ it("the second member does not wait for long because the first one was away for 
   expect(ended).toHaveLength(1);
 });
 
-it("the second member does not wait longer each time because the first one is dead", async () => {
+it("the takeover delay of the second-ranked member does not grow while the first is down", async () => {
   const { clock, leaseExpiry, ended } = keeperOf(1);
   for (let turn = 1; turn <= 10; turn++) {
     leaseExpiry.stored(register, lease(`r${turn}`));
@@ -96,7 +96,7 @@ it("a renewal that this store missed restarts the TTL", async () => {
   expect(ended[1]).toEqual(["r7", 6_000]);
 });
 
-it("tries again after a failure, and waits while this node is no member", async () => {
+it("lease expiry waits while this node is not a member, and retries after a failure", async () => {
   const { clock, leaseExpiry, ended, state } = keeperOf(undefined);
   state.failure = new Error("no quorum");
   leaseExpiry.stored(register, lease("r1"));
@@ -112,7 +112,7 @@ it("tries again after a failure, and waits while this node is no member", async 
   expect(ended).toHaveLength(length);
 });
 
-it("ends very many leases a few at a time", async () => {
+it("expires a backlog of leases with at most 128 deletions in flight", async () => {
   const clock = new MovedClock();
   const leaseExpiry = new LeaseExpiry(clock);
   let [running, most, all] = [0, 0, 0];
@@ -131,7 +131,7 @@ it("ends very many leases a few at a time", async () => {
   expect([most, all]).toEqual([128, 1_000]);
 });
 
-it("R24: keeps counting for a key that is written again before its deletion is acknowledged", async () => {
+it("R24: a key that is rewritten before its deletion is acknowledged still expires", async () => {
   const clock = new MovedClock();
   const leaseExpiry = new LeaseExpiry(clock);
   const key = (revision: string): Current => ({ payload: new Uint8Array(), revision, version: 1, tag: ttlTag(1_000) });

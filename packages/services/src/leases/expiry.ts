@@ -101,12 +101,12 @@ export class LeaseExpiry {
   }
 }
 
-/** A lease that has begun to end is taken over after this long without progress. */
+/** If the deletion of a lease makes no progress for this long, another member resumes it. */
 const resumeMs = 5_000;
 
 type Countdown = Pick<Seen, "renewal" | "ttlMs">;
 
-/** Undefined if the register does not expire by itself. */
+/** Returns the renewal and TTL of a register, or undefined if it does not expire by itself. */
 function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
   if (current === undefined) return undefined;
   if (register.startsWith(leasePrefix)) {

@@ -12,7 +12,7 @@ const firstSeed = Number(process.env["STORM_FROM"] ?? 1);
 const seeds = Array.from({ length: Number(process.env["STORM_SEEDS"] ?? 5) }, (_, index) => firstSeed + index);
 const fewerSeeds = seeds.slice(0, Math.ceil(seeds.length / 3));
 
-/** A file that many update, each while it has the lock. */
+/** A resource that several workers update, each while it holds the lock. */
 class Protected {
   readonly #checksFence: boolean;
   #fence = 0;
@@ -48,7 +48,7 @@ interface Scene {
   turns: number;
 }
 
-/** Takes the lock again and again as the client does, and freezes at times just before it writes. */
+/** Repeatedly acquires the lock as the client library does, and sometimes pauses just before it writes. */
 async function worker(scene: Scene, name: string): Promise<void> {
   const { around, holders, checked, unchecked } = scene;
   const { now, sleep, stream, askSome, accuse } = around;
@@ -109,7 +109,7 @@ async function worker(scene: Scene, name: string): Promise<void> {
       holders.delete(holder);
       break;
     }
-    // Some die with the lock.
+    // Some workers crash while they hold the lock.
     if (isSure() && stream.chance(0.8)) {
       await askSome((node) => releaseLock(node, { name: "file", ...party })).catch(() => undefined);
     }
@@ -118,10 +118,10 @@ async function worker(scene: Scene, name: string): Promise<void> {
   }
 }
 
-describe("R24: nodes that crash and freeze, clocks that drift and jump, holders that freeze", () => {
+describe("R24: locks under node crashes, pauses, clock drift and paused holders", () => {
   let lost = 0;
 
-  it.each(seeds)("one holder at a time, with growing numbers (seed %i)", async (seed) => {
+  it.each(seeds)("has one holder at a time and increasing fencing tokens (seed %i)", async (seed) => {
     let scene: Scene | undefined;
     const violation = await runInStorm(seed, {}, async (around) => {
       const files = { checked: new Protected(true), unchecked: new Protected(false) };
@@ -135,39 +135,42 @@ describe("R24: nodes that crash and freeze, clocks that drift and jump, holders 
     lost += scene?.unchecked.lost ?? 0;
   });
 
-  it("loses updates where the protected side does not look at the numbers", () => expect(lost).toBeGreaterThan(0));
+  it("loses updates if the protected resource does not check fencing tokens", () => expect(lost).toBeGreaterThan(0));
 });
 
-describe("R24: a lease that only gets keys, in the same storm", () => {
-  it.each(fewerSeeds)("expires, never early, and its id does not revive its lock (seed %i)", async (seed) => {
-    const [lease, ttlMs] = ["reused", 3_000];
-    const fences: number[] = [];
-    const violation = await runInStorm(seed, {}, async ({ now, sleep, askSome, accuse, isCalm }) => {
-      const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
-      // The last lease is granted after the storm, when no outage can end it.
-      for (let isLast = false, keys = 0; !isLast; ) {
-        isLast = isCalm() && fences.length >= 2;
-        while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
-        const sentAt = now();
-        const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
-        const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
-        if (standing?.ahead === 0) fences.push(standing.fence);
-        while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
-          const put = { key: `k${keys++}`, value: new Uint8Array(), expiry: { lease } };
-          await ask((node, until) => putWithLease(node, put, until));
-          await sleep(300);
+describe("R24: a lease that gets new keys but no keep-alives, under injected faults", () => {
+  it.each(fewerSeeds)(
+    "expires but never early, and reusing its id does not revive its lock (seed %i)",
+    async (seed) => {
+      const [lease, ttlMs] = ["reused", 3_000];
+      const fences: number[] = [];
+      const violation = await runInStorm(seed, {}, async ({ now, sleep, askSome, accuse, isCalm }) => {
+        const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
+        // The last lease is granted after the fault phase, when no outage can end it.
+        for (let isLast = false, keys = 0; !isLast; ) {
+          isLast = isCalm() && fences.length >= 2;
+          while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
+          const sentAt = now();
+          const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
+          const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
+          if (standing?.ahead === 0) fences.push(standing.fence);
+          while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
+            const put = { key: `k${keys++}`, value: new Uint8Array(), expiry: { lease } };
+            await ask((node, until) => putWithLease(node, put, until));
+            await sleep(300);
+          }
+          const livedMs = now() - sentAt;
+          if (isRenewed && livedMs < 0.98 * ttlMs) accuse("no lease ends early", "R24", `it lived ${livedMs} ms`);
         }
-        const livedMs = now() - sentAt;
-        if (isRenewed && livedMs < 0.98 * ttlMs) accuse("no lease ends early", "R24", `it lived ${livedMs} ms`);
-      }
-    });
-    expect(violation).toBeUndefined();
-    expect(fences.length).toBeGreaterThan(2);
-    expect(fences).toEqual([...new Set(fences)].toSorted((a, b) => a - b));
-  });
+      });
+      expect(violation).toBeUndefined();
+      expect(fences.length).toBeGreaterThan(2);
+      expect(fences).toEqual([...new Set(fences)].toSorted((a, b) => a - b));
+    },
+  );
 });
 
-/** Counts its alarms, and tells when it sets one and when one rings. */
+/** Defines a machine that counts its alarms, and calls back when it sets one and when one fires. */
 function bellThat(sets: (name: string) => void, rings: (name: string) => void) {
   return defineMachine({
     name: "bell",
@@ -193,11 +196,11 @@ function bellThat(sets: (name: string) => void, rings: (name: string) => void) {
 }
 const alarmMs = 10_000;
 
-/** What a member knows of the others' clocks is as old as the slowest frame. */
+/** A member's knowledge of the other clocks is as old as the slowest message. */
 const knownMs = 3_500;
 
-describe("R24: alarms in the same storm", () => {
-  it.each(seeds)("ring once each, and none by the clock that is wrong (seed %i)", async (seed) => {
+describe("R24: alarms under injected faults", () => {
+  it.each(seeds)("fire exactly once, and not early because of one wrong clock (seed %i)", async (seed) => {
     const setAt = new Map<string, number>();
     let seen = () => 0;
     let accuse: Clients["accuse"] = () => {};
@@ -233,7 +236,7 @@ describe("R24: alarms in the same storm", () => {
   });
 });
 
-/** Every `open` sets an alarm that is due at once, and counts the times that it finds the previous one unfired. */
+/** Every `open` sets an alarm that is due immediately, and counts how often it finds the previous one unfired. */
 const gate = defineMachine({
   name: "gate",
   initial: { opened: 0, isOpen: false, overtaken: 0 },
@@ -248,7 +251,7 @@ const gate = defineMachine({
   },
 });
 
-describe("R24: due alarms in the same storm", () => {
+describe("R24: due alarms under injected faults", () => {
   it.each(fewerSeeds)("fire before the next transition, also in a transaction (seed %i)", async (seed) => {
     const open = { machine: "gate", id: "a", transition: "open" };
     const success = [
@@ -259,7 +262,8 @@ describe("R24: due alarms in the same storm", () => {
     const violation = await runInStorm(seed, { machines: new Map([[gate.name, gate]]) }, async (around) => {
       const { sleep, stream, askSome, isCalm } = around;
       const repeat = async (act: Parameters<typeof askSome>[0]) => {
-        // A storm can leave little time with a quorum, so the client goes on until it has made enough progress.
+        // The fault phase can leave little time with a quorum, so the client continues until it has made enough
+        // progress.
         for (let done = 0; !isCalm() || done < 6; await sleep(stream.between(0, 1_000))) {
           if ((await askSome(act)) !== undefined) done++;
         }

@@ -7,45 +7,45 @@ import { silentLog } from "../testing/platform.test-support.ts";
 import { withCaller } from "../auth/context.ts";
 import { system } from "../auth/caller.ts";
 
-/** Clocks run this much too fast or too slow at most. */
+/** The maximum relative drift of a clock. */
 const driftMax = 0.01;
 
 /**
- * The clock whose time of day is wrong, by up to so much. A node that starts while another one is down cannot tell which of two
- * is right, and has alarms come late then: the clients wait for those.
+ * The maximum error of the one wall clock that is wrong. A node that starts while another is down cannot determine
+ * which of two clocks is right, and then fires alarms late. The clients wait for those alarms.
  */
 const wrongMsMax = 60_000;
 const wrongNode = "n2";
 const day = 1_700_000_000_000;
 
-/** A clock that runs `rate` times as fast as the true one. */
+/** Returns a clock that runs `rate` times as fast as the true one. */
 function drifting(clock: Clock, rate: number, wall: () => number): Clock {
   return {
     now: () => clock.now() * rate,
-    // A little later, or it would be too early by the last digit of `now`.
+    // The small extra delay prevents a rounding error from firing the timer early.
     after: (ms, task) => clock.after(ms / rate + 1e-6, task),
     defer: (task) => clock.defer(task),
     wall,
   };
 }
 
-/** What clients of a node's services have around them. */
+/** The simulation environment of the clients. */
 export interface Clients extends Surroundings {
   /**
-   * Asks some node that serves. Resolves with undefined if no answer arrives: it may have been done all the same. Rejects if
-   * the lease has ended that it names.
+   * Sends a request to a random serving node. Resolves with undefined if no response arrives, in which case the request
+   * may still have been applied. Rejects if the lease that the request names has ended.
    */
   readonly askSome: <Result>(
     act: (node: RequestContext, deadline: number) => Promise<Result>,
   ) => Promise<Result | undefined>;
 }
 
-/** How long a client waits for an answer. */
+/** How long a client waits for a response. */
 const answerMs = 2_500;
 
 /**
- * Runs the services of a node in the storm of a seed, on nodes that crash, freeze and lose each other, and whose clocks drift;
- * the time of day of one of them jumps. Resolves with what broke.
+ * Runs the services in a seeded simulation in which nodes crash, pause and are partitioned, their clocks drift, and one
+ * wall clock jumps. Resolves with the invariant violation, if any.
  */
 export function runInStorm(
   seed: number,

@@ -70,7 +70,7 @@ export class RestoredFences {
     return { ...kept, payload: encoded(lock) };
   }
 
-  /** A token above all that may have been issued after this one. */
+  /** Returns a token above all that the original cluster may have issued after the given one. */
   #above(given: number): number {
     return given < this.#least ? this.#least : given + gap;
   }

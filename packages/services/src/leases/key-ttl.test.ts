@@ -76,7 +76,7 @@ describe("R24: a put with a TTL", () => {
     await expectExpiry(cluster, "n2", "k", dueMs);
   });
 
-  it("sends the same peer messages as a put without one", async () => {
+  it("sends the same peer messages as a put without a TTL", async () => {
     const messagesOf = async (options: Partial<Put>): Promise<readonly string[]> => {
       const cluster = await VirtualCluster.of(names);
       const sent: string[] = [];
@@ -93,7 +93,7 @@ describe("R24: a put with a TTL", () => {
   });
 
   it.each([undefined, { kind: "absent" } as const])(
-    "keeps it when it is forwarded, condition %j",
+    "keeps its TTL when it is forwarded with the condition %j",
     async (condition) => {
       const node = (await VirtualCluster.of(["n1"])).node("n1");
       const change = vi.spyOn(node.replica(), "change");
@@ -105,7 +105,7 @@ describe("R24: a put with a TTL", () => {
     },
   );
 
-  it("is replaced by the next write, and kept by a failed condition, a replay or a transaction that only reads it", async () => {
+  it("has its TTL replaced by the next write, but not by a failed condition, a replay or a transaction that only reads the key", async () => {
     const cluster = await VirtualCluster.of(names);
     const [n1, n2] = [cluster.node("n1"), cluster.node("n2")];
     const { id: lease } = await grantLease(n1, { id: "", ttlMs: 60_000 }, soon(n1));
@@ -138,7 +138,7 @@ describe("R24: a put with a TTL", () => {
     for (const name of names) expect(cluster.node(name).leaseExpiry.tracks("kv/plain")).toBe(false);
   });
 
-  it("ends with a delete that watchers see", async () => {
+  it("produces a delete event for watchers when it expires", async () => {
     const cluster = await VirtualCluster.of(names);
     const watch = cluster.node("n3").replica().watch(withPrefix("kv/"));
     const kinds: WatchEvent["kind"][] = [];
@@ -152,7 +152,7 @@ describe("R24: a put with a TTL", () => {
     expect(kinds.filter((kind) => kind === "put" || kind === "delete")).toEqual(["put", "delete"]);
   });
 
-  it("is rejected for a new key while the countdowns fill their memory, until some expire", async () => {
+  it("is rejected for a new key at the memory limit for TTLs, until some keys expire", async () => {
     const cluster = await VirtualCluster.of(["n1"]);
     await write(cluster.node("n1"), "k", { expiry });
     const node = { ...cluster.node("n1"), ttlBytesMax: cluster.node("n1").leaseExpiry.ages.bytes };
@@ -187,7 +187,7 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n3", "k", dueMs);
   });
 
-  it("is shared among the current members, each key to one of them", async () => {
+  it("is run by exactly one current member, and the keys are spread over all members", async () => {
     const cluster = await VirtualCluster.of(names);
     const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);
     const expectShared = async (members: readonly string[]): Promise<void> => {
@@ -205,7 +205,7 @@ describe("R24: the expiry of a key", () => {
     await expectShared(["n1", "n2", "n4"]);
   });
 
-  it("spares a value that the expiring member has missed", async () => {
+  it("does not delete a newer value that the expiring member has missed", async () => {
     const cluster = await VirtualCluster.of(names);
     const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
     await Promise.all(["plain", "renewed"].map((key) => write(n1, key, { expiry })));
@@ -258,7 +258,7 @@ describe("R24: the expiry of a key", () => {
     expect(restarts).toBeLessThanOrEqual(6);
   });
 
-  it("restarts if the saved ages are lost", async () => {
+  it("restarts from the full TTL if the saved lease ages are lost", async () => {
     const cluster = await VirtualCluster.of(["n1"]);
     await write(cluster.node("n1"), "k", { expiry });
     await cluster.sleep(3_000);
@@ -268,7 +268,7 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n1", "k", cluster.now() + ttlMs, 3_000);
   });
 
-  it("restarts in a cluster that is restored from a backup", async () => {
+  it("restarts from the full TTL in a cluster that is restored from a backup", async () => {
     const node = (await VirtualCluster.of(names)).node("n1");
     await write(node, "k", { expiry });
     const cut = await node.replica().cut(soon(node));

@@ -21,13 +21,13 @@ export const ttlLeasePrefix = "~";
 /** From this format level on, no member runs release 0.2.0, which records neither grants nor requests in a lock. */
 const recordingLevel = 4;
 
-/** Whether every member records grants and requests in the places that it takes. */
+/** Whether every member records grants and requests in the lock queue entries that it creates. */
 export function doAllMembersRecord(node: LeaseContext): boolean {
   const { configuration } = node.replica().status();
   return configuration !== undefined && levelOf(configuration) >= recordingLevel;
 }
 
-/** A random id for a grant or a request. It is short because a lock stores up to a thousand places. */
+/** Returns a random id for a grant or a request. It is short because a lock stores up to a thousand entries. */
 export function shortId({ random }: LeaseContext): string {
   return randomId(random, 9);
 }

@@ -5,7 +5,7 @@ import { ttlIn } from "../kv/ttl.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 
-/** Leases that are read concurrently. One lease can list 1,000 keys, so this bounds memory. */
+/** The maximum number of concurrent lease reads. One lease can list 1,000 keys, so this bounds memory. */
 const readsMax = 64;
 
 /** Lists keys with their remaining TTLs. The TTLs are read after the page, so they are not part of a snapshot. */
@@ -44,7 +44,7 @@ async function remainingMs(node: LeaseContext, id: string, deadline: number): Pr
   return leftMs(node, register, renewalOf(current, lease), lease.ttlMs);
 }
 
-/** At least 1. It is the whole TTL if the local store has missed the write. */
+/** Returns the remaining TTL, which is at least 1. It is the full TTL if the local store has missed the write. */
 function leftMs(node: LeaseContext, register: string, renewal: string, ttlMs: number): number {
   return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewal) ?? ttlMs));
 }

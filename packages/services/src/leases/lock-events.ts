@@ -4,7 +4,7 @@ import type { LockMaintenance } from "./lock-maintenance.ts";
 import { pagePrefix } from "./lock-pages.ts";
 import type { LockWaiters } from "./lock-waiters.ts";
 
-/** The parts of a node that follow the locks in its store. */
+/** The components of a node that track the locks in its store. */
 export interface LockFollowers {
   readonly lockWaiters: LockWaiters;
   readonly lockMaintenance: LockMaintenance;

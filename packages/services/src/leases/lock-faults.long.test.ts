@@ -7,7 +7,7 @@ import { acquireLock, releaseLock } from "./lock.ts";
 const firstSeed = Number(process.env["STORM_FROM"] ?? 1);
 const seeds = Array.from({ length: Number(process.env["STORM_SEEDS"] ?? 3) }, (_, index) => firstSeed + index);
 
-/** Repeats a call until a node answers it. */
+/** Repeats a call until a node responds. */
 async function insist<Result>({ askSome }: Clients, act: Parameters<typeof askSome<Result>>[0]): Promise<Result> {
   for (;;) {
     const result = await askSome(act);
@@ -20,7 +20,7 @@ async function lockRegisters(around: Clients): Promise<readonly string[]> {
   return (await insist(around, (node, until) => node.replica().list(query, until))).entries.map(({ key }) => key);
 }
 
-describe("R24: locks on nodes that crash, freeze and lose each other", () => {
+describe("R24: locks under node crashes, pauses and partitions", () => {
   it.each(seeds)("a long queue keeps every waiter in its position (seed %i)", async (seed) => {
     const joined = new Map<number, number>();
     const served: number[] = [];

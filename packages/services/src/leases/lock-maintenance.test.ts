@@ -4,26 +4,29 @@ import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test
 import { lockPrefix } from "./content.ts";
 import { LockMaintenance } from "./lock-maintenance.ts";
 
-it.each([3, 4])("tracks a bounded number of unused locks, and still pages a long queue (level %i)", (level) => {
-  const replica = new MemoryReplica();
-  replica.overrides.configuration = { ...stableOf(["n1"]), level };
-  const maintenance = new LockMaintenance(new MovedClock(), (id) => id === "live", 10);
-  maintenance.begin(memoryNode(replica));
-  onTestFinished(() => maintenance.stop());
-  const place = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
-  for (let index = 0; index < 20; index++) {
-    maintenance.lockStored(`${lockPrefix}free-${index}`, { fence: 1, places: [] });
-    maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [place("ended")] });
-    maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [place("live")] });
-  }
-  maintenance.leaseEnded("live");
-  expect(maintenance.size).toBe(10);
-  const places = Array.from({ length: 64 }, (_, index) => place("live", index + 1));
-  maintenance.lockStored(`${lockPrefix}busy`, { fence: 64, places });
-  expect(maintenance.size).toBe(11);
-});
+it.each([3, 4])(
+  "lock maintenance tracks a bounded number of unused locks, and still schedules the paging of a long queue (level %i)",
+  (level) => {
+    const replica = new MemoryReplica();
+    replica.overrides.configuration = { ...stableOf(["n1"]), level };
+    const maintenance = new LockMaintenance(new MovedClock(), (id) => id === "live", 10);
+    maintenance.begin(memoryNode(replica));
+    onTestFinished(() => maintenance.stop());
+    const place = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
+    for (let index = 0; index < 20; index++) {
+      maintenance.lockStored(`${lockPrefix}free-${index}`, { fence: 1, places: [] });
+      maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [place("ended")] });
+      maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [place("live")] });
+    }
+    maintenance.leaseEnded("live");
+    expect(maintenance.size).toBe(10);
+    const places = Array.from({ length: 64 }, (_, index) => place("live", index + 1));
+    maintenance.lockStored(`${lockPrefix}busy`, { fence: 64, places });
+    expect(maintenance.size).toBe(11);
+  },
+);
 
-it("reclaims a backlog of free locks a few at a time", async () => {
+it("lock maintenance deletes a backlog of free locks with at most 32 tasks in flight", async () => {
   const [replica, clock] = [new MemoryReplica(), new MovedClock()];
   replica.overrides.configuration = { ...stableOf(["n1"]), level: 4 };
   const node = memoryNode(replica);

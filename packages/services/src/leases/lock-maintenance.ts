@@ -9,7 +9,10 @@ import { readLiveLock, readLock, step, stepDeadline } from "./lock-register.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { isCrowded, shifted, splitIntoPages } from "./queue-pages.ts";
 
-/** A free lock or an unused page is kept this long. Creating a lock costs an extra write, which a busy lock should not pay. */
+/**
+ * A free lock or an unused page is kept this long, because recreating a frequently used lock would cost an extra write
+ * each time.
+ */
 const idleMs = 5_000;
 
 /** No client waits for these tasks. An early takeover from a busy member would only compete with it for the register. */
@@ -124,7 +127,10 @@ export class LockMaintenance {
     this.#tasks.clear(register);
   }
 
-  /** Release 0.2.0 cannot read pages, and would issue the tokens of a deleted lock again. */
+  /**
+   * Defers all tasks until format level 4. Release 0.2.0 cannot read pages, and would issue the tokens of a deleted
+   * lock again.
+   */
   #awaitLevel(): void {
     const [node, deferred] = [this.#node, this.#deferred];
     if (node === undefined || deferred === undefined || deferred.size === 0 || this.#cancelLevelCheck !== undefined)

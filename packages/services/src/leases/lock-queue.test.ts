@@ -14,7 +14,7 @@ import { LockWaiters } from "./lock-waiters.ts";
 const never = Number.POSITIVE_INFINITY;
 const register = `${lockPrefix}job`;
 
-/** One node. The timers of its waiters and of its maintenance run only when a test moves `clock`. */
+/** Creates one node. The timers of its waiters and of its maintenance run only when a test advances `clock`. */
 async function setUp(valueBytesMax = 1024 * 1024) {
   const [replica, clock] = [new MemoryReplica(), new MovedClock()];
   const hasLease = (id: string): boolean => replica.registers.has(leasePrefix + id);
@@ -62,7 +62,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
       };
       return vi.waitFor(advance, { interval: 5, timeout: 20_000 });
     },
-    /** Holds back the next change of the lock that comes after `skip` others. */
+    /** Delays the next change of the lock that comes after `skip` others. */
     delayChange: (skip = 0) => {
       const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const change = replica.change.bind(replica);
@@ -79,7 +79,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
   };
 }
 
-describe("a long wait queue", () => {
+describe("a lock with a long wait queue", () => {
   it("keeps its register small, and is served in order", async () => {
     const { fill, page, replica, holder, release, lock } = await setUp();
     await fill(1_001);
@@ -92,7 +92,7 @@ describe("a long wait queue", () => {
     expect(lock().places.length).toBeLessThan(64);
   });
 
-  it("finds the entry of a retry or a release in a page", async () => {
+  it("finds a waiter's entry in a page on a retry or a release", async () => {
     const { fill, page, join, release, holder } = await setUp();
     await fill(130);
     await page();
@@ -114,7 +114,7 @@ describe("a long wait queue", () => {
     expect(await holder()).toMatchObject({ fence: 151, lease: "b" });
   });
 
-  it("accepts no more entries than fit back into its register", async () => {
+  it("rejects a waiter if the whole queue would no longer fit in its register", async () => {
     const { replica, fill, page, join } = await setUp(8_000);
     await fill(100);
     await page();
@@ -148,7 +148,7 @@ describe("a long wait queue", () => {
     expect(await readAllPlaces(replica, register, lock(), never)).toHaveLength(64);
   });
 
-  it("is paged in the background, and leaves no page behind", async () => {
+  it("is paged in the background, and its pages are deleted once it is free", async () => {
     const { node, replica, fill, keys, lock, maintain } = await setUp();
     await fill(130);
     await maintain(() => expect(lock().pages).toHaveLength(3));
@@ -172,7 +172,7 @@ describe("a long wait queue", () => {
   });
 });
 
-describe("waiting", () => {
+describe("waiting for a lock", () => {
   it("a handover wakes only the next waiter, with one read of the lock and no timer", async () => {
     const { node, replica, party, fill, page, release } = await setUp();
     await fill(100);
@@ -234,7 +234,7 @@ describe("waiting", () => {
     expect(seen).toBe(2);
   });
 
-  it("a wait that can fail over ends when the node stops serving", async () => {
+  it("a wait that can fail over is rejected when the node stops serving", async () => {
     const clock = new MovedClock();
     const waiters = new LockWaiters(clock, () => true);
     const failed: boolean[] = [];
@@ -259,7 +259,7 @@ describe("R24: a free lock", () => {
     expect(await join("")).toEqual({ fence: 3, ahead: 0 });
   });
 
-  it("gives no old token to a request that read the floor before the deletion", async () => {
+  it("does not issue an old token to a request that read the token floor before the lock was deleted", async () => {
     const { replica, join, release, keys, maintain, delayChange } = await setUp();
     const second = delayChange(1);
     const slow = join("slow");
@@ -292,7 +292,7 @@ describe("R24: a free lock", () => {
     expect(lock().places.map(({ fence }) => fence)).toEqual(isReleased ? [3] : [2, 3]);
   });
 
-  it("of release 0.2.0 is deleted only from format level 4, and a held one is kept", async () => {
+  it("is deleted only from format level 4 on, while a held lock is kept", async () => {
     const { node, replica, clock, join, keys, maintain } = await setUp();
     replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await replica.write(register, encoded({ fence: 700, places: [] }));

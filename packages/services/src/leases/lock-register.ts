@@ -59,7 +59,7 @@ export async function readLiveLock(node: LeaseContext, register: string): Promis
   }
 }
 
-/** Makes room in a full queue; resolves with whether it found expired entries. */
+/** Frees space in a full queue. Resolves with whether it found expired entries. */
 export async function removeSomeExpired(node: LeaseContext, register: string): Promise<boolean> {
   const places = await readAllPlaces(node.replica(), register, await readLock(node, register), stepDeadline(node));
   // Each attempt checks other entries, because expired ones may be anywhere in the queue.
@@ -68,7 +68,9 @@ export async function removeSomeExpired(node: LeaseContext, register: string): P
   return await removeExpired(node, register, places, sample);
 }
 
-/** Reads the leases of `sample`, and removes all places of those that have ended; resolves with whether there were any. */
+/**
+ * Reads the leases of `sample`, and removes all entries of those that have ended. Resolves with whether there were any.
+ */
 async function removeExpired(
   node: LeaseContext,
   register: string,
@@ -79,14 +81,15 @@ async function removeExpired(
   const leases = new Map(
     await Promise.all(ids.map(async (id) => [id, await readLease(node, id, stepDeadline(node))] as const)),
   );
-  // By token: the lease id may be granted again and take a new place before this step is applied.
+  // Entries are removed by token, because the lease id may be granted again and get a new entry before this step is
+  // applied.
   const fences = places
     .filter((place) => leases.has(place.lease) && !isLive(place, leases.get(place.lease)))
     .map(({ fence }) => fence);
   return fences.length > 0 && (await step(node, register, ["expire", ...fences])).hadPlace;
 }
 
-/** Whether the lease with which a place was taken still exists. */
+/** Whether the lease with which an entry was created still exists. */
 export function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean {
   return lease !== undefined && isOfGrant(place, lease);
 }

@@ -84,7 +84,7 @@ export class LockWaiters {
 }
 
 interface Waiter extends Wait {
-  /** The number of reads that had started when the wait began. Only later ones can answer it. */
+  /** The number of reads that had started when the wait began. Only later reads can resolve it. */
   readonly after: number;
   /** The wait is over, and takes the result of the next read. */
   isDue: boolean;
@@ -199,7 +199,10 @@ class AwaitedLock {
     this.#closeIfIdle();
   }
 
-  /** The local store reports a write only once, possibly before a quorum has it. */
+  /**
+   * Rereads with backoff while the reads lag behind the local store, which reports a write only once, possibly before a
+   * quorum has it.
+   */
   #retryIfBehind(): void {
     this.#cancelRetry();
     if (this.#stored === undefined || this.#retryMs >= checkMs || !this.#concernsWaiter(this.#stored)) return;

@@ -24,8 +24,8 @@ export interface Acquisition extends LockRequest {
 }
 
 /**
- * Joins the queue and waits until `until`, a time of the node's clock. The caller renews the lease, and calls again to wait
- * longer. If the call that created the place is cancelled, the place is removed.
+ * Joins the queue and waits until `until`, a time of the node's clock. The caller renews the lease, and calls again to
+ * wait longer. If the call that created the queue entry is cancelled, the entry is removed.
  */
 export async function acquireLock(
   node: LeaseContext,
@@ -44,7 +44,7 @@ export async function acquireLock(
     }
     return standing;
   } finally {
-    // A retry through a node of release 0.2.0 leaves no record in the place, and may hold the lock by now.
+    // A retry through a node of release 0.2.0 leaves no record in the entry, and may hold the lock by now.
     if (cancelled?.aborted === true && doAllMembersRecord(node)) await withdraw(node, claim, false);
   }
 }
@@ -72,9 +72,9 @@ export async function resumeLock(
 
 /** The state of a caller's connection. */
 export interface Connection {
-  /** Aborted when the caller closes its side. It may still read the answer. */
+  /** Aborted when the caller closes its side. It may still read the response. */
   readonly ended: AbortSignal;
-  /** Whether no answer can reach the caller any more. */
+  /** Whether a response can no longer reach the caller. */
   readonly isClosed: () => boolean;
 }
 
@@ -102,7 +102,7 @@ export async function acquireOrLeave(
       if (isGone()) break;
       if (standing.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (standing.ahead > 0 && clock.now() >= until) break;
-      // After the last wait too, so that the holder starts with a full TTL.
+      // The lease is renewed after the last wait too, so that the holder starts with a full TTL.
       await renewLease(node, claim.lease, stepDeadline(node), claim.granted);
       if (standing.ahead === 0 && !isGone()) return standing.fence;
     }
@@ -157,7 +157,7 @@ async function recordSpan(node: LeaseContext, id: string, name: string): Promise
 async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<Standing> {
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
-  // The rest of the register's capacity is left for the page index and for claims on existing entries.
+  // The rest of the register's capacity is reserved for the page index and for claims on existing entries.
   const bytesMax = Math.floor(0.95 * registerBytesMax(node));
   const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
   let standing = await enterQueue(node, register, entry);
@@ -170,7 +170,7 @@ async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Pro
   });
 }
 
-/** Waits until the place is first, `until` has passed or the signal fires. */
+/** Waits until the entry is first in the queue, `until` has passed or the signal fires. */
 async function turnOf(
   node: LeaseContext,
   claim: Claim,
@@ -204,12 +204,12 @@ function waitFor(node: LeaseContext, register: string, wait: Wait): Promise<Lock
   return node.lockWaiters.wait(register, wait, () => readLiveLock(node, register));
 }
 
-/** If this fails, the place ends with its lease. */
+/** Withdraws a request from its queue entry. If this fails, the entry ends with its lease. */
 async function withdraw(node: LeaseContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
   await step(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
 }
 
-/** Releases a lock or leaves its queue; resolves with whether the caller had a place. */
+/** Releases a lock or leaves its queue. Resolves with whether the caller had an entry. */
 export async function releaseLock(
   node: LeaseContext,
   { name, lease, by, fence }: LockRequest & { readonly fence?: number | undefined },

@@ -21,7 +21,7 @@ const changes: readonly UsersChange[] = [
 ];
 
 describe.each(["an administrator", "a program that embeds the node"])("R27: %s", (principal) => {
-  it("attaches to a user's lease only the keys that the user may write, while authentication is enabled", async () => {
+  it("can attach to a user's lease only keys that the user may write, while authentication is enabled", async () => {
     const { clock, nodes } = await routedCluster();
     const [node] = nodes;
     const deadline = () => clock.now() + 5_000;

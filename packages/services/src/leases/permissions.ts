@@ -62,8 +62,8 @@ export function spanToRecord(node: LeaseContext, { owner, lockSpans = [] }: Leas
 }
 
 /**
- * Throws if the lease holds or awaits a lock that the caller may no longer acquire. The holder keeps the lock until the lease
- * expires: it counts on its last renewal, so taking the lock away earlier would create two holders.
+ * Throws if the lease holds or awaits a lock that the caller may no longer acquire. The holder keeps the lock until the
+ * lease expires: it relies on its last renewal, so taking the lock away earlier would create two holders.
  */
 export async function checkLocks(node: LeaseContext, id: string, lease: Lease, deadline: number): Promise<void> {
   const rights = node.caller.rights;
@@ -79,7 +79,7 @@ function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
   return isPrefix ? isAll(rights.within("write", on), on) : rights.allows("write", on);
 }
 
-/** The names of the locks within a span in which the lease has a place. */
+/** Yields the names of the locks within a span that the lease holds or waits for. */
 async function* locksOf(
   node: LeaseContext,
   id: string,

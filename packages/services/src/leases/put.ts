@@ -85,7 +85,7 @@ function overloaded({ id }: LeaseTarget): ServiceError {
   return new ServiceError("OVERLOADED", `too many concurrent puts use lease ${id}; retry later`);
 }
 
-/** A batch has at most one put of each key, which preserves their order. */
+/** Removes the next batch from the queue. A batch has at most one put of each key, which preserves their order. */
 function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[] {
   const keys = new Set<string>();
   let bytes = 0;
@@ -99,7 +99,7 @@ function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[]
   return queue.splice(0, end < 0 ? queue.length : end);
 }
 
-/** Every put of the batch is eventually resolved or rejected. */
+/** Writes a batch of puts. Every put of the batch is eventually resolved or rejected. */
 async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly PendingPut[]): Promise<void> {
   let unsettled = puts;
   try {
@@ -110,17 +110,21 @@ async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly
     for (const { reject } of await writeWhatFits(node, lease, unsettled)) reject(leaseFull(node, lease.id));
   } catch (error) {
     if (unsettled.length > 1 && error instanceof OperationError && error.reason === "VALUE_TOO_LARGE") {
-      // The batch does not fit into a commit record beside a long list of keys, but each of its puts does.
+      // The batch does not fit into a commit record together with a long list of keys, but each of its puts does.
       const half = unsettled.length >> 1;
       for (const part of [unsettled.slice(0, half), unsettled.slice(half)]) await writeBatch(node, lease, part);
       return;
     }
-    // A put that was written may still be waiting for its revision, and must not be told `not-applied`.
+    // Only the unwritten puts are rejected. A written put may still be waiting for its revision, and must not be
+    // reported as `not-applied`.
     for (const { reject } of unsettled) reject(error);
   }
 }
 
-/** Returns the puts for which the lease had no room. The others are settled as soon as their revision is known. */
+/**
+ * Writes the puts that fit in the lease, and returns the rest. The written ones are settled as soon as their revision
+ * is known.
+ */
 async function writeWhatFits(
   node: LeaseContext,
   lease: LeaseTarget,

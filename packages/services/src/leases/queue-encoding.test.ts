@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { encoded } from "./content.ts";
 import { decodeLock, encodeLock } from "./queue-encoding.ts";
 
-it("does not parse a copy of the last encoded lock, which is what the replica passes to the next step", () => {
+it("decodeLock reuses the last encoded lock for an equal payload, and parses any other", () => {
   const lock = { fence: 1, places: [{ lease: "a", by: "", value: "", fence: 1 }] };
   const payload = new Uint8Array(encodeLock(lock));
   expect(decodeLock({ payload })).toBe(lock);

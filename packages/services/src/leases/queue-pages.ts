@@ -2,17 +2,17 @@ import { crc32 } from "node:zlib";
 import type { Lock, PageIndex, Place } from "./content.ts";
 import { bytesOf } from "./queue-encoding.ts";
 
-// Every change rewrites the lock's register, so the middle of a long wait queue is moved to immutable pages. The register
-// keeps a few bytes per entry and remains the only authority: a page counts only while the register lists it. A change
-// to an entry first moves its page back. Pure.
+// Every change rewrites the lock's register, so the middle of a long wait queue is moved to immutable pages. The
+// register keeps a few bytes per entry and remains the only authority: a page is valid only while the register lists
+// it. A change to an entry first moves its page back. Pure.
 
 /** The content of pages, by id. The fencing tokens are relative to the base of the page. */
 export type Pages = Readonly<Record<string, readonly Place[]>>;
 
-/** The number of entries in a page. As many stay in the register, at the front of the queue. */
+/** The number of entries in a page. The same number stays in the register, at the front of the queue. */
 export const pageSize = 32;
 
-/** A false match of two hashes costs only the read of a page. */
+/** The hash can be short, because a collision costs only the read of a page. */
 const hashLength = 3;
 
 /** The number of entries, including the holder. */
@@ -114,7 +114,7 @@ function indexOf(id: string, places: readonly Place[]): PageIndex {
   };
 }
 
-/** Part of the stored form, so it must never change. */
+/** Returns a short hash of a waiter's identity. It is part of the stored format, so it must never change. */
 function hashOf({ lease, by }: Pick<Place, "lease" | "by">): string {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32LE(crc32(`${lease}/${by}`));

@@ -17,13 +17,13 @@ import {
 /** The length limit of a wait queue, excluding the holder. */
 export const waitersMax = 1_000;
 
-/** A place that more requests claim stops tracking them. */
+/** An entry that more requests than this have claimed stops tracking them. */
 const requestsMax = 16;
 
 /** The identity of a holder or waiter. */
 export type Party = Pick<Place, "lease" | "by">;
 
-/** Appends a place to the queue, or claims the one that the party already has. */
+/** A request to append an entry to the queue, or to claim the one that the party already has. */
 export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
   readonly value: string;
   /** The {@link Lock.creation} id to use if the lock does not exist. It must differ for every step. */
@@ -34,14 +34,17 @@ export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
   readonly bytesMax: number;
   /** The id with which the request can withdraw. */
   readonly request: string;
-  /** Whether a place that already exists must outlast this request and all earlier ones. */
+  /** Whether an entry that already exists must outlast this request and all earlier ones. */
   readonly keepsPlace: boolean;
 }
 
-/** Gives up one request's claim. The place is removed with its last claim. */
+/** Withdraws one request's claim. The entry is removed with its last claim. */
 export interface Withdrawal extends Party {
   readonly request: string;
-  /** The caller is told that it is no longer queued, so a waiting place is removed unless a later request claims it. */
+  /**
+   * Set if the caller is notified that it is no longer queued. A waiting entry is then removed unless a later request
+   * claims it.
+   */
   readonly isFinal: boolean;
 }
 
@@ -58,7 +61,7 @@ export type LockStep =
 export interface LockStepped {
   /** Undefined after a removal, and if the queue was full. */
   readonly standing: Standing | undefined;
-  /** Whether the step found the place that it was about. */
+  /** Whether the step found the entry that it refers to. */
   readonly hadPlace: boolean;
   /** The entry was not added: repeat the step with the token floor for this {@link Lock.creation} id. */
   readonly needsFloor?: string;
@@ -69,7 +72,7 @@ export interface LockStepped {
 /** A position in the queue. */
 export interface Standing {
   readonly fence: number;
-  /** The number of places before it: 0 for the holder. */
+  /** The number of entries before it: 0 for the holder. */
   readonly ahead: number;
 }
 
@@ -78,7 +81,9 @@ interface Result extends LockStepped {
   readonly lock: Lock;
 }
 
-/** The step as a change of the lock's register. `pages` holds the pages that an earlier attempt asked for. */
+/**
+ * Returns the step as a change of the lock's register. `pages` contains the pages that an earlier attempt requested.
+ */
 export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepped> {
   return (current) => {
     if (current === undefined && step[0] === "enter") return created(step[1]);
@@ -102,15 +107,15 @@ export function lockChange(step: LockStep, pages: Pages = {}): Change<LockSteppe
 }
 
 /**
- * A lock of this name may have been deleted at any time before this step. Only a token floor that is read afterwards is
- * certain to cover its tokens, so the new lock issues none yet (R24).
+ * Creates a lock without issuing a token (R24). A lock of this name may have been deleted at any time before this step,
+ * and only a token floor that is read afterwards is certain to cover its tokens.
  */
 function created({ creation }: Entry): Decision<LockStepped> {
   const payload = encodeLock({ fence: 0, places: [], creation });
   return { kind: "write", payload, output: { standing: undefined, hadPlace: false, needsFloor: creation } };
 }
 
-/** The pages that may contain an entry that the step is about. */
+/** Returns the pages that may contain an entry that the step affects. */
 function pagesAffected(lock: Lock, step: LockStep): readonly string[] {
   if (step[0] === "enter" || step[0] === "withdraw") return pagesOf(lock, step[1]);
   if (step[0] === "leave") return pagesOf(lock, { lease: step[1], by: step[2] });
@@ -167,11 +172,11 @@ function appended(lock: Lock, { lease, by, value, grant, request, floor, bytesMa
 function withdrawn(lock: Lock, withdrawal: Withdrawal): Result {
   const { request, isFinal } = withdrawal;
   const place = lock.places.findLast((each) => isOf(each, withdrawal) && (each.requests?.includes(request) ?? true));
-  // Any other request for the first place may have answered "acquired" (R24).
+  // Any other request for the first entry may already have returned "acquired" (R24).
   const endsEarlier = isFinal && place !== lock.places[0];
   if (place === undefined || (place.requests === undefined && !endsEarlier)) return without(lock, () => false);
   const { requests = [] } = place;
-  // While a later request keeps the place, an earlier one may still acquire the lock, so it must keep its claim.
+  // While a later request keeps the entry, an earlier one may still acquire the lock, so it must keep its claim.
   const isLatest = requests.indexOf(request) === requests.length - 1;
   const left = endsEarlier && isLatest ? [] : requests.filter((id) => id !== request);
   if (left.length === 0) return without(lock, (each) => each === place);

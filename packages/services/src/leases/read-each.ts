@@ -1,4 +1,4 @@
-/** The first, the least and the highest number of concurrent reads, and the size of the values that they should return. */
+/** The initial, minimum and maximum number of concurrent reads, and the target size of the values that they return. */
 const firstReads = 8;
 const readsMin = 4;
 const readsMax = 64;

@@ -24,7 +24,7 @@ export const actor: AnyMachine = defineMachine({
   },
 });
 
-/** A message to the instance `id` of {@link actor}. */
+/** Returns a message to the instance `id` of {@link actor}. */
 export function to(id: string, input?: Json): object {
   return { machine: "actor", id, transition: "run", ...(input === undefined ? {} : { input }) };
 }

@@ -10,7 +10,7 @@ const noted = defineMachine({
   transitions: { note: { apply: (_state: number, _input, { now }) => ({ state: now }) } },
 });
 
-it("R24: a machine's now is the later of two clocks that differ, so that no alarm of it comes early", async () => {
+it("R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early", async () => {
   const clocks = { time: () => day, timeAtMost: () => day + 600_000.5 };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
   const soon = performance.now() + 5_000;
@@ -18,7 +18,7 @@ it("R24: a machine's now is the later of two clocks that differ, so that no alar
   expect((await readState(node, "noted", "a", soon)).state).toBe(day + 600_000);
 });
 
-it("R24: a node that has just started waits until it has heard of the others' clocks", async () => {
+it("R24: a node that has just started delays a transition until it knows the cluster time", async () => {
   let known: number | undefined;
   const clocks = { timeAtMost: () => known };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
@@ -29,7 +29,7 @@ it("R24: a node that has just started waits until it has heard of the others' cl
   expect((await readState(node, "noted", "a", soon)).state).toBe(day);
 });
 
-it("R30: a state that cannot be migrated is named", async () => {
+it("R30: the error of a failed state migration names the instance", async () => {
   const broken = defineMachine({
     name: "noted",
     initial: 0,

@@ -91,7 +91,8 @@ export async function prepare(
     const why = "is internal; only alarms, messages and effect results can call it";
     throw unknownTransition(machine, `transition ${JSON.stringify(transition)} of state machine ${name} ${why}`);
   }
-  // The check may be queued beyond the deadline. Nothing has been sent by then.
+  // The check may stay queued beyond the deadline. Nothing has been proposed by then, so the request fails as not
+  // applied.
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
   switch (check.kind) {
     case "unknown-transition":

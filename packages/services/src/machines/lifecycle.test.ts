@@ -18,7 +18,7 @@ const busy = {
 };
 const deletion: TxnStep = { kind: "deleteState", ...instance, ifRevision: undefined };
 
-it("refuses an internal transition to clients, and does not list it", async () => {
+it("rejects a client's call of an internal transition, and omits it from the known transitions", async () => {
   const { node, txn, replica } = actorNode();
   const call = { ...instance, transition: "secret", input: undefined };
   const step = { kind: "execute", ...instance, transition: "secret", inputJson: "" } as const;
@@ -46,7 +46,7 @@ describe.each<[string, (actors: ActorNode) => Promise<unknown>]>([
   ],
   ["a transaction", ({ txn }) => txn([deletion, { kind: "get", key: "k" }])],
   [
-    "another node",
+    "a forwarded command",
     async ({ node, replica }) => {
       const change = replica.change.bind(replica);
       replica.change = (key, _, deadline, command) =>
@@ -57,7 +57,7 @@ describe.each<[string, (actors: ActorNode) => Promise<unknown>]>([
       await removeState(node, instance, farDeadline());
     },
   ],
-])("a deletion by %s", (_, remove) => {
+])("deleting an instance through %s", (_, remove) => {
   it("cancels alarms and effects, and keeps messages until they are delivered", async () => {
     const actors = actorNode();
     await actors.run(busy);
@@ -141,7 +141,7 @@ describe.each([
     };
   }
 
-  it("reports a deletion once, and no delivery", async () => {
+  it("reports a deletion once, and reports no event for a message delivery", async () => {
     const actors = actorNode();
     await actors.run({ state: 1, send: [to("b"), to("c"), to("d")] });
     const changes = watch(actors);

@@ -5,7 +5,7 @@ import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type NamedAlarm, type PendingEffect, type PendingMessage, parseTag } from "../transitions/tag.ts";
 import { machineNamed, registerOf } from "./execute.ts";
 
-/** The work that an instance has left for later. */
+/** The alarms, messages and effects that an instance has pending. */
 export interface PendingWork {
   readonly alarms: readonly NamedAlarm[];
   readonly messages: readonly PendingMessage[];

@@ -17,7 +17,7 @@ async function backedUp(last: object = {}) {
 }
 
 describe("restoring one instance", () => {
-  it("requires a choice if the entry has pending work", async () => {
+  it("requires the pendingWork option if the backup entry has pending work", async () => {
     const { restore } = await backedUp();
     const message = expect.stringContaining("2 undelivered messages and 1 pending effects");
     await expect(restore({})).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", message });
@@ -57,7 +57,7 @@ describe("restoring one instance", () => {
     await expect(putState(node, request, farDeadline())).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   });
 
-  it("names the field of a tag that the schedulers could not read", async () => {
+  it("rejects a malformed tag with a message that names the invalid field", async () => {
     const { restore, saved } = await backedUp();
     const [message, effect] = [saved.outbox![0], saved.effects![0]];
     for (const [tag, text] of [

@@ -63,7 +63,10 @@ export async function putState(
     : { revision: applied.revision ?? "", version: applied.version };
 }
 
-/** The cluster may or may not have finished the entry's work since the backup. Only the caller can know. */
+/**
+ * Returns the tag to restore. The caller must choose whether to restore pending work, because the cluster may have
+ * finished that work since the backup.
+ */
 function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   if (choice !== "" && choice !== "restore" && choice !== "discard") {
     throw invalid(
@@ -89,7 +92,7 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   return attributedTo(tag, actor);
 }
 
-/** Work that is both in the backup and still pending stays as it is, so it runs once. */
+/** Merges the restored work with the pending work. Work that is in both stays as it is, so it runs once. */
 function merged({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
   const keys = new Set(outbox.map(({ key }) => key));
   return {

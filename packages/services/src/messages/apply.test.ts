@@ -77,7 +77,7 @@ it("R33: does not let a message overtake one that was not prepared", async () =>
   expect(await deliver(outbox, ["a", "c"])).toEqual({ state: "a", left: ["b", "c"] });
 });
 
-it("R33: is not held up by messages to other receivers", async () => {
+it("R33: a message is not blocked by earlier messages to other receivers", async () => {
   expect(await deliver([messageOf("a", { id: "x" }), messageOf("b")], ["b"])).toEqual({ state: "b", left: ["a"] });
 });
 

@@ -171,7 +171,7 @@ async function receive(
   }
 }
 
-/** Adds the decision to the draft, unless the message must wait. */
+/** Applies the decision to the draft. Returns the obstacle instead if the message must wait. */
 function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decision<Ran>): Obstacle | undefined {
   const ran = decision.output;
   if ("isOutdated" in ran) return { kind: "outdated" };

@@ -82,7 +82,9 @@ export class BatchDelivery {
     await this.#commit(first, 0);
   }
 
-  /** Reads each sender once whose messages are not in memory. Resolves when all reads have ended. */
+  /**
+   * Reads the outbox of each sender whose messages are not cached, once per sender. Resolves when all reads have ended.
+   */
   async #readOutboxes(routes: readonly Route[]): Promise<ReadonlyMap<string, Promise<readonly PendingMessage[]>>> {
     const outboxes = new Map<string, Promise<readonly PendingMessage[]>>();
     for (const route of routes) {
@@ -160,7 +162,8 @@ export class BatchDelivery {
   async #transact(deliveries: readonly Prepared[], stalls: number, dueBy: DueBy): Promise<Applied> {
     const { clock, replica, valueBytesMax, workCounters } = this.#node;
     const { routes } = this.#hooks;
-    // The first repetition finds its results ready unless the state has changed. Only then must it keep the locks longer.
+    // The first retry finds its results ready unless the state has changed. Only later retries hold the locks for
+    // longer.
     const budgetMs = evaluationMs * 4 ** Math.max(0, stalls - 1);
     const transform = (contents: Contents) => {
       const endMs = clock.now() + budgetMs;

@@ -17,7 +17,7 @@ describe("R33: a message", () => {
     expect((await actors.cluster.node("a").replica().read("machine/actor/s", Infinity))?.tag).toBeUndefined();
   });
 
-  it("does not wait for a timer, also when an instance sends to itself", async () => {
+  it("is delivered without waiting for a timer, including when an instance sends to itself", async () => {
     const actors = await Actors.start(["a"]);
     const startedAt = actors.cluster.now();
     await actors.run("x", { note: "hop", forward: [10, "ID."] });
@@ -79,7 +79,7 @@ describe("R33: a message", () => {
     expect(await actors.failures()).toMatchObject([denied, denied]);
   });
 
-  it("is found after a restart", async () => {
+  it("is delivered after a restart", async () => {
     const actors = await Actors.start(["a"]);
     actors.cluster.node("a").messages.stop();
     await actors.run("s", { send: notes("1", "2") });
@@ -88,7 +88,7 @@ describe("R33: a message", () => {
     expect(await actors.received("r", 2)).toEqual(["1", "2"]);
   });
 
-  it("shares its transaction and its evaluation with those of other senders", async () => {
+  it("is batched with the messages of other senders for transactions and evaluation", async () => {
     const batches: number[] = [];
     const machines = sandboxedActor((id, inputs) => void (id === "r" && batches.push(inputs.length)));
     const actors = await Actors.start(["a"], () => ({ machines }));

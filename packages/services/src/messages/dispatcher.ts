@@ -13,7 +13,7 @@ import { type Route, Routes } from "./routes.ts";
 
 /** No further batch starts while this many routes are in the transactions of batches. */
 const committingMax = 256;
-/** The same for all routes in delivery, including those that wait for a slow receiver, and for their size. */
+/** The limits on the number and size of all routes in delivery, including those that wait for a slow receiver. */
 const activeMax = 2_048;
 const activeBytesMax = 32 * 1024 * 1024;
 
@@ -24,9 +24,11 @@ const retryMsMax = 5_000;
 /** The longest pause between two batches of a sender. */
 const pauseMsMax = 50;
 
-/** Other members start to wait their turn when a message has been undelivered for this long. */
+/** The takeover delay of other members starts when a message has been undelivered for this long. */
 const overdueMs = 200;
-/** A member waits for this share of a message's age before it asks again whether another one is delivering it. */
+/**
+ * A member waits for this fraction of a message's age before it checks again whether another member is delivering it.
+ */
 const inquiryShare = 1 / 4;
 /** After this many attempts without progress, a node lets the others try too. */
 const attemptsMax = 3;
@@ -37,7 +39,7 @@ const deadlockMs = 5_000;
 /** The routes that this node took over share one flow. */
 const takenOverFlow = -1;
 
-/** Whether a relayed request comes from the dispatcher of another node. */
+/** Whether a peer request comes from the dispatcher of another node. */
 export function isDeliveryRequest(request: Uint8Array): boolean {
   return isHandover(request) || isInquiry(request);
 }
@@ -73,7 +75,7 @@ export class MessageDispatcher {
     this.#timers = new Scheduler(clock);
   }
 
-  /** Starts delivering. `rank` is this node's place among the voters, or undefined while it is not a voter. */
+  /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
   begin(node: MachineContext, rank: () => number | undefined): void {
     this.#node = node;
     this.#isVoter = () => rank() !== undefined;
@@ -235,8 +237,9 @@ export class MessageDispatcher {
   }
 
   /**
-   * Frees the registers of a batch. A sender that keeps sending is left to its own transitions for as long as the batch
-   * took. Otherwise it would be locked nearly all the time, and each batch would find only a few messages.
+   * Frees the registers of a batch. A sender that keeps sending gets no new batch for as long as this one took, so that
+   * its own transitions can run. Otherwise it would be locked nearly all the time, and each batch would find only a few
+   * messages.
    */
   #release(batch: Batch, tookMs: number): void {
     const paused = this.#ready.activeSenders(batch);
@@ -268,7 +271,10 @@ export class MessageDispatcher {
     this.#wait(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
   }
 
-  /** Instances that are full and wait for each other first exceed their limit, and as a last resort fail a message. */
+  /**
+   * Handles a full receiver. Full instances that wait for each other first exceed their limit, and as a last resort
+   * fail a message.
+   */
   #waitForSpace(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
     if (!isOutboxFull) {
       this.#unblock(route);
@@ -309,7 +315,7 @@ function isDelivering(route: Route | undefined): boolean {
   return route.isOwn || route.isInquiring;
 }
 
-/** Timeouts and lost quorums are routine, and reported elsewhere. */
+/** Logs an error unless it is a routine one, such as a timeout or a lost quorum, which is reported elsewhere. */
 function logUnexpected({ log }: MachineContext, { sender, receiver }: Route, error: unknown): void {
   if (error instanceof OperationError || error instanceof ServiceError) return;
   log.error({ err: error, sender, receiver }, "could not deliver a message; it will be retried");

@@ -3,33 +3,36 @@ import { contentionWindowMs } from "../base/contention-window.ts";
 import type { BaseContext } from "../base/context.ts";
 import type { Route, Routes } from "./routes.ts";
 
-/** The first byte of a relayed handover. Relayed transactions use the low values. */
+/** The first byte of a handover request. Forwarded transactions use the low values. */
 const handoverFormat = 0x90;
 
-/** How long a node leaves a register to the coordinator, which must deliver for longer, and when the node asks again. */
+/**
+ * How long a node leaves a register to the coordinator, how long the coordinator delivers for it (which must be
+ * longer), and how often the node renews its request.
+ */
 const handoverMs = 600;
 const adoptMs = 1_000;
 const renewMs = 200;
-/** How long a node delivers by itself after the coordinator did not accept. */
+/** How long a node delivers by itself after the coordinator rejected a handover. */
 const refusedMs = 1_000;
 
 /** The number of routes of a register that are examined to find one that another node delivers. */
 const samplesMax = 16;
 
-/** The number of registers that are tracked. The least recently renewed ones are forgotten. */
+/** The number of registers that are tracked. The least recently renewed ones are evicted. */
 const registersMax = 1_024;
 
-/** Whether a relayed request is a handover. */
+/** Whether a peer request is a handover. */
 export function isHandover(request: Uint8Array): boolean {
   return request[0] === handoverFormat;
 }
 
 /**
- * Leaves the routes of a register for which several nodes compete to the coordinator of contended transactions (R23),
- * which can deliver them in batches. It affects only timing: any node may deliver any message at any time.
+ * Hands the routes of a contended register over to the coordinator of contended transactions (R23), which can deliver
+ * them in batches. This affects only timing: any node may deliver any message at any time.
  */
 export class Handovers {
-  /** The registers that this node has asked the coordinator to take. */
+  /** The registers for which this node has requested a handover. */
   readonly #asked = new Map<string, { readonly atMs: number; isRefused: boolean }>();
   /** Until when this node, as the coordinator, delivers the routes of each register. */
   readonly #adoptedUntilMs = new Map<string, number>();
@@ -40,12 +43,12 @@ export class Handovers {
     this.#routes = routes;
   }
 
-  /** Whether the coordinator delivers this route. Asks it to do so if a register of the route is contended. */
+  /** Whether the coordinator delivers this route. Requests a handover if a register of the route is contended. */
   isHandedOver(node: BaseContext, { sender, receiver }: Route): boolean {
     return this.#isHandedOver(node, receiver) || this.#isHandedOver(node, sender);
   }
 
-  /** Whether another node has left this route to this one. */
+  /** Whether another node has handed this route over to this one. */
   isAdopted({ sender, receiver }: Route, nowMs: number): boolean {
     if (this.#adoptedUntilMs.size === 0) return false;
     return Math.max(this.#adoptedUntilMs.get(sender) ?? 0, this.#adoptedUntilMs.get(receiver) ?? 0) > nowMs;

@@ -2,32 +2,32 @@ import { votersOf } from "@quorate/membership";
 import { decodeJson, encodeCommand, encodeJson } from "../base/commands.ts";
 import type { BaseContext } from "../base/context.ts";
 
-/** The first byte of a relayed inquiry. Relayed transactions use the low values. */
+/** The first byte of an inquiry request. Forwarded transactions use the low values. */
 const inquiryFormat = 0x91;
 
 /** The maximum number of routes in one request. Their names must fit into a frame. */
 const namesMax = 128;
 
-/** A voter that has not answered after this long is assumed to have failed. */
+/** A voter that has not responded after this long is assumed to have failed. */
 const answerMs = 500;
 
-/** Whether a relayed request is an inquiry. */
+/** Whether a peer request is an inquiry. */
 export function isInquiry(request: Uint8Array): boolean {
   return request[0] === inquiryFormat;
 }
 
-/** Answers an inquiry with one byte for each route, which is 1 if this node is delivering it. */
+/** Responds to an inquiry with one byte for each route, which is 1 if this node is delivering it. */
 export function answerInquiry(request: Uint8Array, isDelivering: (name: string) => boolean): Uint8Array {
   const names = decodeJson<readonly string[]>(request.subarray(1));
   return Uint8Array.of(inquiryFormat, ...names.map((name) => Number(isDelivering(name))));
 }
 
 /**
- * Asks the other voters whether they are delivering overdue routes. A timeout alone cannot tell a failed member from a
- * busy one, and taking over from a busy one makes both abort each other's transactions.
+ * Checks with the other voters whether they are delivering overdue routes. A timeout alone cannot distinguish a failed
+ * member from a busy one, and taking over from a busy one makes both abort each other's transactions.
  */
 export class Inquiries {
-  /** The routes of the next request, and its answers. */
+  /** The routes of the next request, and the responses to it. */
   #next: { readonly names: string[]; readonly answers: Promise<readonly (Uint8Array | undefined)[]> } | undefined;
 
   /** Resolves with false if no voter that responds is delivering the route. Calls in one tick share a request. */

@@ -13,8 +13,8 @@ async function withoutDelivery(actors: Actors, prepare: () => Promise<unknown>):
   await actors.cluster.start("a");
 }
 
-describe("R33: a receiver blocks only its own messages", () => {
-  it("while it is slow, and is not locked meanwhile", async () => {
+describe("R33: delivery to a slow or full receiver", () => {
+  it("a slow receiver neither delays other receivers nor stays locked", async () => {
     const { promise: gate, resolve: open } = Promise.withResolvers<void>();
     const machines = sandboxedActor((id) => (id === "slow" ? gate : undefined));
     const actors = await Actors.start(["a"], () => ({ machines }));
@@ -29,7 +29,7 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect(await actors.received("slow", 1)).toEqual(["1"]);
   });
 
-  it("and a slow message is applied although clients keep changing its receiver", async () => {
+  it("a slow message is applied although clients keep changing its receiver", async () => {
     const machines = sandboxedActor((_, [first]) => (first?.note === "slow" ? actors.cluster.sleep(90) : undefined));
     const actors: Actors = await Actors.start(["a"], () => ({ machines }));
     await actors.run("s", { send: [["r", { note: "slow" }]] });
@@ -40,20 +40,23 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect((await actors.notes("r")).length).toBeLessThan(30);
   });
 
-  it.each([0, 6_000])("and a message whose transition is killed after %i ms becomes a failure", async (ms) => {
-    const killed = { kind: "rejected", message: "killed", isMistake: true, isFinal: true, isLate: false } as const;
-    const machines = sandboxedActor(async (_, inputs) =>
-      inputs[0]?.note === "endless"
-        ? actors.cluster.sleep(ms).then(() => [{ ...killed, isUntried: false }])
-        : undefined,
-    );
-    const actors: Actors = await Actors.start(["a"], () => ({ machines }));
-    await actors.run("s", { send: ["endless", "next"].map((note) => ["r", { note }]) });
-    expect(await actors.received("r", 1)).toEqual(["next"]);
-    expect(await actors.failures()).toMatchObject([{ cause: { reason: "TRANSITION_FAILED" } }]);
-  });
+  it.each([0, 6_000])(
+    "a message whose transition is killed after %i ms becomes a failure, and the next one is applied",
+    async (ms) => {
+      const killed = { kind: "rejected", message: "killed", isMistake: true, isFinal: true, isLate: false } as const;
+      const machines = sandboxedActor(async (_, inputs) =>
+        inputs[0]?.note === "endless"
+          ? actors.cluster.sleep(ms).then(() => [{ ...killed, isUntried: false }])
+          : undefined,
+      );
+      const actors: Actors = await Actors.start(["a"], () => ({ machines }));
+      await actors.run("s", { send: ["endless", "next"].map((note) => ["r", { note }]) });
+      expect(await actors.received("r", 1)).toEqual(["next"]);
+      expect(await actors.failures()).toMatchObject([{ cause: { reason: "TRANSITION_FAILED" } }]);
+    },
+  );
 
-  it("while it is full, and receives them when it has room", async () => {
+  it("a full receiver defers only the messages that need space, and receives them later", async () => {
     const { promise: gate, resolve: open } = Promise.withResolvers<void>();
     const machines = sandboxedActor((id) => (id === "stuck" ? gate : undefined));
     const actors = await Actors.start(["a"], () => ({ machines }));
@@ -67,7 +70,7 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect(await actors.failures()).toEqual([]);
   });
 
-  it("and the largest sender reaches the largest receiver, also if that has an alarm", async () => {
+  it("a sender of the maximum size reaches a receiver of the maximum size that has an alarm", async () => {
     const actors = await Actors.start(names);
     await actors.run("s", { note: "x".repeat(1024 ** 2 - 17 * 1024) });
     await actors.run("large", { note: "x".repeat(1024 ** 2 - 20), alarm: [1e9, {}] });
@@ -76,7 +79,7 @@ describe("R33: a receiver blocks only its own messages", () => {
     expect([(await actors.notes("large")).slice(1), await actors.failures()]).toEqual([["1"], []]);
   });
 
-  it("and a pair that is too large for one peer message becomes a failure", async () => {
+  it("a message becomes a failure if its sender and receiver together exceed one peer message", async () => {
     const actors = await Actors.start(["a"], () => ({ valueBytesMax: 2 * 1024 ** 2 }));
     await Promise.all(["s", "large"].map((id) => actors.run(id, { note: "x".repeat(1_900_000) })));
     await actors.run("s", { send: ["large", "small"].map((id) => [id, { note: "1" }]) });
@@ -87,7 +90,7 @@ describe("R33: a receiver blocks only its own messages", () => {
 });
 
 describe("R33: full instances that wait for each other", () => {
-  it.each([[["x"]], [["x", "y"]], [["x", "y", "z"]]])("deliver every message: %j", async (ring) => {
+  it.each([[["x"]], [["x", "y"]], [["x", "y", "z"]]])("deliver every message around the cycle %j", async (ring) => {
     const actors = await Actors.start(["a"]);
     const fill = (id: string, index: number) => {
       const [next = "", afterNext = ""] = [1, 2].map((step) => ring[(index + step) % ring.length]);
@@ -127,7 +130,7 @@ describe("R33: a message loop", () => {
     expect(cluster.now() - startedAt).toBeLessThan(1_500);
   });
 
-  it("that doubles its instances does not make other messages wait for its backlog", async () => {
+  it("that creates exponentially many instances does not make other messages wait for its backlog", async () => {
     const delivered = (): number => actors.cluster.node("a").workCounters.messagesDelivered;
     const { promise: arrived, resolve } = Promise.withResolvers<number>();
     const machines = sandboxedActor((id) => {
@@ -144,8 +147,8 @@ describe("R33: a message loop", () => {
   });
 });
 
-describe("R33: a cluster", () => {
-  it("leaves a receiver that all nodes send to to one of them", async () => {
+describe("R33: message delivery in a cluster", () => {
+  it("concentrates on one node the deliveries to a receiver that all nodes send to", async () => {
     const machines = sandboxedActor(() => actors.cluster.sleep(2));
     const actors: Actors = await Actors.start(names, () => ({ machines }));
     const caller = async (number: number): Promise<void> => {
@@ -197,7 +200,7 @@ describe("R33: a cluster", () => {
     expect(await actors.received("r", 1)).toEqual(["1"]);
   });
 
-  it("with a witness delivers after the voter that wrote the message has failed", async () => {
+  it("continues in a cluster with a witness after the voter that wrote the message has failed", async () => {
     const actors = await Actors.start(["a", "b"]);
     const { cluster } = actors;
     await cluster.start("w");
@@ -231,7 +234,7 @@ describe("R33: a cluster", () => {
     }
   });
 
-  it("does nothing for instances without undelivered messages", async () => {
+  it("causes no reads or writes for instances without undelivered messages", async () => {
     const actors = await Actors.start(names);
     await Promise.all(range(300).map((index) => actors.run(`s${index}`, { send: [[`r${index}`, { note: "1" }]] })));
     await actors.drained(...names);

@@ -6,7 +6,10 @@ import { type Route, RouteIndex } from "./routes.ts";
 const routesMax = 64;
 const messagesMax = 256;
 
-/** A route between two busy registers might never find both free, so it stops waiting for that. */
+/**
+ * After this many skips a route is batched anyway, because a route between two busy registers might never find both
+ * free.
+ */
 const skipsMax = 3;
 
 /** A conversation between a few instances stays below this number of waiting routes, and so is never delayed. */
@@ -101,7 +104,7 @@ export class ReadyQueue {
     }
   }
 
-  /** Gives a turn to the first routes of a free register. Their batch gathers the others. */
+  /** Queues the first routes of a register that has become free. Their batch collects the others. */
   #resume(register: string): void {
     if (this.#busy.has(register)) return;
     for (const next of [this.#from.first(register), this.#to.first(register)]) {

@@ -16,7 +16,7 @@ function routesAfter(meanwhile?: readonly PendingMessage[]): number {
   return [...routes.all].length;
 }
 
-it("forgets a route whose messages were all delivered", () => {
+it("removes a route whose messages were all delivered", () => {
   expect(routesAfter()).toBe(0);
   expect(routesAfter(outbox("a"))).toBe(0);
 });

@@ -41,7 +41,7 @@ export class Route {
   isInquiring = false;
   /** Routes that originate from the same request share a flow, and flows take turns. */
   flow = 0;
-  /** The key of the first message, and when this node first saw that message in this place. */
+  /** The key of the first message, and when this node first saw that message at the head of the route. */
   head = "";
   sinceMs = 0;
   count = 0;
@@ -63,10 +63,13 @@ export class Route {
   mayOverfill = false;
   /** No delivery starts before this time. */
   pausedUntilMs = 0;
-  /** When, by {@link Routes.mark}, the local store last showed the route, and its last message then. */
+  /**
+   * The sequence number ({@link Routes.nextSequence}) at which the local store last reported the route, and its last
+   * message then.
+   */
   storedAt = 0;
   storedLast = "";
-  /** When a transaction or read last showed the route. */
+  /** The sequence number at which a transaction or read last confirmed the route. */
   confirmedAt = 0;
 
   constructor(sender: string, receiver: string) {
@@ -98,7 +101,7 @@ export interface RouteEvents {
   readonly removed: (route: Route) => void;
 }
 
-/** The result of a transaction or read that began at the mark `startedAt`. */
+/** The result of a transaction or read that began at the sequence number `startedAt`. */
 export interface Confirmation {
   readonly startedAt: number;
   readonly delivered: ReadonlySet<string>;
@@ -157,8 +160,8 @@ export class Routes {
   }
 
   /**
-   * Merges an outbox that a quorum confirmed. The local store does not report a register while it is locked, so this may
-   * be the only news of a busy one.
+   * Merges an outbox that a quorum confirmed. The local store does not report a register while it is locked, so this
+   * may be the only update for a busy one.
    */
   confirmed(sender: string, outbox: readonly PendingMessage[], { startedAt, delivered, isOwn }: Confirmation): void {
     const groups = Map.groupBy(outbox, receiverOf);

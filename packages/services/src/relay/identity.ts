@@ -4,7 +4,7 @@ import type { Identity } from "../auth/user-index.ts";
 import { invalid } from "../base/error.ts";
 import type { Metadata } from "./port.ts";
 
-// Carries the identity of a client from the node that relays its call to the voter that authorizes it (G2, R27).
+// Carries the identity of a client from the node that proxies its call to the voter that authorizes it (G2, R27).
 
 /** The metadata key of the client's credentials. */
 export const relayedForKey = "quorate-relayed-for";
@@ -12,7 +12,7 @@ export const relayedForKey = "quorate-relayed-for";
 /** No valid header is longer. Metadata that exceeds the limit of HTTP/2 would close the connection that all clients share. */
 const authorizationLengthMax = 4_096;
 
-/** A client's credentials as the relaying node saw them. */
+/** A client's credentials as the proxying node received them. */
 interface Presented {
   readonly authorization?: string | undefined;
   readonly certified?: string | undefined;
@@ -26,7 +26,7 @@ export function ownMetadata({ pass }: { readonly pass: string | undefined }): Me
   return pass === undefined ? {} : { authorization: `Bearer ${pass}` };
 }
 
-/** The metadata of a call that this node relays for `caller`. */
+/** Returns the metadata of a call that this node proxies for `caller`. */
 export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
   const own = ownMetadata(access);
   const { authorization: given, certified, from, isNode, unlessUser } = caller.credentials;
@@ -39,7 +39,7 @@ export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Met
 }
 
 /**
- * The client of a relayed call. The relaying node vouches for its certificate, so it is identified only as long as that
+ * The client of a proxied call. The proxying node vouches for its certificate, so it is identified only as long as that
  * node is authenticated. It never has the rights of that node.
  */
 export class RelayedClient extends Caller {
@@ -73,7 +73,7 @@ function parse(metadata: string): Presented {
     const isValid = Array.isArray(unlessUser) && typeof isNode === "boolean";
     if (isValid && texts.every((text) => typeof text === "string")) return presented;
   } catch {
-    // Reported below.
+    // The error is thrown below.
   }
   throw invalid(relayedForKey, `the metadata ${relayedForKey} is malformed; only nodes of the cluster may send it`);
 }

@@ -1,6 +1,6 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 
-// The connections over which a node relays calls. They have the shape of the transport in `@quorate/client/local`.
+// The connections over which a node proxies calls. They have the shape of the transport in `@quorate/client/local`.
 
 /** How a call ended. `unsent` means that the server did not start it. */
 export type Ending = { readonly kind: "ok" } | { readonly kind: "unsent" } | SessionFailure;

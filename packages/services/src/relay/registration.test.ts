@@ -30,7 +30,7 @@ describe("a token that a client registers for the store of a voter", () => {
   });
 });
 
-it("keeps the invitation of a member that relays calls and has not learned of its removal", async () => {
+it("a proxying member that has not learned of its removal does not overwrite its invitation", async () => {
   const bed = await StandbyCluster.of(["a", "b"]);
   await bed.cluster.start("w");
   bed.node("w").access.pass = "the-own-token-of-w";
@@ -67,7 +67,7 @@ describe("a client of a standby that was removed", () => {
     return { bed, remove: () => bed.node("a").directory.remove("s", Number.POSITIVE_INFINITY) };
   }
 
-  it("is told to use another node, not that its token is invalid", async () => {
+  it("gets NOT_READY rather than an authentication error", async () => {
     const { bed, remove } = await setUp();
     const { relay, clock, access } = bed.node("s");
     const caller = access.callerWith({
@@ -82,7 +82,7 @@ describe("a client of a standby that was removed", () => {
     await expect(operate()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
   });
 
-  it("can resume its watch without missing a change", async () => {
+  it("has its watch ended with NOT_READY and no position, so that it can resume without missing a change", async () => {
     const { bed, remove } = await setUp();
     const watches: ReturnType<typeof Watch.Watch.responseDeserialize>["watches"][number][] = [];
     const events = {

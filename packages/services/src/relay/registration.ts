@@ -11,12 +11,12 @@ import type { RelayContext, Voters } from "./voters.ts";
 /** The pause between two attempts to register. */
 const retryMs = 500;
 /**
- * How long a node that may be gone gets to accept a connection. The timeout doubles after each failed attempt to
- * register, because a busy node would otherwise start TLS handshakes without ever finishing one.
+ * The connection timeout for a node that may be down. It doubles after each failed attempt to register, because a busy
+ * node would otherwise start TLS handshakes without ever finishing one.
  */
 const connectMsMin = 2_000;
 const connectMsMax = 16_000;
-/** How many other standbys are asked for the way to the voters, besides the members. */
+/** The maximum number of other standbys that are used as seeds, in addition to the members. */
 const standbySeedsMax = 8;
 
 /** The dependencies of a node's registration. */
@@ -134,7 +134,10 @@ export class Registration {
     return isMember ? memberWith(configuration, store)?.address : this.#standby?.url;
   }
 
-  /** A voter has no heartbeats to tell it that its entry is wrong. */
+  /**
+   * Registers again if the entry is wrong. A voter must check this itself, because it sends no heartbeats that would
+   * reveal it.
+   */
   #check(): void {
     const { role } = this.#node;
     if (role.current === undefined) return;
@@ -147,7 +150,10 @@ export class Registration {
     return directory.entries.find((entry) => entry.store === store && entry.kind !== "absent");
   }
 
-  /** The token in this node's entry, unless it is another's. Any client can register one while authentication is disabled. */
+  /**
+   * The token hash in this node's entry, unless it belongs to another token. Any client can register one while
+   * authentication is disabled.
+   */
   get #ownTokenHash(): string | undefined {
     const tokenHash = this.#entry?.tokenHash;
     return tokenHash !== undefined && tokenHash === hashOf(this.#node.access().pass ?? "") ? tokenHash : undefined;

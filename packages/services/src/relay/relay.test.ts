@@ -18,7 +18,7 @@ async function withStandby(voters: readonly [string, ...string[]] = ["a", "b", "
   return bed;
 }
 
-describe("a relayed write", () => {
+describe("a write proxied by a standby", () => {
   it.each([
     ["a dropped connection", connectionDropped],
     ["an error", { ...connectionDropped, reason: "NO_QUORUM", outcome: "unknown" }],
@@ -29,7 +29,7 @@ describe("a relayed write", () => {
     expect(await bed.call("a", KV.Get, put)).toMatchObject({ version: "1" });
   });
 
-  it("moves to another voter when one rejects it, as does a read whose response is lost", async () => {
+  it("is retried on another voter if one rejects it, as is a read whose response is lost", async () => {
     const bed = await withStandby();
     await bed.call("s", KV.Put, put);
     const [first = ""] = bed.relayedTo.splice(0);
@@ -40,7 +40,7 @@ describe("a relayed write", () => {
     expect(await bed.call("s", KV.Get, put)).toMatchObject({ version: "2" });
   });
 
-  it("fails as not applied, and the standby as not serving, while no voter is reachable", async () => {
+  it("fails as not applied while no voter is reachable, and the standby reports that it is not serving", async () => {
     const bed = await withStandby(["a"]);
     bed.cut.add("s a");
     await expect(bed.call("s", KV.Put, put)).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
@@ -67,7 +67,7 @@ describe("a relayed write", () => {
     expect(bed.relayedTo).toEqual([]);
   });
 
-  it("is never relayed a second time", async () => {
+  it("is never proxied a second time", async () => {
     const bed = await withStandby(["a"]);
     const metadata = relayMetadata({ pass: undefined }, system);
     await expect(bed.call("s", Standby.Call, relayedPut, undefined, metadata)).rejects.toThrow("s is not a voter");
@@ -75,8 +75,8 @@ describe("a relayed write", () => {
   });
 });
 
-describe("a relayed session", () => {
-  it("repeats a read whose response is lost, but not a write, and leaves a voter that drains", async () => {
+describe("a session proxied by a standby", () => {
+  it("retries a read whose response is lost but not a write, and moves away from a draining voter", async () => {
     const bed = await withStandby();
     const { relay, clock } = bed.node("s");
     const operate = (kind: "put" | "get") =>
@@ -107,7 +107,7 @@ describe("a relayed session", () => {
   });
 });
 
-describe("a relayed call", () => {
+describe("a call proxied by a standby", () => {
   it.each([false, true])(
     "has the rights of its client, not of the standby (node certificate: %s)",
     async (hasCertificates) => {
@@ -122,7 +122,7 @@ describe("a relayed call", () => {
     },
   );
 
-  it("names a certificate only if a node relays it", async () => {
+  it("is trusted to state a client certificate only if it comes from a node", async () => {
     const bed = await withStandby(["a"]);
     const guest = await bed.enableAuthentication("a");
     const root = claim({ certified: "root", from: "here" });
@@ -137,7 +137,7 @@ describe("a relayed call", () => {
     expect(await bed.call("a", KV.Get, put, bed.token)).toMatchObject({ version: "1" });
   });
 
-  it("loses its identity when its relay is no longer a node, also on an open stream", async () => {
+  it("loses its identity when its proxy is no longer an authenticated node, even on an open stream", async () => {
     const bed = await StandbyCluster.of(["a"]);
     const responses: ReturnType<typeof Watch.Watch.responseDeserialize>[] = [];
     const events = {
@@ -186,7 +186,7 @@ describe("a relayed call", () => {
     expect([pending, idleAt - cancelledAt < 1_000]).toEqual([1, true]);
   });
 
-  it("reads a stream only as fast as its client", async () => {
+  it("reads the voter's stream only as fast as the client reads", async () => {
     const bed = await withStandby(["a"]);
     let [received, isEnded] = [0, false];
     const events = {

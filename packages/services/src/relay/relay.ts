@@ -11,7 +11,7 @@ import { type Downstream, pipeStream } from "./stream.ts";
 import { type Callee, type UnaryCall, callUnary, requestBytesMax, tooLarge } from "./unary.ts";
 import { Voters } from "./voters.ts";
 
-/** The maximum number of relayed calls in progress, including streams. */
+/** The maximum number of proxied calls in progress, including streams. */
 const relayedCallsMax = 16_384;
 
 const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
@@ -26,17 +26,17 @@ export interface RelayedRequest<Output> {
   readonly decode: (response: Buffer) => Output;
 }
 
-/** What the relay needs to know about a unary call. */
+/** What the proxy needs to know about a unary call. */
 export interface RelayedCall extends Partial<TraceHeaders> {
   readonly deadline: number;
   readonly signal?: AbortSignal | undefined;
   isClosed(): boolean;
 }
 
-/** Sends the calls of clients to a voter, with their identity, while this node is not a voter (G2). */
+/** Proxies the calls of clients to a voter, with their identity, while this node is not a voter (G2). */
 export class Relay {
   readonly registration: Registration;
-  /** The number of calls relayed since the node started. */
+  /** The number of calls proxied since the node started. */
   calls = 0;
   readonly #node: RegistrationContext;
   readonly #voters: Voters;
@@ -53,7 +53,7 @@ export class Relay {
     this.registration = new Registration(node, this.#voters);
   }
 
-  /** The number of relayed calls in progress. */
+  /** The number of proxied calls in progress. */
   get pending(): number {
     return this.#pending;
   }
@@ -161,7 +161,10 @@ export class Relay {
   }
 }
 
-/** A read without a response has changed nothing, so it may move to another voter. */
+/**
+ * Converts an unknown outcome to a retryable error. A read without a response has changed nothing, so it may move to
+ * another voter.
+ */
 function asRead(error: unknown): unknown {
   const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
   return isLost ? new ServiceError("NO_QUORUM", error.message) : error;
@@ -171,7 +174,10 @@ function rejectAsRead(error: unknown): never {
   throw asRead(error);
 }
 
-/** A client chooses these values, and HTTP/2 accepts only printable ASCII. */
+/**
+ * Returns the trace headers as metadata, without invalid values. A client chooses these values, and HTTP/2 accepts only
+ * printable ASCII.
+ */
 function traceMetadata(headers: Partial<TraceHeaders>): Metadata | undefined {
   if (headers.traceparent === undefined) return undefined;
   const entries = (["traceparent", "tracestate"] as const).map((key) => [key, [headers[key] ?? []].flat().join(",")]);

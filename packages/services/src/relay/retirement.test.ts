@@ -17,22 +17,26 @@ const view = (epoch: number, names: string, joining = "", cluster = "c"): Cluste
 const removal = view(3, "bcd");
 
 it.each<[string, boolean, Record<string, ClusterView>]>([
-  ["a majority has adopted the removal", true, { b: removal, d: removal }],
-  ["a majority of later members has", true, { d: view(7, "def"), e: view(7, "def") }],
-  ["one of three has", false, { b: removal }],
+  ["true if a majority has adopted the removal", true, { b: removal, d: removal }],
   [
-    "the others are still in the joint epoch",
+    "true if a majority of a later configuration has adopted the removal",
+    true,
+    { d: view(7, "def"), e: view(7, "def") },
+  ],
+  ["false if only one of three members has adopted the removal", false, { b: removal }],
+  [
+    "false if the other members are still in the joint configuration",
     false,
     { b: removal, c: view(2, "abc", "bcd"), d: view(2, "abc", "bcd") },
   ],
-  ["the second answer is from a standby", false, { b: removal, s: removal }],
-  ["the second answer is from another cluster", false, { b: removal, c: view(3, "bcd", "", "other") }],
-])("a removed store is erased only after a majority of the new members has adopted that: %s", (_, expected, views) => {
+  ["false if the second response is from a standby", false, { b: removal, s: removal }],
+  ["false if the second response is from another cluster", false, { b: removal, c: view(3, "bcd", "", "other") }],
+])("mayErase for a removed store returns %s", (_, expected, views) => {
   const reports = Object.entries(views).map(([store, seen]) => ({ store, view: seen }));
   expect(mayErase("a", removal, reports)).toBe(expected);
 });
 
-it("lets only an invited member return, with its own token", async () => {
+it("only an invited member may return as a standby with its own token after its removal", async () => {
   const bed = await StandbyCluster.of(["a", "b", "c"]);
   const { directory, replica } = bed.node("a");
   const invited = viewOf("", replica().status().configuration!).members.at(1);
@@ -58,7 +62,7 @@ it("lets only an invited member return, with its own token", async () => {
   expect(await ask("c")).toMatchObject({ isInvited: false, isRejected: true, mayErase: false });
 });
 
-it("does not count a promoted standby that has only heard of the removal", async () => {
+it("a promoted standby that knows of a removal only from a heartbeat does not count toward erasing the store", async () => {
   const bed = await StandbyCluster.of(["a", "b", "c"]);
   const standby = await bed.standby("s", "a");
   const { store, cluster = "", configuration } = bed.node("c").replica().status();

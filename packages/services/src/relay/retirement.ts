@@ -12,8 +12,8 @@ export interface Report {
 }
 
 /**
- * Whether a removed store may be erased (G8): a majority of the members of a stable configuration without it have adopted
- * its removal. Until then it may be needed to tell them the decision (R11). Pure.
+ * Whether a removed store may be erased (G8): a majority of the members of a stable configuration without it have
+ * adopted its removal. Until then it may be needed to inform them of the decision (R11). Pure.
  */
 export function mayErase(store: string, removal: ClusterView, reports: readonly Report[]): boolean {
   const adopted = reports.filter(({ view }) => view.cluster === removal.cluster && view.epoch >= removal.epoch);
@@ -24,7 +24,7 @@ export function mayErase(store: string, removal: ClusterView, reports: readonly 
   });
 }
 
-/** What the members say about a removed store. */
+/** What the members report about a removed store. */
 export interface Retirement {
   /** Whether the cluster wants the node back as a standby. */
   readonly isInvited: boolean;
@@ -35,7 +35,10 @@ export interface Retirement {
   readonly view: ClusterView;
 }
 
-/** Asks the members that remained after a removal, and their successors. `removal` is the last view of the removed store. */
+/**
+ * Queries the members that remained after a removal, and their successors. `removal` is the last view of the removed
+ * store.
+ */
 export async function askAboutRetirement(
   registration: Pick<Registration, "ask">,
   self: { readonly store: string; readonly token: string | undefined },

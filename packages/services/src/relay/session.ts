@@ -118,7 +118,7 @@ export class RelaySession {
     });
   }
 
-  /** The voter answers what it has received, and then ends the stream. */
+  /** Half-closes the stream. The voter responds to the requests that it has received, and then ends the stream. */
   #end(): void {
     if (!this.isOpen) return;
     this.#flush();
@@ -135,7 +135,7 @@ export class RelaySession {
   #ended(how: Ending): void {
     this.#writer.reset();
     this.#close();
-    // A voter that ends a session with OK has answered every operation that it started.
+    // A voter that ends a session with OK has responded to every operation that it started.
     const error = errorOf(how.kind === "ok" ? { kind: "unsent" } : how, this.callee.name);
     for (const id of this.#pending.keys()) this.#take(id)?.reject(error);
   }

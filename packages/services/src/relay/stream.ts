@@ -5,7 +5,7 @@ import { type Callee, errorOf } from "./unary.ts";
 /** The voter's stream is paused while this many responses wait for the client. */
 const unsentMax = 4;
 
-/** The client's side of a relayed stream, in encoded messages. */
+/** The client's side of a proxied stream, in encoded messages. */
 export interface Downstream {
   /** How long the client waits; Infinity if it set no deadline. */
   readonly timeoutMs: number;

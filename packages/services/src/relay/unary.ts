@@ -2,10 +2,10 @@ import type { Clock } from "@quorate/replica";
 import { type ErrorReason, ServiceError, wireStatus } from "../base/error.ts";
 import type { ClientCall, Connect, Ending, Metadata, NodeConnection } from "./port.ts";
 
-/** How long past its timeout a call waits for the server's own error, which says more than a timeout does. */
+/** How long past its timeout a call waits for the server's own error, which is more informative than a timeout. */
 export const marginMs = 250;
 
-/** A voter accepts no larger message. */
+/** The size of the largest message that a voter accepts. */
 export const requestBytesMax: number = 4 * 1024 * 1024;
 
 /** The client side of an RPC's definition. */

@@ -2,7 +2,7 @@ import { type Configuration, type Member, type Role, levelOf, roleFields, roleOf
 import type { ClusterView as WireView, ClusterViewReceived, MemberReceived } from "@quorate/protos/codecs";
 import type { ClusterView } from "../directory/local-role.ts";
 
-/** The view of a member. */
+/** Returns the cluster view that a member derives from its configuration. */
 export function viewOf(cluster: string, configuration: Configuration): ClusterView {
   const common = { cluster, epoch: configuration.epoch, level: levelOf(configuration) };
   return configuration.kind === "stable"

@@ -12,27 +12,27 @@ const retryMs = 250;
 /** New calls avoid a voter whose heartbeat takes longer. */
 const slowMs = 500;
 
-/** What a link needs from its owner. */
+/** What a voter connection needs from its owner. */
 export interface LinkOwner extends Pick<BaseContext, "clock" | "requestTimeoutMs"> {
   readonly connect: Connect;
   heartbeat(): { readonly request: HeartbeatRequest; readonly metadata: Metadata };
   /** Returns whether the response comes from this node's cluster, and accepts this node as one of its own. */
   heard(response: HeartbeatResponseReceived): boolean;
   failed(error: ServiceError): void;
-  /** Called after each heartbeat, when the state of the link may have changed. */
+  /** Called after each heartbeat, when the state of the connection may have changed. */
   changed(): void;
 }
 
 /** The connection to one voter, which heartbeats keep open and verify. */
 export class VoterLink {
   readonly member: Member;
-  /** Whether the last heartbeat was answered promptly by a voter that reaches a quorum, and no call failed since. */
+  /** Whether a voter that reaches a quorum responded promptly to the last heartbeat, and no call has failed since. */
   isServing = false;
   readonly #owner: LinkOwner;
   #connection: NodeConnection | undefined;
   /**
-   * A client's credentials go only to a node that has answered a heartbeat on this connection. Another program at the
-   * same URL could otherwise read them, or ignore them and grant this node's own rights.
+   * A client's credentials go only to a node that has responded to a heartbeat on this connection. Another program at
+   * the same URL could otherwise read them, or ignore them and grant this node's own rights.
    */
   #isVerified = false;
   #cancel: () => void = () => {};
@@ -44,7 +44,7 @@ export class VoterLink {
     void this.#beat();
   }
 
-  /** Undefined unless the link can carry a call. */
+  /** Undefined unless the connection can carry a call. */
   get callee(): Callee | undefined {
     const connection = this.#connection;
     if (this.#isClosed || !this.#isVerified || connection?.isOpen !== true) return undefined;
@@ -91,7 +91,8 @@ export class VoterLink {
       this.isServing = this.#isVerified && response.serving;
     } catch (error) {
       this.isServing = false;
-      // A silent voter also holds watches and lock waits, whose clients must learn of it.
+      // Closing the connection also ends the watches and lock waits on an unresponsive voter, so that their clients can
+      // move.
       if ((error as ServiceError).outcome === "unknown") connection.destroy();
       else owner.failed(error as ServiceError);
     } finally {

@@ -16,10 +16,10 @@ import { type LinkOwner, VoterLink } from "./voter-link.ts";
 /** The pause before a call goes to a voter that has already rejected it. */
 const pauseMs = 50;
 
-/** Rejections that say that a voter does not serve. */
+/** The error reasons that mean that a voter is not serving. */
 const unavailable: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
 
-/** The dependencies of a node that relays calls. */
+/** The dependencies of a node that proxies calls. */
 export interface RelayContext extends BaseContext {
   readonly access: () => Access;
   readonly role: LocalRole;
@@ -76,7 +76,9 @@ export class Voters {
     return [...this.#links.values()].some((link) => link.callee !== undefined);
   }
 
-  /** Adopts `heard` or the local configuration if it is newer, and connects to its voters while this node relays. */
+  /**
+   * Adopts `received` or the local configuration if it is newer, and connects to its voters while this node proxies.
+   */
   follow(heard?: ClusterView): void {
     const { role, replica } = this.#node;
     const { cluster, configuration, store, stage } = replica().status();
@@ -157,7 +159,9 @@ export class Voters {
     this.#wake();
   }
 
-  /** A client must not conclude from a voter's error that this node is stopping or has left the cluster. */
+  /**
+   * Rewrites a voter's error, so that the client does not conclude that this node is stopping or has left the cluster.
+   */
   #own(error: ServiceError): ServiceError {
     if (error.reason !== "DRAINING" && error.reason !== "NOT_A_MEMBER") return error;
     return new ServiceError("NOT_READY", error.message, error.metadata, error.outcome);
@@ -179,7 +183,10 @@ export class Voters {
     return copy !== null;
   }
 
-  /** Prefers a serving voter, in this node's zone. One without a quorum can still answer a request for its status. */
+  /**
+   * Chooses a voter, preferring one that is serving and in this node's zone. One without a quorum can still serve a
+   * status request.
+   */
   #choose(tried: ReadonlySet<VoterLink>): VoterLink | undefined {
     const isUsable = (link: VoterLink): boolean => !tried.has(link) && link.callee !== undefined;
     const current = this.#current;

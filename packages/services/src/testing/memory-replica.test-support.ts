@@ -20,7 +20,7 @@ import { realClock, realRandom as random } from "./platform.test-support.ts";
 const address = "http://127.0.0.1:4049";
 
 /**
- * Deferred work runs before the event loop continues. A transaction unlocks its keys after it has answered, and this
+ * Deferred work runs before the event loop continues. A transaction unlocks its keys after it has responded, and this
  * keeps that cleanup from racing with the response on a socket.
  */
 const clock: Clock = { ...realClock, defer: (task) => queueMicrotask(() => process.nextTick(task)) };

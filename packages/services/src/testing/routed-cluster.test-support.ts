@@ -53,7 +53,7 @@ export interface RoutedCluster {
   readonly clock: VirtualClock;
   /** In the order of their store ids, so the first is the transaction coordinator. */
   readonly nodes: readonly [RequestContext, RequestContext, RequestContext];
-  /** Decides the fate of each frame. `deliver` may be called any number of times, at any time. */
+  /** Controls the delivery of each frame. `deliver` may be called any number of times, at any time. */
   route: (frame: Frame, deliver: () => void) => void;
 }
 

@@ -17,13 +17,13 @@ export const connectionDropped: SessionFailure = {
 
 /** Voters and standbys in virtual time, which call each other in process. */
 export class StandbyCluster {
-  /** The nodes that have received a relayed operation, in order. */
+  /** The nodes that have received a proxied operation, in order. */
   readonly relayedTo: string[] = [];
   /** The links that are down, as `FROM TO`. */
   readonly cut: Set<string> = new Set();
-  /** Replaces the end of a relayed operation that has run. */
+  /** Replaces the final status of a proxied operation that has run. */
   replaceEnding: (() => SessionFailure | undefined) | undefined;
-  /** Whether the next response of a relayed session is lost with its connection. */
+  /** Whether the next response of a proxied session is lost with its connection. */
   dropsSessionResponse = false;
   /** The administrator's token that standbys get when they start. */
   token: string | undefined;

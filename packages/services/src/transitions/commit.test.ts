@@ -15,7 +15,7 @@ const stepOf = (result: object): Step => ["run", JSON.stringify(result), 1, 1];
 const many = (count: number) => Array.from({ length: count }, (_, index) => to(`${index}`));
 
 describe("the result of a transition", () => {
-  it("is one write that keeps the pending work it does not change", async () => {
+  it("is stored in one write that keeps the pending work it does not change", async () => {
     const { run, tag } = actorNode();
     const alarms = { ring: { at: 8e15, transition: "context" } };
     const first = await run({ send: [to("b")], effects: { one: mail, two: mail, three: mail }, alarms });
@@ -31,7 +31,7 @@ describe("the result of a transition", () => {
     expect(after.effects?.[1]?.id).not.toBe(before.effects?.[0]?.id);
   });
 
-  it("gets unique keys and effect ids when a client replays a moment, also after a deletion", async () => {
+  it("gets unique message keys and effect ids when a client replays the same time and seed, even after a deletion", async () => {
     const { txn, tag, replica } = actorNode();
     const step = runStep({ send: [to("b"), to("b")], effects: { mail } }, "1700000000000.7");
     const ids: string[] = [];
@@ -106,7 +106,7 @@ describe("the result of a transition", () => {
 });
 
 describe("the pending work of an instance", () => {
-  it("fits 1,000 messages, also in a transaction, and then overloads only transitions that add more", async () => {
+  it("holds 1,000 messages, and then rejects as overloaded only transitions that add more", async () => {
     const { run, txn, deliver } = actorNode();
     const send = many(1_000).map(() => to(crypto.randomUUID(), { count: 100_000, order: "o-123456" }));
     await txn([runStep({ state: "x".repeat(500_000), send }), { kind: "put", key: "k", value: Buffer.from("v") }]);
@@ -121,7 +121,7 @@ describe("the pending work of an instance", () => {
     [{ effects: Object.fromEntries(many(101).map((_, index) => [`e${index}`, mail])) }, "101 pending effects"],
     [{ send: [to("b", "é".repeat(140_000))] }, "at most 262144"],
     [{ state: "x".repeat(900_000), send: [to("b", "x".repeat(140_000))] }, "at most 1032192"],
-  ])("fails a result that could never fit", async (result, text) => {
+  ])("fails a transition whose result could never fit (%#)", async (result, text) => {
     const { node } = actorNode();
     const decision = node.machines.get("actor")!.change("a", stepOf(result), node)(undefined);
     expect(decision).toMatchObject({
@@ -130,7 +130,7 @@ describe("the pending work of an instance", () => {
     });
   });
 
-  it("holds back a state that would leave no room for its delivery", async () => {
+  it("rejects a large state as overloaded until pending messages are delivered", async () => {
     const { run, deliver } = actorNode();
     await run({ send: [to("b", "x".repeat(200_000))] });
     const large = { state: "x".repeat(900_000) };
@@ -140,10 +140,10 @@ describe("the pending work of an instance", () => {
   });
 });
 
-describe("an internal call", () => {
+describe("a call from an alarm, message or effect result", () => {
   const call = { machine: "actor", id: "a", code: "other", at: Date.now() };
 
-  it("may run an internal transition, and passes on the effect whose result it is", async () => {
+  it("may run an internal transition, and passes the source effect to it", async () => {
     const { node } = actorNode();
     const decide = async (fields: { transition: string; input?: string; effect?: { name: string; id: string } }) => {
       const prepared = await prepareCall(node, { ...call, ...fields }, farDeadline());
@@ -155,7 +155,7 @@ describe("an internal call", () => {
     });
   });
 
-  it("waits for other code only while a rollout may be in progress", async () => {
+  it("waits for an unknown transition only while a rollout of other code may be in progress", async () => {
     const { node } = actorNode();
     const prepare = (fields: object) => prepareCall(node, { ...call, transition: "new", ...fields }, farDeadline());
     const failed = { kind: "failed", reason: "UNKNOWN_TRANSITION" };

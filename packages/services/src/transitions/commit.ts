@@ -29,7 +29,7 @@ export function payloadOf(result: RunnerResult): Uint8Array | undefined {
 
 /**
  * Converts the result of a transition to a decision that stores its state, alarms, messages and effects in one write.
- * `payload` is that of {@link payloadOf}. Rejects the transition if the result exceeds a limit.
+ * `payload` comes from {@link payloadOf}. Rejects the transition if the result exceeds a limit.
  */
 export function commit(
   result: RunnerResult,
@@ -81,7 +81,10 @@ export function allowsWork({ replica }: Pick<TransitionHost, "replica">): boolea
   return true;
 }
 
-/** The level never decreases, and the status of a replica is too costly to build for every transition. */
+/**
+ * The replicas known to be at the required level. This is cached because the level never decreases, and the status of a
+ * replica is too costly to build for every transition.
+ */
 const upgraded = new WeakSet<object>();
 
 function unsupported({ send = [] }: Applied, host: TransitionHost): Ran | undefined {
@@ -105,9 +108,9 @@ function receiverProblem({ machine, id }: SentMessage, { machines }: TransitionH
 const nonces = new WeakMap<Writer, string>();
 
 /**
- * The messages and effects of a result, with their keys and ids. These cannot derive from the moment, which a client may
- * replay, or from the revision, which is tentative. The nonce separates operations. The rest of the hash separates the
- * attempts of one operation, because a store may hold an attempt that was not chosen.
+ * Creates the messages and effects of a result, with their keys and ids. These cannot derive from the time and seed,
+ * which a client may replay, or from the revision, which is tentative. The nonce separates operations. The rest of the
+ * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
  */
 function createdWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
   const nonce = nonces.get(writer) ?? randomId(hostOf(writer).random, 16);
@@ -147,7 +150,10 @@ function changedAlarms(before: Tag, changes: AlarmChanges, { step, machine }: Wr
   return Object.fromEntries(alarms);
 }
 
-/** Rejects a result that does not fit: as a mistake if it would not even fit after all earlier work has finished. */
+/**
+ * Returns a rejection if the result does not fit. It is permanent if the result would not fit even after all earlier
+ * work has finished.
+ */
 function overLimit(
   write: InstanceWrite,
   current: Stored | undefined,

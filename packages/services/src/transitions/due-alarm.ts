@@ -2,7 +2,7 @@ import { type Change, type Current, Unready } from "@quorate/replica";
 import type { Ran } from "./transition-result.ts";
 import { alarmsIn, type NamedAlarm } from "./tag.ts";
 
-// Holds a transition back while its instance has an alarm that is due (R24). Pure.
+// Defers a transition while its instance has an alarm that is due (R24). Pure.
 
 /** The output of a transition that did not run because this alarm must fire first. */
 export interface AlarmDue {

@@ -2,7 +2,7 @@ import { type Change, type Current, Unready } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { type Run, remoteChange } from "./evaluation.ts";
 
-/** Adds one, in some other process. */
+/** Adds one to the state, asynchronously as a runner process would. */
 const run: Run = async ({ state = "0" }, steps) =>
   steps.map(() => ({ kind: "applied", state: String(Number(state) + 1), output: "null" }));
 
@@ -10,8 +10,8 @@ function holding(state: string): Current {
   return { payload: Buffer.from(state), revision: "r", version: 1 };
 }
 
-describe("a transition that is made elsewhere", () => {
-  it("is reused only for the state it was computed from, and is recomputed for any other", async () => {
+describe("a transition that a runner evaluates", () => {
+  it("has its result reused only for the state that it was computed from", async () => {
     const change = remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]);
     for (const [state, next] of [
       ["1", "2"],
@@ -24,7 +24,7 @@ describe("a transition that is made elsewhere", () => {
     }
   });
 
-  it("is made behind one that was made long ago, whoever else follows that", async () => {
+  it("can be chained after a finished evaluation that another transition already follows", async () => {
     const [first, second, third] = [0, 1, 2].map(() =>
       remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]),
     ) as [Change<unknown>, Change<unknown>, Change<unknown>];

@@ -31,13 +31,13 @@ export class FailureLog {
     this.#log = log;
   }
 
-  /** Forgets what was logged, so that the failures of reloaded code are logged again. */
+  /** Clears the record of logged failures, so that the failures of reloaded code are logged again. */
   reset(): void {
     this.#loggedAt.clear();
     this.#throwing.clear();
   }
 
-  /** A deliberate rejection is not logged. */
+  /** Logs a failed transition. A deliberate rejection is not logged. */
   report(place: Place, { message, code, isMistake, stack }: Rejection): void {
     if (code !== undefined) return;
     const name = `${place.machine}.${place.transition}`;

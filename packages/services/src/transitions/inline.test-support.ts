@@ -2,7 +2,10 @@ import type { AnyMachine } from "@quorate/machine";
 import { inlineChange, inlineMachines } from "./inline.ts";
 import type { Machines } from "./hosted-machine.ts";
 
-/** Machines whose code runs in the test itself, and travels as that of files does. */
+/**
+ * Returns machines that run in the test process, but whose transitions can be forwarded like those of machines loaded
+ * from files.
+ */
 export function travellingMachines(definitions: readonly AnyMachine[]): Machines {
   const travelling = definitions.map((machine) => {
     const hosted = inlineMachines([machine]).get(machine.name);

@@ -13,14 +13,14 @@ const machine = defineMachine({
 const holding = (state: string, tag?: string) => ({ payload: Buffer.from(state), revision: "r", version: 1, tag });
 const add = inlineChange(machine, stepOf("add", undefined, { now: 1, seed: 1 }));
 
-it("R30: migrates a state that an earlier version wrote, and leaves a state alone that a newer version wrote", () => {
+it("R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote", () => {
   const second = { kind: "write", payload: Buffer.from('{"total":6}'), tag: '{"version":2}' };
   expect(add(holding("5"))).toMatchObject(second);
   expect(add(holding('{"total":5}', '{"version":2}'))).toMatchObject(second);
   expect(add(holding('{"items":[]}', '{"version":3}'))).toMatchObject({ kind: "keep", output: { isOutdated: true } });
 });
 
-it("answers what is wrong with a migrate, and does not throw it", async () => {
+it("returns a rejection instead of throwing if the migrate function throws", async () => {
   const migrate = (): never => {
     throw new Error("no such field");
   };
@@ -31,7 +31,7 @@ it("answers what is wrong with a migrate, and does not throw it", async () => {
   });
 });
 
-it("refuses more alarms than travel with a state", () => {
+it("rejects a transition that exceeds the limit on the number or size of alarms", () => {
   const setting = defineMachine({
     name: "alarms",
     initial: 0,

@@ -26,7 +26,7 @@ async function start(names: readonly [string, ...string[]], options: (name: stri
 
 const note = (input: string) => ({ machine: "job", id: "a", transition: "note", input });
 
-describe("R35: work whose transition makes the state too large becomes a failure", () => {
+describe("R35: pending work whose transition makes the state too large", () => {
   const cause = { reason: "TRANSITION_FAILED", message: expect.stringContaining("at most 1048576") };
 
   async function almostFull() {
@@ -40,27 +40,27 @@ describe("R35: work whose transition makes the state too large becomes a failure
     return { ...started, failures };
   }
 
-  it("an alarm, which then no longer blocks its instance", async () => {
+  it("becomes a failure if it is an alarm, which then no longer blocks its instance", async () => {
     const { calls, failures } = await almostFull();
     await calls().run("do", { alarms: { wake: due("double") } });
     await calls().run("note", "next");
     expect(await failures()).toMatchObject([{ work: { kind: "alarm" }, cause }]);
   });
 
-  it("a message", async () => {
+  it("becomes a failure if it is a message", async () => {
     const { calls, failures } = await almostFull();
     await calls().run("do", { send: [{ machine: "job", id: "a", transition: "double" }] }, "sender");
     expect(await failures()).toMatchObject([{ work: { kind: "message" }, cause }]);
   });
 
-  it("the error of an effect", async () => {
+  it("becomes a failure if it is the onError transition of an effect", async () => {
     const { abandon, failures } = await almostFull();
     await abandon("double", 100);
     expect(await failures()).toMatchObject([{ work: { kind: "effect" }, cause }]);
   });
 });
 
-describe("R30: after a long outage, a voter without state machines leaves to the others", () => {
+describe("R30: a voter without state machines during a long outage of the voter that has them", () => {
   const names = ["a", "b", "c"] as const;
   const onlyOnA = (name: string) => (name === "a" ? {} : { machines: new Map() });
 
@@ -71,7 +71,7 @@ describe("R30: after a long outage, a voter without state machines leaves to the
     await cluster.start("a");
   }
 
-  it("a message", async () => {
+  it("keeps a message pending until that voter returns", async () => {
     const { cluster, calls } = await start(names, onlyOnA);
     cluster.node("a").messages.stop();
     await calls().run("do", { send: [note("hello")] }, "sender");
@@ -80,7 +80,7 @@ describe("R30: after a long outage, a voter without state machines leaves to the
     expect([await calls().state(), await calls().list()]).toEqual([["hello"], []]);
   });
 
-  it("the error of an effect", async () => {
+  it("keeps the error of an effect pending until that voter returns", async () => {
     const { cluster, calls, abandon } = await start(names, onlyOnA);
     await abandon("note", 60_000);
     await outageOfA(cluster);

@@ -61,7 +61,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   if (machine === undefined) {
     const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
     // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
-    // either cannot tell that the machine was removed, however old the call is.
+    // either cannot know whether the machine was removed, however old the call is.
     return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
       ? { kind: "later", retryMs: outdatedRetryMs }
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
@@ -119,7 +119,10 @@ export function rolloutLeftMs(node: MachineContext, at: number): number {
   return node.isSoleCode === true ? 0 : at + rolloutMsMax - agreedTime(node);
 }
 
-/** Rejects a state that the replica would refuse with an error, which the caller would retry forever. */
+/**
+ * Wraps a change to reject a state above the size limit. The replica would otherwise throw an error, which the caller
+ * would retry forever.
+ */
 function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
   return (current) => {
     const decision = change(current);
@@ -131,8 +134,8 @@ function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
 }
 
 /**
- * During a rolling update, only some nodes have the code that created a call. The creator of a message is another
- * machine than its receiver, so any loaded machine may match.
+ * Returns the failure, or a retry delay if another node may have the code that created the call, as during a rolling
+ * update. The creator of a message may be another machine than its receiver, so any loaded machine may match.
  */
 function unlessElsewhere(
   node: MachineContext,

@@ -73,7 +73,7 @@ export function checkStepOf(transition: string, input: string | undefined, input
     : [transition, input ?? null, null, null, null, null, inputVersion];
 }
 
-/** The moment of a step that runs on the instance `id`. */
+/** Returns the time, random seed and source effect of a step that runs on the instance `id`. */
 export function momentOf([, , now, seed, , effect]: Step, id: string): Moment | undefined {
   if (typeof now !== "number" || typeof seed !== "number") return undefined;
   return effect ? { now, seed, id, effect } : { now, seed, id };

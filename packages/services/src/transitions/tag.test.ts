@@ -14,7 +14,7 @@ describe("R26: a malformed tag that release 0.2.0 stored", () => {
     '{"alarms":{"a":null}}',
     '{"alarms":null,"version":null}',
     '"text"',
-  ])("has no pending work: %s", (tag) => {
+  ])("is treated as having no pending work: %s", (tag) => {
     expect(deleted(parseTag(tag))).toEqual({ kind: "delete" });
     expect(alarmsInOrder(tag)).toEqual([]);
     expect(instanceFilter.isRepeat({ payload, tag }, { payload, tag: undefined })).toBe(false);

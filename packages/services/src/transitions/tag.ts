@@ -101,7 +101,7 @@ const isAlarm = workWith("transition");
 const isMessage = workWith("machine", "id", "transition", "key");
 const isEffect = workWith("name", "id", "type");
 
-/** Tests for an object with a time and these string fields. */
+/** Returns a predicate for an object with a time and these string fields. */
 function workWith(...fields: readonly string[]): (value: unknown) => boolean {
   return (value) =>
     isObject(value) && typeof value["at"] === "number" && fields.every((field) => typeof value[field] === "string");
@@ -175,8 +175,8 @@ export function attributedTo({ alarms = none, outbox = [], effects = [], ...othe
 }
 
 /**
- * `set` alone is not enough. It identifies the operation, and a store may hold the alarm of an attempt that ran on another state
- * and was not chosen.
+ * Whether two alarms are the same. Comparing `set` is not enough: it identifies the operation, and a store may hold the
+ * alarm of an attempt that ran on another state and was not chosen.
  */
 export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
   return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);

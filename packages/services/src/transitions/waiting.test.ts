@@ -17,7 +17,7 @@ const alarms = { wake: due("do", more) };
 
 type Calls = ReturnType<typeof callsOn>;
 
-describe("work that waits for space writes nothing, and runs when there is space", () => {
+describe("pending work of a full instance", () => {
   it.each<[string, (calls: Calls, cluster: VirtualCluster) => Promise<unknown>]>([
     ["a message", ({ run }) => run("do", { send }, "sender")],
     ["an alarm", ({ run }) => run("do", { alarms })],
@@ -29,7 +29,7 @@ describe("work that waits for space writes nothing, and runs when there is space
         await completeEffect(withCaller(cluster.node("n1"), system), "machine/job/a", report, soon());
       },
     ],
-  ])("%s", async (_, start) => {
+  ])("%s causes no writes while it waits, and runs when there is space", async (_, start) => {
     const cluster = await VirtualCluster.of(names, { optionsOf });
     const calls = callsOn(cluster.node("n1"));
     await calls.run("do", { effects });

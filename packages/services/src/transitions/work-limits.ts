@@ -12,7 +12,7 @@ const alarmCharactersMax = 64 * 1024;
 export const messagesMax = 1_000;
 const effectsMax = 100;
 const workBytesMax = 256 * 1024;
-/** Leaves room in a transaction for the names of its registers and for the cause of a failure. */
+/** Leaves space in a transaction for the names of its registers and for the cause of a failure. */
 const reservedBytes = 16 * 1024;
 
 /** Describes the limit that these alarms exceed, if any. */

@@ -3,7 +3,7 @@ import { HotRegisters } from "./contention.ts";
 
 const calm = { isContended: () => false };
 
-describe("a relayed transaction on shared registers", () => {
+describe("a forwarded transaction on shared registers", () => {
   it("keeps a hot register hot, and does not make its other registers hot", () => {
     const hot = new HotRegisters();
     hot.renew(["busy", "quiet"], { isContended: (register) => register === "busy" }, 0);

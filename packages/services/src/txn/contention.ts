@@ -6,13 +6,13 @@ import { contentionWindowMs } from "../base/contention-window.ts";
 /** What the replica knows about contention. */
 type Observations = Pick<Relay, "isContended" | "phaseMs">;
 
-/** The number of registers that are tracked. The least recently updated ones are forgotten. */
+/** The number of registers that are tracked. The least recently updated ones are evicted. */
 const registersMax = 4_096;
 
-/** A register that is not hot becomes hot if it recurs among this many such registers of relayed transactions. */
+/** A register that is not hot becomes hot if it recurs among this many such registers of forwarded transactions. */
 const candidatesMax = 16;
 
-/** Whether this node has recently met transactions of other nodes on any of the registers. */
+/** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
 export function isAnyContended(registers: readonly string[], relay: Observations, nowMs: number): boolean {
   return registers.some((register) => relay.isContended(register, nowMs - contentionWindowMs(relay)));
 }
@@ -35,7 +35,7 @@ export class HotRegisters {
 
   /**
    * Records that the coordinator found some of these registers shared with other nodes. If that made all of them hot,
-   * one hot register would spread until all transactions are relayed, so the others must recur soon.
+   * one hot register would spread until all transactions are forwarded, so the others must recur soon.
    */
   renew(registers: readonly string[], relay: Observations, nowMs: number): void {
     for (const register of registers) {
@@ -53,11 +53,11 @@ export class HotRegisters {
   }
 }
 
-/** The coordinator's view: which nodes have recently used the registers of relayed transactions. */
+/** The coordinator's view: which nodes have recently used the registers of forwarded transactions. */
 export class RegisterUsers {
   readonly #last = new Map<string, { readonly user: string; readonly atMs: number; readonly otherAtMs: number }>();
 
-  /** Records a relayed transaction, and returns whether another node used one of its registers within the window. */
+  /** Records a forwarded transaction, and returns whether another node used one of its registers within the window. */
   relayed(registers: readonly string[], origin: string, nowMs: number, windowMs: number): boolean {
     let isShared = false;
     for (const register of registers) if (nowMs - this.#use(register, origin, nowMs) < windowMs) isShared = true;

@@ -29,7 +29,7 @@ async function start() {
 
 const failed = { succeeded: false, results: keys.map(() => ({ kind: "get", version: 1 })) };
 
-describe("a failed comparison", () => {
+describe("a transaction whose comparison fails", () => {
   it("returns the current values without writing to any store", async () => {
     const { cluster, send } = await start();
     const kinds = new Set<string>();
@@ -52,7 +52,7 @@ describe("a failed comparison", () => {
     for (const spy of locking) expect(spy).not.toHaveBeenCalled();
   });
 
-  it("is not reported because the local store lags", async () => {
+  it("succeeds instead if the comparison failed only on a lagging local store", async () => {
     const { cluster, coordinator, node, send } = await start();
     const { store } = node.replica().status();
     cluster.route = (frame, deliver) => void (frame.to !== store && deliver());

@@ -7,12 +7,12 @@ function setUp() {
   latency.local(0, 3);
   let nowMs = 3;
   return {
-    /** Relays transactions one after another. */
+    /** Forwards transactions one after another. */
     relay: (count: number, tookMs: number): void => {
       for (let index = 0; index < count; index++) latency.relayed(nowMs, (nowMs += tookMs));
     },
     idle: (ms: number): void => void (nowMs += ms),
-    /** Runs transactions locally until relaying is allowed again, and returns how long that took. */
+    /** Runs transactions locally until forwarding is allowed again, and returns how long that took. */
     suspendedMs: (tookMs = 1): number => {
       const startedAtMs = nowMs;
       while (latency.isSlow(nowMs)) latency.local(nowMs, (nowMs += tookMs));
@@ -21,7 +21,7 @@ function setUp() {
   };
 }
 
-describe("relaying", () => {
+describe("transaction forwarding", () => {
   it("continues after one slow transaction among fast ones", () => {
     const { relay, suspendedMs } = setUp();
     relay(80, 5);
@@ -46,7 +46,7 @@ describe("relaying", () => {
     expect(suspendedMs()).toBe(2_000);
   });
 
-  it("resumes if local transactions turn out to be as slow", () => {
+  it("resumes if local transactions turn out to be equally slow", () => {
     const { relay, suspendedMs } = setUp();
     relay(10, 50);
     expect(suspendedMs(40)).toBe(2_000);

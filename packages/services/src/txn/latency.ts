@@ -1,21 +1,27 @@
-// Detects that relayed transactions are much slower than local ones, whatever the cause: a throttled or overloaded
+// Detects that forwarded transactions are much slower than local ones, whatever the cause: a throttled or overloaded
 // coordinator, or a slow transaction that delays the others in its group. This is a hint only. Pure.
 
-/** Relayed latency is averaged over this long, so that one garbage collection or slow sync does not count. */
+/**
+ * The latency of forwarded transactions is averaged over this long, so that one garbage collection or slow sync does
+ * not count.
+ */
 const windowMs = 500;
 
-/** Relaying is slow if its mean latency exceeds this multiple of the local latency, plus the margin. */
+/** Forwarding is slow if its mean latency exceeds this multiple of the local latency, plus the margin. */
 const slowFactor = 2;
 const marginMs = 5;
 
 /** The weight of each new sample in the local latency. */
 const localWeight = 1 / 32;
 
-/** Slow relaying is suspended for this many times the length of its window. That doubles with each slow window in a row. */
+/**
+ * Slow forwarding is suspended for this many times the length of its window. The factor doubles with each consecutive
+ * slow window.
+ */
 const backoffMin = 4;
 const suspendedMsMax = 30_000;
 
-/** Compares the latency of this node's relayed and local transactions. */
+/** Compares the latency of this node's forwarded and local transactions. */
 export class RelayLatency {
   #localMs: number | undefined;
   #window: { startedAtMs: number; totalMs: number; count: number } | undefined;
@@ -25,14 +31,15 @@ export class RelayLatency {
 
   /** Records a transaction that ran on this node. */
   local(startedAtMs: number, nowMs: number): void {
-    // While the coordinator carries most of the load, the rest is faster than all of it would be here.
+    // The sample is skipped while the coordinator carries most of the load, because it would understate the latency of
+    // running everything locally.
     if (nowMs - this.#relayedAtMs < windowMs && !this.isSlow(nowMs)) return;
     const tookMs = nowMs - startedAtMs;
     const meanMs = this.#localMs ?? tookMs;
     this.#localMs = meanMs + localWeight * (tookMs - meanMs);
   }
 
-  /** Records an attempt to relay a transaction, including any takeover. */
+  /** Records an attempt to forward a transaction, including any takeover. */
   relayed(startedAtMs: number, nowMs: number): void {
     if (this.isSlow(nowMs)) return;
     // A window continues after a gap, because a slow coordinator can itself keep this node from being busy.

@@ -5,16 +5,19 @@
 const transactionsMin = 32;
 const windowMs = 1_000;
 
-/** How long a node runs its transactions itself after the coordinator was of no use. */
+/** How long a node runs its transactions locally after forwarding brought no benefit. */
 const pauseMs = 2_000;
 
 /** The node pauses after this many consecutive responses that show no other busy node. Others may start a little later. */
 const aloneMax = 32;
 
-/** How long the coordinator remembers a busy node. It exceeds the pause, so that nodes that pause in turn still meet. */
+/**
+ * How long the coordinator remembers a busy node. It exceeds the pause, so that nodes that pause alternately still
+ * detect each other.
+ */
 const rememberMs = 1.5 * pauseMs;
 
-/** The sender's view: the rate of this node's transactions, and whether relaying them helps. */
+/** The sender's view: the rate of this node's transactions, and whether forwarding them helps. */
 export class OwnLoad {
   readonly #startedAtMs = new Float64Array(transactionsMin).fill(Number.NEGATIVE_INFINITY);
   #oldest = 0;

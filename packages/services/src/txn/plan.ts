@@ -44,7 +44,7 @@ const retryIdBytesMax = 64;
 export interface Plan {
   /** See `Replica.transact`. */
   readonly shouldYield?: () => boolean;
-  /** The request, if the plan does exactly what it says. Only then can another node run it. */
+  /** The original request, if the plan corresponds to it exactly. Only then can another node run it. */
   readonly txn?: Txn<TxnStep>;
   readonly compare: readonly Comparison[];
   readonly success: readonly Operation[];
@@ -101,7 +101,7 @@ export function registersOf({ compare, success, failure }: Plan): readonly strin
   return [...new Set([...compare, ...success, ...failure].map(({ register }) => register))];
 }
 
-/** Makes room in each shared lease for the keys that these operations attach to it. */
+/** Frees space in each shared lease for the keys that these operations attach to it. */
 async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
   const puts = operations.flatMap(({ lease, register }) =>
     lease === undefined || lease.ttlMs !== undefined ? [] : [{ id: lease.id, register }],
@@ -155,7 +155,7 @@ function registerComparison(node: TxnContext, { key, machine, id, result, target
   };
 }
 
-/** Each takes the difference between the current value and the target. */
+/** The comparison operators. Each takes the difference between the current value and the target. */
 const relations = {
   EQUAL: (difference: number) => difference === 0,
   NOT_EQUAL: (difference: number) => difference !== 0,
@@ -252,7 +252,7 @@ function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry 
   };
 }
 
-/** Encodes the moment of a previewed transition, so that the commit can replay it. */
+/** Encodes the time and random seed of a previewed transition, so that the commit can replay them. */
 function textOf({ now, seed }: Moment): string {
   return `${now}.${seed}`;
 }

@@ -48,7 +48,7 @@ export const relayStatus = {
   declined: 3,
   /** The sender must also choose another coordinator. */
   unavailable: 4,
-  /** A result follows, and no other node is busy, so relaying gains nothing. */
+  /** A result follows, and no other node is busy, so forwarding gains nothing. */
   doneAlone: 5,
 } as const;
 
@@ -57,7 +57,7 @@ export function hasResult(status: number | undefined): boolean {
   return status === relayStatus.done || status === relayStatus.doneShared || status === relayStatus.doneAlone;
 }
 
-/** Shared, because a writer allocates a large buffer. */
+/** The writer is shared, because each one allocates a large buffer. */
 const writer = new WireWriter();
 
 export function encodeRequest(header: RelayHeader, txn: Txn<TxnStep>): Buffer {

@@ -3,7 +3,7 @@ import { decodeJson, encodeJson } from "../base/commands.ts";
 import { ttlTag } from "../kv/ttl.ts";
 import { timePrefix } from "../leases/content.ts";
 
-// The register that decides whether a relayed transaction was applied (R16). Pure.
+// The register that decides whether a forwarded transaction was applied (R16). Pure.
 //
 // The coordinator stores a transaction's result in the sender's session, atomically with the transaction's writes. A
 // sender that gets no response closes the transaction's slot. It then either finds the result, or knows that the
@@ -16,10 +16,10 @@ export const sessionTtlMs: number = 2 * 60_000;
 
 const tag = ttlTag(sessionTtlMs);
 
-/** Every member of a group rewrites the session, so it must stay small. */
+/** The size limit of a stored result. Every transaction of a group rewrites the session, so it must stay small. */
 const resultBytesMax = 1024;
 
-/** The place of one relayed transaction in a session. */
+/** The position of one forwarded transaction in a session. */
 export interface Slot {
   readonly register: string;
   readonly number: number;
@@ -61,7 +61,7 @@ export function inSlot<Output>(
   };
 }
 
-/** The fate of a relayed transaction: its result if it was applied. */
+/** The status of a forwarded transaction: its result if it was applied. */
 export type Fate = Buffer | "not-applied" | "unknown";
 
 /** Closes a slot, unless it has a result. */

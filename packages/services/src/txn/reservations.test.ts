@@ -29,7 +29,7 @@ function setUp() {
   return { clock, reservations, order, attempt };
 }
 
-describe("a reservation", () => {
+describe("a reservation for a retried transaction", () => {
   it("lets retries run oldest first, before new transactions", async () => {
     const { clock, reservations, order, attempt } = setUp();
     await clock.run(attempt("oldest", { ageMs: 90, reserveMs: 50 }, { conflicts: true }));
@@ -49,7 +49,7 @@ describe("a reservation", () => {
     [60_000, 5_000, 1_001],
     [1_000, 400, 201],
   ])(
-    "of %i ms that is never used delays a call with a timeout of %i ms until %i ms",
+    "of %i ms that is never used delays a transaction with a timeout of %i ms until %i ms",
     async (reserveMs, timeoutMs, atMs) => {
       const { clock, reservations, attempt } = setUp();
       await clock.run(attempt("gone", { ageMs: 10, reserveMs }, { conflicts: true }));

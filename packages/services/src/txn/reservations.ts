@@ -23,10 +23,12 @@ interface Reservation {
 /** The limit on a reservation between two attempts, and on the total delay of one transaction. */
 const waitMsMax = 1_000;
 
-/** On a slow network, a transaction may be delayed for this many phases instead. */
+/** On a slow network, a transaction may be delayed for this many Paxos phases instead. */
 const waitPhases = 25;
 
-/** The allowance for the way of a relayed retry to its sender and back. */
+/**
+ * The number of Paxos phases allowed for the round trip of a forwarded retry between the coordinator and its sender.
+ */
 const relayPhases = 2;
 
 /** Further retries run without a reservation. */
@@ -114,7 +116,10 @@ export class Reservations {
     }
   }
 
-  /** Waiting for the youngest of the older reservations means that a release wakes few waiters. */
+  /**
+   * Returns the youngest of the older reservations that block these registers. Waiting for that one means that a
+   * release wakes few waiters.
+   */
   #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {

@@ -31,7 +31,7 @@ async function writesOf({ clock }: RoutedCluster, node: RequestContext): Promise
   return found.map((current) => current?.version ?? 0);
 }
 
-/** A cluster whose second node relays every transaction. */
+/** Starts a cluster whose second node forwards every transaction. */
 async function relaying(options?: Parameters<typeof routedCluster>[0]) {
   const cluster = await routedCluster(options);
   const [coordinator, sender, other] = cluster.nodes;
@@ -54,7 +54,7 @@ function withhold(cluster: RoutedCluster, kind: Kind, isCopy = false): () => Pro
   };
 }
 
-/** Runs callers on the nodes for a time, and returns the numbers of transactions and of relayed requests. */
+/** Runs callers on the nodes for a time, and returns the numbers of transactions and of forwarded requests. */
 async function load(
   cluster: RoutedCluster,
   nodes: readonly RequestContext[],
@@ -75,7 +75,7 @@ async function load(
   return { ...counts };
 }
 
-describe("routing", () => {
+describe("transaction routing", () => {
   it("sends contended transactions to one node, and stops when the contention ends", async () => {
     const cluster = await routedCluster();
     const { nodes, clock } = cluster;
@@ -110,7 +110,7 @@ describe("routing", () => {
     expect((await load(cluster, nodes, 2_000, slowly)).relayed).toBe(0);
   });
 
-  it("stops relaying the transactions of the only busy node", async () => {
+  it("stops forwarding the transactions of the only busy node", async () => {
     const cluster = await routedCluster();
     const [, sender, other] = cluster.nodes;
     await load(cluster, [other, other, other], 400, spread);
@@ -119,7 +119,7 @@ describe("routing", () => {
     expect(alone.done).toBeGreaterThan(100);
   });
 
-  it("relays idempotent writes to one key, and applies each key once", async () => {
+  it("forwards idempotent writes to one key, and applies each idempotency key once", async () => {
     const cluster = await routedCluster();
     const write = (node: RequestContext, count: number) =>
       put(node, { key: "a", value, idempotencyKey: `key ${Math.floor(count / 2)}` }, deadlineOf(node));
@@ -128,7 +128,7 @@ describe("routing", () => {
     expect(await writesOf(cluster, cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
   });
 
-  it("relays nothing below format level 4", async () => {
+  it("forwards nothing below format level 4", async () => {
     const cluster = await routedCluster({ firstLevel: 3 });
     expect((await load(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
   });
@@ -155,11 +155,11 @@ describe("routing", () => {
   });
 });
 
-describe("a retry", () => {
+describe("a retried transaction", () => {
   const retry = { id: "r", ageMs: 100, reserveMs: 600 };
   const exists = { key: "a", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
 
-  it("keeps a relayed rival waiting at the coordinator for longer than the silence timeout", async () => {
+  it("makes a competing forwarded transaction wait at the coordinator beyond the peer timeout, without a takeover", async () => {
     const { clock, coordinator, sender, ranLocally } = await relaying();
     await clock.run(send(coordinator, { ...txnOf(putBoth, [exists]), retry }));
     const startedAt = clock.now();
@@ -168,13 +168,13 @@ describe("a retry", () => {
     expect(ranLocally).not.toHaveBeenCalled();
   });
 
-  it("reserves nothing if it cannot write", async () => {
+  it("reserves no registers if it cannot write", async () => {
     const { clock, coordinator } = await relaying();
     expect(await clock.run(send(coordinator, { ...txnOf([], [exists]), retry }))).toMatchObject({ succeeded: false });
     expect(coordinator.reservations.size).toBe(0);
   });
 
-  it("is the same request for an idempotency key, whatever its age", async () => {
+  it("counts as the same request as the first attempt for an idempotency key", async () => {
     const { cluster, clock, coordinator } = await relaying();
     await clock.run(send(coordinator, txnOf(putBoth), "key"));
     expect(await clock.run(send(coordinator, { ...txnOf(putBoth), retry }, "key"))).toMatchObject({ succeeded: true });
@@ -182,7 +182,7 @@ describe("a retry", () => {
   });
 });
 
-describe("a relayed transaction", () => {
+describe("a forwarded transaction", () => {
   it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
     const { cluster, clock, sender, ranLocally } = await relaying();
     withhold(cluster, "relayed");
@@ -231,7 +231,7 @@ describe("a relayed transaction", () => {
     expect(await writesOf(cluster, sender)).toEqual([0, 0]);
   });
 
-  it("has an unknown outcome if its sender is cut off after sending it", async () => {
+  it("has an unknown outcome if its sender is partitioned after sending it", async () => {
     const { cluster, clock, sender, other } = await relaying();
     let isCutOff = false;
     cluster.route = (frame, deliver) => {
@@ -242,7 +242,7 @@ describe("a relayed transaction", () => {
     expect(await writesOf(cluster, other)).toEqual([1, 1]);
   });
 
-  it("is applied once within a second, whenever its coordinator freezes", async () => {
+  it("is applied once and within a second, at whichever step its coordinator pauses", async () => {
     const { cluster, clock, sender, coordinator } = await relaying();
     const frozen = storeOf(coordinator);
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(frozen);

@@ -32,19 +32,22 @@ interface OpenSession {
   next: number;
 }
 
-/** The most slots from a session's oldest pending one on. This bounds the register's size. */
+/** The maximum number of slots from a session's oldest pending one on. This bounds the register's size. */
 const windowMax = 128;
 
 /** A larger transaction runs locally, so that it does not delay the other messages to the coordinator. */
 const requestBytesMax = 64 * 1024;
 
-/** An uncontended transaction with less time runs locally, because it could not outlast a failure of the coordinator. */
+/**
+ * An uncontended transaction with less time than this runs locally, because it could not recover from a failure of the
+ * coordinator in time.
+ */
 const takeoverMs = 500;
 
 /** A network with a higher phase latency counts as slow. */
 const slowPhaseMs = 20;
 
-/** A transaction that waits for one other to finish takes this many phases. */
+/** The number of Paxos phases that a transaction takes if it waits for one other to finish. */
 const transactionPhases = 8;
 
 /**
@@ -66,8 +69,8 @@ export class Router {
   readonly #sessions = new Map<StoreId, OpenSession>();
 
   /**
-   * The member that should run a transaction on these registers; undefined for this node. `gainsFromGroup` tells
-   * whether the transaction is worth relaying even if it does not conflict.
+   * Returns the member that should run a transaction on these registers; undefined for this node. `gainsFromGroup` is
+   * true if the transaction is worth forwarding even without a conflict.
    */
   coordinatorFor(
     node: BaseContext,
@@ -102,7 +105,7 @@ export class Router {
       : undefined;
   }
 
-  /** Whether this node has recently met transactions of other nodes on any of the registers. */
+  /** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
   meetsLocks(node: BaseContext, registers: readonly string[]): boolean {
     const { relay } = node.replica();
     return relay !== undefined && isAnyContended(registers, relay, node.clock.now());
@@ -135,7 +138,7 @@ export class Router {
     const relay = node.replica().relay as Relay;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
-    // Without a conflict, shared registers must not become hot, or they would be relayed even to a slow coordinator.
+    // Without a conflict, shared registers must not become hot, or they would be forwarded even to a slow coordinator.
     const isHot = this.#hot.hasAny(registers, relay, node.clock.now());
     const forwardedBefore = this.forwarded;
     const timeoutMs = deadline - node.clock.now();
@@ -158,7 +161,7 @@ export class Router {
 
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
   async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<Answer | undefined> {
-    // A definite outcome is worth more than a punctual one.
+    // The deadline is extended if necessary, because a late but definite outcome is better than an unknown one.
     const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseMsOf(node));
     const closing = node.replica().change(slot.register, closeSlot(slot), closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
@@ -194,7 +197,7 @@ function floorOf({ pending, next }: OpenSession): number {
   return pending.values().next().value ?? next;
 }
 
-/** Throws the error of a transaction that was rejected. */
+/** Decodes the result of a forwarded transaction. Throws its error if it was rejected. */
 function answerIn(bytes: Uint8Array): Answer {
   const result = decodeResult(bytes);
   if (result?.kind === "txn") return result;

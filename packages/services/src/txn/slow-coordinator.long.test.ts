@@ -14,7 +14,10 @@ const counter = defineMachine({
 const value = Buffer.from("v");
 const storeOf = (node: RequestContext) => node.replica().status().store;
 
-/** A cluster whose second node relays transactions that do not conflict, because the third is busy with the same keys. */
+/**
+ * Starts a cluster whose second node forwards transactions that do not conflict, because the third is busy with the
+ * same keys.
+ */
 async function busyCluster() {
   const cluster = await routedCluster({ machines: [counter] });
   const { clock } = cluster;
@@ -50,7 +53,7 @@ async function busyCluster() {
   return { cluster, sender, load };
 }
 
-/** Each returns a function that ends the fault. */
+/** Each entry injects a fault and returns a function that ends it. */
 const faults: Record<string, (cluster: RoutedCluster) => () => void> = {
   "receives its messages late": (cluster) => {
     const slow = storeOf(cluster.nodes[0]);
@@ -76,7 +79,7 @@ describe("transactions that do not conflict", () => {
     expect(sender.router.forwarded).toBeGreaterThan(before);
   });
 
-  it("keep going to a healthy coordinator", async () => {
+  it("keep being forwarded to a healthy coordinator", async () => {
     const { sender, load } = await busyCluster();
     await load(1_200);
     const before = sender.router.forwarded;

@@ -32,7 +32,7 @@ describe("a put with an expiry in a transaction", () => {
     expect(await exists("b1")).toBe(true);
   });
 
-  it("changes nothing if its lease is missing, and does not matter in the branch that does not run", async () => {
+  it("aborts the transaction if its lease is missing, but only in the branch that runs", async () => {
     const steps = [put("c1"), put("c2", { lease: "missing" })];
     await expect(run({ then: steps })).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND", outcome: "not-applied" });
     expect(await exists("c1")).toBe(false);
@@ -48,7 +48,7 @@ describe("a put with an expiry in a transaction", () => {
     await expect(other).rejects.toMatchObject({ metadata: { field: "idempotency_key" } });
   });
 
-  it("is rejected when the lease is full, until keys of it are deleted", async () => {
+  it("is rejected while the lease is full, until some of its keys are deleted", async () => {
     const lease = await newLease();
     const keys = (from: number, count: number) => Array.from({ length: count }, (_, index) => `e${from + index}`);
     const attach = (some: readonly string[]) => run({ then: some.map((key) => put(key, { lease })) });
@@ -67,7 +67,7 @@ describe("a put with an expiry in a transaction", () => {
   });
 
   it.each([{ ttlMs: "30s" }, { ttlMs: 0 }, { ttlMs: null }, { lease: "" }, { ttlMs: 5_000, lease: "l" }])(
-    "is not parsed with %j",
+    "fails to parse with the invalid expiry %j",
     (expiry) => {
       expect(() => readTxnDocument({ then: [put("g", expiry)] }, JSON.stringify)).toThrow(/then\[0\]\.put/);
     },

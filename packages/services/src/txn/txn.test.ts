@@ -33,7 +33,7 @@ function setUp() {
 }
 
 describe("a transaction", () => {
-  it("does the operations of one list in their order, each on what those before it did", async () => {
+  it("runs its operations in order, each seeing the effects of the earlier ones", async () => {
     const { run, get } = setUp();
     const { succeeded, results } = await run({
       then: [
@@ -78,7 +78,7 @@ describe("a transaction", () => {
     [{ key: "none", value: "x", result: "NOT_EQUAL" }, false],
     [{ key: "none", revision: "r1", result: "NOT_EQUAL" }, true],
     [{ machine: "stock", id: "mug", absent: true }, true],
-  ])("finds of %o that it is %s, and does what is written for that", async (comparison, holds) => {
+  ])("evaluates the comparison %o as %s and runs the matching branch", async (comparison, holds) => {
     const { run, put, get, replica } = setUp();
     await put("k", "b");
     const isCurrent = "revision" in comparison && comparison.revision === "current";
@@ -97,7 +97,7 @@ describe("a transaction", () => {
     expect(await get("done")).toBe(holds ? "then" : "else");
   });
 
-  it("changes nothing when one of its transitions refuses", async () => {
+  it("changes nothing if one of its transitions is rejected", async () => {
     const { run, get } = setUp();
     const refused = run({ then: [{ put: { key: "a", value: "1" } }, take, take, take, take] });
     await expect(refused).rejects.toMatchObject({
@@ -109,7 +109,7 @@ describe("a transaction", () => {
     await expect(run({ then: [take] })).resolves.toMatchObject({ results: [{ outputJson: "2" }] });
   });
 
-  it("answers a preview as if it were done, and does nothing", async () => {
+  it("returns the results of a preview without writing anything", async () => {
     const { run, replica } = setUp();
     const document = { then: [take, { put: { key: "a", value: "1" } }, take] };
     await expect(run(document, true)).resolves.toMatchObject({
@@ -120,7 +120,7 @@ describe("a transaction", () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
-    "reads all at one instant, if they change after read %i",
+    "reads a consistent snapshot if the keys change after read %i",
     async (changeAfter) => {
       const { replica, run, put } = setUp();
       const write = (value: string) => Promise.all([put("a", value), put("b", value)]);
@@ -139,14 +139,14 @@ describe("a transaction", () => {
     },
   );
 
-  it("holds what is read where it may have been there in between", async () => {
+  it("locks the keys that it reads if they are absent, because they may have existed in between", async () => {
     const { replica, run } = setUp();
     const transacted = vi.spyOn(replica, "transact");
     await run({ then: [{ get: { key: "a" } }, { get: { key: "b" } }] });
     expect(transacted).toHaveBeenCalledTimes(1);
   });
 
-  it("does nothing, successfully, if it has nothing to do", async () => {
+  it("succeeds with no results if it is empty", async () => {
     await expect(setUp().run({})).resolves.toEqual({ kind: "txn", succeeded: true, results: [] });
   });
 
@@ -166,26 +166,21 @@ describe("a transaction", () => {
       "VALUE_TOO_LARGE",
       "1025",
     ],
-    ["a machine that is not there", { else: [{ get: { machine: "x", id: "1" } }] }, "UNKNOWN_MACHINE", "x"],
+    ["an unknown state machine", { else: [{ get: { machine: "x", id: "1" } }] }, "UNKNOWN_MACHINE", "x"],
+    ["an unknown transition", { else: [{ execute: { ...take.execute, transition: "x" } }] }, "UNKNOWN_TRANSITION", "x"],
     [
-      "a transition that is not there",
-      { else: [{ execute: { ...take.execute, transition: "x" } }] },
-      "UNKNOWN_TRANSITION",
-      "x",
-    ],
-    [
-      "an order of revisions",
+      "an ordering comparison of revisions",
       { compare: [{ key: "k", revision: "r", result: "LESS" }] },
       "INVALID_ARGUMENT",
       "NOT_EQUAL",
     ],
     [
-      "the text of a state",
+      "a value comparison of a machine state",
       { compare: [{ machine: "stock", id: "1", value: "3" }] },
       "INVALID_ARGUMENT",
       "revision or version",
     ],
-  ])("is refused for %s before anything is read, whatever would be done", async (_, part, reason, words) => {
+  ])("is rejected before any read if it has %s", async (_, part, reason, words) => {
     const { run, replica } = setUp();
     const refused = run({ then: [put], ...part });
     await expect(refused).rejects.toMatchObject({
@@ -196,7 +191,7 @@ describe("a transaction", () => {
     expect(replica.deadlines).toEqual([]);
   });
 
-  it("refuses to answer more than a message can hold, with nothing changed", async () => {
+  it("is rejected without changes if its results exceed the response size limit", async () => {
     const { run, replica } = setUp();
     await replica.write("kv/large", Buffer.alloc(1024 * 1024));
     const reads = Array.from({ length: 4 }, () => ({ get: { key: "large" } }));

@@ -44,11 +44,11 @@ export async function runPlan(
   const { txn } = plan;
   const registers = registersOf(plan);
   const mayWrite = !isReadOnly(plan, recorder);
-  // A write of one register is an ordinary change, which takes no locks. It is relayed only while it meets the locks of other
-  // nodes, because it would otherwise bypass their reservations.
+  // A write of one register is an ordinary change, which takes no locks. It is forwarded only while it conflicts with
+  // the locks of other nodes, because it would otherwise bypass their reservations.
   const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
   const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
-  // A group evaluates its members one by one, so the code of a machine would delay unrelated transactions.
+  // A group evaluates its transactions one by one, so the code of a machine would delay unrelated transactions.
   const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
   let coordinator =
     txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
@@ -58,7 +58,7 @@ export async function runPlan(
     if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
     return answer;
   };
-  // Attaching a key to a lease needs the caller's permissions, which do not travel.
+  // Attaching a key to a lease needs the caller's permissions, which are not forwarded.
   if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined)) return await runHere(plan);
   if (coordinator === undefined) {
     // Nodes that kept competing for the keys would preempt each other's ballots.
@@ -114,13 +114,13 @@ function machinesOf({ machines }: TxnContext, { success, failure }: Txn<TxnStep>
   return [...new Set(names)].map((name) => [name, machines.get(name)?.fingerprint ?? ""]);
 }
 
-/** Throws the error of a transaction that was rejected. */
+/** Returns the result of a transaction, or throws its error if it was rejected. */
 export function answerOf(outcome: Answer | Refusal): Answer {
   if (typeof outcome === "function") throw outcome();
   return outcome;
 }
 
-/** A transaction that may write, and its preview, see every instance after its due alarms (R24). */
+/** Runs a plan. A transaction that may write, and its preview, see every instance after its due alarms (R24). */
 function run(
   node: TxnContext,
   plan: Plan,

@@ -72,7 +72,8 @@ class BoundWatch implements Subscription {
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
-      // The node that relays a watch can lose its rights without a change of the users. Filtering would then skip changes.
+      // The node that proxies a watch can lose its rights without a change of the users. Filtering would then skip
+      // changes.
       if (this.#caller.rights === undefined) this.#authorize();
       const seen = this.#readableOf(events);
       const mark = this.#mark;
@@ -111,7 +112,9 @@ class BoundWatch implements Subscription {
     return inner;
   }
 
-  /** Restarts the watch if the readable range has changed: the client must learn new keys and forget revoked ones. */
+  /**
+   * Restarts the watch if the readable range has changed, so that the client learns of new keys and drops revoked ones.
+   */
   #look(): void {
     if (this.#inner === undefined || this.#nowReadable() === this.#readable) return;
     const old = this.#inner;

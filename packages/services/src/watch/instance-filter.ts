@@ -9,7 +9,8 @@ export const instanceFilter: WatchFilter = {
   isRepeat(before, after) {
     if (before.tag === after.tag || Buffer.compare(before.payload, after.payload) !== 0) return false;
     const [earlier, later] = [parseTag(before.tag), parseTag(after.tag)];
-    // The same bytes are another state under another version. An instance without work reports every write.
+    // Equal bytes are a different state under a different machine version. An instance without pending work reports
+    // every write.
     return earlier.version === later.version && (hasWork(earlier) || hasWork(later));
   },
 };

@@ -26,7 +26,7 @@ export interface RelayedWatchContext {
 export class RelayedWatch implements Subscription {
   readonly #node: RelayedWatchContext;
   readonly #request: WatchRequest;
-  /** The relay pauses the voter's stream while a few batches are unread. */
+  /** The proxy pauses the voter's stream while a few batches are unread. */
   readonly #batches: { readonly events: readonly WatchNotification[]; readonly onRead: () => void }[] = [];
   readonly #ended = new AbortController();
   #send: ((message: Message) => void) | undefined;

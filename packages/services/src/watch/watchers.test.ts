@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { beginWatch } from "./watch.ts";
 
-it("a node has so many watches at a time, and room again when one has ended", () => {
+it("a node rejects a watch beyond its limit, and accepts one again after another has closed", () => {
   const node = memoryNode(new MemoryReplica());
   const begin = () => beginWatch(node, { machine: undefined, name: "a", prefix: "", keysOnly: false, after: "" });
   const first = begin();

@@ -47,7 +47,7 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
     expect(stored!.tag !== undefined).toBe(expiry !== "none");
   });
 
-  it("replaces the expected revision, and changes nothing for another one", async () => {
+  it("replaces the value if the revision matches, and changes nothing otherwise", async () => {
     const key = unique();
     const { revision } = await put(n1, { key, value: first }, soon());
     const stale = { key, value: second, condition: { kind: "revision", revision: "other" } } as const;
@@ -80,7 +80,7 @@ describe("a conditional put with an expiry", () => {
     expect(await put(n1, { ...request, idempotencyKey: unique() }, soon())).toMatchObject({ created: true });
   });
 
-  it("is answered with its first result when it is retried through another node", async () => {
+  it("returns its first result when it is retried through another node", async () => {
     const lease = await newLease();
     const request = { key: unique(), value: first, condition: absent, expiry: { lease }, idempotencyKey: unique() };
     const written = await put(n1, request, soon());
@@ -93,7 +93,7 @@ describe("a conditional put with an expiry", () => {
     }
   });
 
-  it("fails alone in a batch, and attaches nothing", async () => {
+  it("fails without affecting the other puts of its batch, and does not attach its key", async () => {
     const [lease, taken, free] = [await newLease(), unique(), [unique(), unique()]];
     await put(n1, { key: taken, value: first }, soon());
     const puts = free
@@ -107,28 +107,31 @@ describe("a conditional put with an expiry", () => {
     expect((await showLease(n1, lease, soon())).keys).toEqual(free);
   });
 
-  it.each([false, true])("reports the condition before a missing lease, idempotency key %s", async (once) => {
-    const request = { key: unique(), value: first, condition: absent, expiry: { lease: "missing" } };
-    const attempt = () => put(n1, { ...request, idempotencyKey: once ? unique() : undefined }, soon());
-    await expect(attempt()).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND" });
-    await put(n1, { key: request.key, value: first }, soon());
-    await expect(attempt()).rejects.toMatchObject({ reason: "KEY_EXISTS" });
-  });
+  it.each([false, true])(
+    "reports a failed condition rather than a missing lease (idempotency key: %s)",
+    async (once) => {
+      const request = { key: unique(), value: first, condition: absent, expiry: { lease: "missing" } };
+      const attempt = () => put(n1, { ...request, idempotencyKey: once ? unique() : undefined }, soon());
+      await expect(attempt()).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND" });
+      await put(n1, { key: request.key, value: first }, soon());
+      await expect(attempt()).rejects.toMatchObject({ reason: "KEY_EXISTS" });
+    },
+  );
 });
 
-describe.each([false, true])("with idempotency key %s", (once) => {
+describe.each([false, true])("a conditional write (idempotency key: %s)", (once) => {
   const at = (revision: string) =>
     ({ condition: { kind: "revision", revision }, idempotencyKey: once ? unique() : undefined }) as const;
   const mismatch = { reason: "REVISION_MISMATCH", outcome: "not-applied" };
 
-  it("a delete checks its revision", async () => {
+  it("deletes a key only if the revision matches", async () => {
     const key = unique();
     const { revision } = await put(n1, { key, value: first }, soon());
     await expect(remove(n2, { key, ...at("other") }, soon())).rejects.toMatchObject(mismatch);
     expect(await remove(n2, { key, ...at(revision) }, soon())).toBe(1);
   });
 
-  it("a transition and the deletion of its state check their revision", async () => {
+  it("runs a transition or deletes a state only if the revision matches", async () => {
     const instance = { machine: "counter", id: unique() };
     const add = { ...instance, transition: "add", input: undefined };
     const { revision } = await executeTransition(n1, add, soon());

@@ -40,7 +40,7 @@ export const Auth: Service<"Auth"> = {
     },
   },
   Change: {
-    // The change checks its author atomically, against the users that it replaces.
+    // The change authorizes its author atomically, against the user table that it replaces.
     permission: () => anyUser,
     needsCaller: true,
     async run(context, request, { deadline }) {

@@ -8,9 +8,9 @@ import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
 import type { Stream, StreamOperation } from "../operation.ts";
 
-/** How long the node waits for a consistent cut, which a member that is down can delay. */
+/** How long the node waits for a consistent snapshot, which a member that is down can delay. */
 const cutMsMax = 60_000;
-/** How many pages may wait for the client. */
+/** The maximum number of pages that are buffered for the client. */
 const unsentMax = 8;
 /** The longest pause between two pages. A million registers make four thousand pages. */
 const pauseMsMax = 3;
@@ -22,7 +22,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     const { clock } = context;
     const send = senderTo(stream);
     await send({ header: headerOf(context) });
-    // Read before the cut is requested, so every write acknowledged by this time is in the backup.
+    // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
     const takenAtMs = Math.floor(clock.wall?.() ?? 0);
     const cut = await context.replica().cut(deadlineOf(clock, cutMsMax, stream.timeoutMs), () => !stream.isClosed());
     try {

@@ -141,7 +141,7 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
   };
 }
 
-/** A program that relied on this role in Reconfigure would add a voter whenever it reached an older node. */
+/** Rejects the witness role in Reconfigure. An older node ignores the role, and would add a voter instead. */
 function rejectWitness(members: readonly MemberReceived[]): void {
   const witness = members.find(({ role }) => role === "witness");
   if (witness === undefined) return;

@@ -22,7 +22,10 @@ export const waitMsMax = 30_000;
 export const countMax = 1_000;
 const ttlMsDefault = 10_000;
 const nameBytesMax = 512;
-/** The failure of a rejected result must fit in the instance's outbox when it is retried. */
+/**
+ * The output is limited so that, if it is rejected and later retried from a failure record, it fits in the instance's
+ * outbox.
+ */
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
 const messageLengthMax = 1_000;
@@ -61,7 +64,7 @@ interface Instance {
   readonly id: string;
 }
 
-/** The rule for a request that names only the machine. */
+/** The access rule for a request that names only the machine. */
 export const worker: AccessRule<Pick<Instance, "machine">> = { permission: ({ machine }) => workerPermission(machine) };
 
 export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; cancelled: readonly string[] }> = {
@@ -127,7 +130,7 @@ function checkedPoll(context: RequestContext, request: PollRequest, { deadline, 
   const ttlMs = request.ttlMs || ttlMsDefault;
   checkTtl(ttlMs);
   const now = context.clock.now();
-  // The lease is renewed when the poll returns, and the response needs time too.
+  // The lease is renewed only when the poll returns, so the wait must stay well below the TTL.
   const leaseWaitMs = name !== "" && running.length > 0 ? ttlMs / 5 : waitMsMax;
   const waitMs = Math.min(request.waitMs, waitMsMax, leaseWaitMs, 0.9 * (deadline - now));
   return {
@@ -158,7 +161,7 @@ function wireEffect({ machines }: RequestContext, { register, effect }: Claimed)
   const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, timeoutMs, onDone, code } = effect;
   const hosted = machines.get(machine);
   const { fingerprint, version } = decodeStamp(code, hosted);
-  // Other code may define the transition with an input.
+  // Another version of the code may define the transition with an input.
   const isIgnored =
     onDone === undefined || (hosted?.transitions[onDone] === false && hosted.fingerprint === fingerprint);
   return { id, effectId, claim, name, type, inputJson, attempt, timeoutMs, usesOutput: !isIgnored, version };

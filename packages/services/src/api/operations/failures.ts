@@ -56,7 +56,10 @@ export const discardFailure: Resolve = {
 
 export const Failure: Service<"Failure"> = { List: listFailures, Retry: retryFailure, Discard: discardFailure };
 
-/** The operation rejects a malformed id. */
+/**
+ * Returns the permission required on the failure's instance. A malformed id needs none, because the operation rejects
+ * it.
+ */
 function onInstance(right: Right, failureId: string): RequiredPermission {
   const place = parseFailureId(failureId);
   return place === undefined ? anyUser : machinePermission(right, place.machine, place.id);

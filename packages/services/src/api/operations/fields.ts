@@ -2,10 +2,10 @@ import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate
 import type { Put, WriteOptions } from "../../writes/write.ts";
 import { invalid } from "../../base/error.ts";
 
-/** The input of an operation that sessions carry too. */
+/** The input of an operation that is also available over sessions. */
 export type InputOf<Kind extends SessionOperation["kind"]> = Omit<Extract<SessionOperation, { kind: Kind }>, "kind">;
 
-/** The output of such an operation. */
+/** The output of an operation that is also available over sessions. */
 export type AnswerOf<Kind extends SessionAnswer["kind"]> = Extract<SessionAnswer, { kind: Kind }>;
 
 /** The options of a delete. gRPC and sessions express a condition as `ifRevision`. */

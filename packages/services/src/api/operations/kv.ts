@@ -22,7 +22,7 @@ export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
 export const put: Operation<writes.Put, AnswerOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
-  // Not `async`, which costs several allocations more per put.
+  // This is not an `async` function, because that would cost several more allocations per put.
   run: (context, input, { deadline }) => writes.put(context, input, deadline).then(putAnswerOf),
 };
 
@@ -74,7 +74,7 @@ export const list: Operation<InputOf<"list">, AnswerOf<"list">> = {
 const steps = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
 
 export const txn: Operation<InputOf<"txn">, AnswerOf<"txn">> = {
-  // Both branches count, and a comparison is a read because its result is observable.
+  // The permissions of both branches are required. A comparison counts as a read because its result is observable.
   permission: ({ compare, success, failure }) =>
     all([
       ...compare.map(({ key, machine, id }) =>

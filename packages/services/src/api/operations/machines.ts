@@ -50,7 +50,9 @@ export const listStates: Operation<InputOf<"listStates">, AnswerOf<"listStates">
   },
 };
 
-/** Like {@link listStates}. With `pending` it also counts the pending work of each instance, at no further read. */
+/**
+ * Like {@link listStates}. With `pending` it also counts the pending work of each instance, without additional reads.
+ */
 export const listStatesWithWork: Operation<
   InputOf<"listStates"> & { pending: boolean },
   { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string }

@@ -29,7 +29,7 @@ export const Maintenance: Service<"Maintenance"> = {
     run: (context, { withValue, ...subject }) => inspectStored(context, subject, withValue),
   },
   Examine: {
-    // It loads the disk and reveals details of the host.
+    // Only administrators may call this, because it puts load on the disk and reveals details of the host.
     permission: () => administrator,
     isLocal: () => true,
     async run(context) {
@@ -66,7 +66,7 @@ export const Maintenance: Service<"Maintenance"> = {
   },
   Backup: backup,
   PutState: {
-    // It bypasses the transitions, and can set alarms that run them.
+    // This needs the admin right, because it bypasses the transitions and can set alarms that run them.
     permission: ({ machine, id }) => machinePermission("admin", machine, id),
     run: (context, request, { deadline }) => putState(context, request, deadline),
   },

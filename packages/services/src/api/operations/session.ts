@@ -22,7 +22,7 @@ export function operationFor({ kind }: SessionOperation): Operation<SessionOpera
   return operations[kind] as Operation<SessionOperation, SessionAnswer>;
 }
 
-/** The size of the parts of a request that can be large. */
+/** Returns the approximate size of a request, counting only the fields that can be large. */
 export function bytesOf(operation: SessionOperation | TxnStep): number {
   if (operation.kind === "txn") {
     const { compare, success, failure } = operation;

@@ -14,7 +14,7 @@ import { zoneProblem } from "../../directory/zone.ts";
 import { viewOf, wireView } from "../../relay/view.ts";
 import type { Service } from "../operation.ts";
 
-/** The total length of the machine names in one entry. */
+/** The maximum total length of the machine names in one directory entry. */
 const machinesLengthMax = 2_048;
 
 // Register and Heartbeat authorize their callers themselves: they also accept the token of a node that is not listed.
@@ -29,7 +29,8 @@ export const Standby: Service<"Standby"> = {
         const message = `${context.name} belongs to cluster ${cluster}, but the node has registered with cluster ${request.clusterId}`;
         throw new ServiceError("CLUSTER_ID_MISMATCH", `${message}; to move it, start it with an empty data directory`);
       }
-      // Current users decide, because a registration that passes for anonymous would outlive `auth enable`.
+      // The users are refreshed first. A registration that stale users admitted as anonymous would remain valid after
+      // `auth enable`.
       await Promise.all([access.ask(deadline), directory.refresh()]);
       if (!isKnown(context, request)) allow(context, "/quorate.v1.Standby/Register", administrator);
       const node = registrationIn(request);
@@ -66,7 +67,8 @@ export const Standby: Service<"Standby"> = {
       const isNewer = version > Number(directoryVersion);
       return {
         view: wireView(ownView(context)),
-        // A standby has only heard of its view, so it must not confirm it as one of the members (G8).
+        // A standby's view is second-hand, so it sends no store id and does not count as a member that confirms the
+        // view (G8).
         storeId: role.current === "standby" ? "" : context.replica().status().store,
         serving: role.current === "voter" && role.isServing && isCurrent,
         registered: isRegistered() && !entries.some((entry) => entry.store === storeId && entry.isSuspect === true),
@@ -79,7 +81,7 @@ export const Standby: Service<"Standby"> = {
       };
     },
   },
-  // RpcServer runs the operation inside. This entry answers only a call that names no client.
+  // RpcServer handles proxied calls itself. This entry only rejects a call whose metadata names no client.
   Call: {
     permission: () => anyUser,
     run: () =>
@@ -89,7 +91,10 @@ export const Standby: Service<"Standby"> = {
 
 const [yes, no] = [() => true, () => false];
 
-/** What this standby has heard, or else this node's configuration. A removed member thus names its successors. */
+/**
+ * Returns the view that this standby has received, or else this node's configuration. A removed member thus reports the
+ * members that replaced it.
+ */
 function ownView({ replica, role, name }: RequestContext): ClusterView {
   const { cluster, configuration } = replica().status();
   if (role.current === "standby" && role.view !== undefined) return role.view;
@@ -109,7 +114,10 @@ function isKnown(
   return key !== undefined && presentsKey(peerKeys, key);
 }
 
-/** The token would have the rights of a node, and no list would show it. A voter writes its own entry. */
+/**
+ * Rejects the registration of a token for a voter's store. The token would have the rights of a node without appearing
+ * in any list. A voter writes its own entry.
+ */
 function rejectTokenForVoter({ directory, replica }: RequestContext, { store, tokenHash = "" }: Registration): void {
   const voter = membershipOf(replica().status().configuration).members.find(
     (member) => member.store === store && member.role === undefined,

@@ -179,7 +179,7 @@ class InProcessCall implements RpcCall {
     this.#schedule();
   }
 
-  /** Ends the call at once and discards the queued responses. */
+  /** Ends the call immediately and discards the queued responses. */
   abort(ending: Ending): void {
     this.finish(ending);
     // The client must not see a complete stream if a response is missing.

@@ -8,9 +8,9 @@ import { malformedError } from "../failure.ts";
 import type { Operation, Stream } from "../operation.ts";
 import type { ReceivedOperation } from "../relayed.ts";
 
-// The form in which gRPC calls travel to a voter: their own messages (G2).
+// Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
 
-/** The parts of an RPC's definition that relaying needs. */
+/** The parts of an RPC's definition that proxying needs. */
 interface Codecs {
   readonly path: string;
   readonly requestStream: boolean;
@@ -40,7 +40,7 @@ export function relayedRpc(name: string, method: Codecs, request: unknown): Rela
   return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), decode };
 }
 
-/** The reverse of {@link relayedRpc}. `withHeader` completes a response. */
+/** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */
 export function receivedRpc(
   method: Codecs & { readonly operation: unknown },
   message: Buffer,
@@ -99,7 +99,7 @@ export async function relayStream(
   if (failure instanceof ServiceError) throw failure;
 }
 
-/** A client identifies the endpoint that it has called by the name in the header. */
+/** Puts this node's name into the response header, by which a client identifies the endpoint that it called. */
 function fromNode(name: string, response: unknown): object {
   const { header } = response as { readonly header?: object | null };
   return header === undefined || header === null

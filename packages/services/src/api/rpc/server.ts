@@ -60,7 +60,7 @@ export class RpcServer {
 
   readonly #receiveHttp: ReceiveHttp | undefined;
 
-  /** `receiveHttp` decodes the REST requests that other nodes relay. */
+  /** `receiveHttp` decodes the REST requests that other nodes proxy. */
   constructor(services: Services, receiveHttp?: ReceiveHttp) {
     this.services = services;
     this.#receiveHttp = receiveHttp;
@@ -138,7 +138,9 @@ export class RpcServer {
     return receivedRpc(method, request, (output) => ({ header: headerOf(this.services), ...output }));
   }
 
-  /** The context of the client whose call another node relays. The connection's own rights do not count. */
+  /**
+   * Returns the context of the client whose call another node proxies. The rights of the connection itself are ignored.
+   */
   #relayedContext(rpc: RpcCall): RequestContext {
     const { access, role, name } = this.services;
     if (role.current !== "voter") throw new ServiceError("NOT_READY", `${name} is not a voter`);
@@ -188,7 +190,7 @@ export class RpcServer {
     const { path } = method;
     const error = requestError(this.services, method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
-    // A session stays on this node, and its operations are relayed one by one.
+    // A session stays on this node, and its operations are proxied one by one.
     if (error === undefined && path !== operateMethod.path && isRelayed(this.services, operation, request)) {
       return await relayStream(this.#streamContext(rpc), method, request, rpc);
     }
@@ -214,7 +216,7 @@ export class RpcServer {
     return this.pipeline.contextFor({ needsCaller: true }, rpc);
   }
 
-  /** Tells the clients of all current and future sessions to move to another node. */
+  /** Notifies the clients of all current and future sessions that they must move to another node. */
   drain(): void {
     if (this.#state === "open") this.#state = "draining";
     for (const session of this.#sessions) session.drain();
@@ -235,7 +237,7 @@ export class RpcServer {
   }
 }
 
-/** The certificate of a relaying node says nothing about its client, whose permissions must be current (R27). */
+/** The certificate of a proxying node does not identify its client, whose permissions must be current (R27). */
 function peerOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
   return caller instanceof RelayedClient ? undefined : rpc.peer;
 }

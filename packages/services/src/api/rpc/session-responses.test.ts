@@ -34,7 +34,7 @@ function ownersNamed(address: string | undefined, results: readonly SessionResul
   return messages.map((message) => readResponses(message).ownerUrl);
 }
 
-it("a session names the dominant owner only in messages with a successful write", () => {
+it("a session includes the owner hint only in messages with a successful write", () => {
   expect(ownersNamed("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
   expect(ownersNamed(undefined, [put])).toEqual([undefined]);
 });

@@ -16,7 +16,7 @@ import { knownHeader } from "./header.ts";
 /** A message is sent once it reaches this size, so it exceeds it by at most one large result. */
 const messageBytesMax = 1024 * 1024;
 
-/** While the client leaves this much unread, a large result is replaced by an error. */
+/** If the client has this many bytes of unread responses, a large result is replaced by an error. */
 const unreadBytesMax = 64 * 1024 * 1024;
 const largeBytes = 1024;
 
@@ -27,7 +27,7 @@ export class SessionResponses {
   readonly #onSent: () => void;
   readonly #writer = new WireWriter();
   #unread = 0;
-  /** Whether the current message has a successful write of a key. Only such a message names the owner. */
+  /** Whether the current message contains a successful write of a key. Only such a message carries the owner hint. */
   #hasWrite = false;
   #isScheduled = false;
   #isEnded = false;
@@ -117,7 +117,7 @@ function overflowOf({ kind }: SessionResult): SessionFailure {
     code: wireStatus.OVERLOADED.code,
     message: `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`,
     reason: "OVERLOADED",
-    // These two have already written; the others with large results only read.
+    // Transitions and transactions have already written. The other operations with large results only read.
     outcome: kind === "execute" || kind === "txn" ? "applied" : "not-applied",
     metadata: { limit: String(unreadBytesMax) },
   };

@@ -31,7 +31,10 @@ class SessionCall implements PendingCall<SessionAnswer> {
   readonly id: number | string;
   /** Why the request could not be decoded. */
   readonly malformed: Error | undefined;
-  /** Undefined if this node does not know the operation. Cleared at the start, so that a stale reference retains no value. */
+  /**
+   * Undefined if this node does not know the operation. It is cleared when the call starts, so that a stale reference
+   * to the call does not retain the value.
+   */
   operation: SessionOperation | undefined;
   readonly name: string;
   readonly bytes: number;
@@ -103,7 +106,7 @@ export class Session {
     );
   }
 
-  /** Tells the client to move to another node. Requests that still arrive are answered. */
+  /** Notifies the client that it must move to another node. Requests that still arrive are served. */
   drain(): void {
     this.#responses.announceDraining();
   }
@@ -187,7 +190,7 @@ export class Session {
     this.#pipeline.start(this.context, rejection, error, call);
   }
 
-  /** Requests that still run complete without a response. */
+  /** Ends the session. Requests that are still running complete without a response. */
   #end(error?: Error): void {
     if (this.isEnded) return;
     this.isEnded = true;

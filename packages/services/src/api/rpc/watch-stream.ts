@@ -31,7 +31,10 @@ export class WatchStream {
   readonly #context: RequestContext;
   readonly #stream: Stream<WatchRequestReceived, WatchResponse>;
   readonly #watches = new Map<number, Subscription>();
-  /** The watches whose client requested progress. The replica also reports it periodically, for thousands at once. */
+  /**
+   * The watches whose client requested progress. The replica also reports progress periodically for all watches, and
+   * those reports are not sent.
+   */
   readonly #progressRequested = new Set<number>();
   #settle: (error?: Error) => void = () => {};
   #leave: () => void = () => {};
@@ -107,7 +110,7 @@ export class WatchStream {
     this.#endIfDone();
   }
 
-  /** Never rejects. */
+  /** Sends the events of a watch to the client until the watch ends. Never rejects. */
   async #forward(id: number, watch: Subscription): Promise<void> {
     try {
       for (;;) {
@@ -122,7 +125,8 @@ export class WatchStream {
       }
     } catch (error) {
       if (this.#watches.get(id) !== watch) return;
-      // Before the watch is removed: removing the last one ends a half-closed stream that has nothing to send.
+      // The error is queued before the watch is removed, because removing the last watch ends a half-closed stream that
+      // has nothing to send.
       this.#fail(id, error);
       this.#cancel(id);
     }
@@ -143,7 +147,7 @@ export class WatchStream {
     this.#scheduleFlush();
   }
 
-  /** The events of all watches in one event loop tick share a message. */
+  /** Schedules a flush, so that the events of all watches in one event loop tick share a message. */
   #scheduleFlush(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
