@@ -8,7 +8,7 @@ import type { CallOptions, Runner } from "./operations/runner.ts";
 export interface AutopilotSettings {
   /** The target number of voters, from 1 to 9. A new target must be odd, 2, or the current number of voters. */
   readonly voters: number;
-  /** How long a majority must have missed a voter before it is replaced, from 1 second to 24 hours. */
+  /** How long a voter must be unreachable from a majority before it is replaced, from 1 second to 24 hours. */
   readonly replaceAfterMs: number;
 }
 
@@ -26,9 +26,9 @@ export interface AutopilotNode {
   readonly name: string;
   readonly role: "voter" | "suspended" | "witness" | "standby";
   readonly zone?: string;
-  /** Whether a majority of the members reaches the node or misses it. */
+  /** Whether a majority of the members can reach the node. */
   readonly health: "reachable" | "unreachable" | "unknown";
-  /** How long a majority of the members has missed the node. */
+  /** How long the node has been unreachable from a majority of the members. */
   readonly silentMs: number;
   /** Why a standby cannot be promoted now, or that a member is leaving. */
   readonly note?: string;

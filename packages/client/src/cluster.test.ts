@@ -7,8 +7,8 @@ import type { Progress } from "./cluster.ts";
 
 beforeEach(useEventLoopClock);
 
-describe("a change of the members", () => {
-  it("reports every step and resolves with the last", async () => {
+describe("a membership change", () => {
+  it("reports every phase to onProgress and resolves with the last", async () => {
     const [node] = await nodes(1);
     let asked: object | undefined;
     node.onStream["MemberAdd"] = (request: never, send) => {
@@ -30,7 +30,7 @@ describe("a change of the members", () => {
     });
   });
 
-  it("sends what each kind of change needs", async () => {
+  it("sends the expected request for removeMember, replaceMember and reconfigure", async () => {
     const [node] = await nodes(1);
     const asked: object[] = [];
     for (const method of ["MemberRemove", "MemberReplace", "Reconfigure"]) {
@@ -103,7 +103,7 @@ describe("a change of the members", () => {
     );
   });
 
-  it("goes to the first endpoint that works", async () => {
+  it("fails over to the first endpoint that is reachable and ready", async () => {
     const [first, second] = await nodes(2);
     first.onStream["MemberRemove"] = () => {
       throw new Refusal(status.UNAVAILABLE, "NOT_READY", "not-applied");
@@ -113,7 +113,7 @@ describe("a change of the members", () => {
     expect([first.count("MemberRemove"), second.count("MemberRemove")]).toEqual([1, 1]);
   });
 
-  it("is refused with its reason, and not tried elsewhere", async () => {
+  it("is not retried on another node after a non-retryable rejection", async () => {
     const [first, second] = await nodes(2);
     first.onStream["MemberRemove"] = (_request, send) => {
       send({ phase: "PROBING" });
@@ -124,7 +124,7 @@ describe("a change of the members", () => {
     expect(second.calls).toEqual([]);
   });
 
-  it("has an unknown outcome when its stream breaks, and the error says where to look", async () => {
+  it("has an unknown outcome and may still be in progress if its stream breaks", async () => {
     const [first, second] = await nodes(2);
     first.onStream["MemberRemove"] = async (_request, send) => {
       send({ phase: "JOINT" });
@@ -136,7 +136,7 @@ describe("a change of the members", () => {
     expect(second.calls).toEqual([]);
   });
 
-  it("is done when the stream said so before it broke", async () => {
+  it("succeeds if the stream breaks after the DONE phase", async () => {
     const [node] = await nodes(1);
     node.onStream["MemberRemove"] = (_request, send) => {
       send({ phase: "DONE", epoch: 3 });
@@ -145,7 +145,7 @@ describe("a change of the members", () => {
     await expect(clientOf([node]).removeMember("n9")).resolves.toMatchObject({ phase: "DONE", epoch: 3 });
   });
 
-  it("fails when it was aborted, and when the stream ends in the middle", async () => {
+  it("rejects if it was aborted or if the stream ends before DONE", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     node.onStream["MemberRemove"] = (_request, send) => send({ phase: "ABORTED" });
@@ -160,7 +160,7 @@ describe("a change of the members", () => {
     expect(error.message).toMatch(/before the membership change finished.*JOINT.*may still be in progress$/);
   });
 
-  it("resolves a dry run with how far it came", async () => {
+  it("resolves with the last phase in a dry run, and rejects a misspelled dryRun option", async () => {
     const [node] = await nodes(1);
     node.onStream["MemberRemove"] = (_request, send) => send({ phase: "PROBING", epoch: 1 });
     const misspelt = { dryrun: true } as object;
@@ -170,7 +170,7 @@ describe("a change of the members", () => {
     expect(progress).toMatchObject({ phase: "PROBING", epoch: 1 });
   });
 
-  it("may take longer than the client's operations, but not longer to find an endpoint", async () => {
+  it("may outlast the client's timeout, which still limits the search for an endpoint", async () => {
     const [node] = await nodes(1);
     node.onStream["MemberRemove"] = async (_request, send) => {
       await new Promise((resolve) => setTimeout(resolve, 400));
@@ -181,7 +181,7 @@ describe("a change of the members", () => {
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
   });
 
-  it("ends by its signal, with an unknown outcome", async () => {
+  it("is cancelled by its AbortSignal with an unknown outcome", async () => {
     const [node] = await nodes(1);
     const stop = new AbortController();
     node.onStream["MemberRemove"] = async (_request, send) => {
@@ -197,7 +197,7 @@ describe("a change of the members", () => {
 });
 
 describe("members, reconfigurationStatus and abortReconfiguration", () => {
-  it("read what the cluster says", async () => {
+  it("return the members and progress that the node reports", async () => {
     const [node] = await nodes(1);
     node.epoch = 4;
     node.members = [{ name: "n1", peerUrl: node.url }];
@@ -222,7 +222,7 @@ describe("members, reconfigurationStatus and abortReconfiguration", () => {
     expect(await client.abortReconfiguration()).toEqual({ ...header, members: [n1] });
   });
 
-  it("say that no change runs", async () => {
+  it("report that no change is in progress on an idle cluster", async () => {
     const [node] = await nodes(1);
     const answer = await clientOf([node]).reconfigurationStatus();
     expect(answer).toMatchObject({ inProgress: false, progress: undefined, old: [], new: [] });

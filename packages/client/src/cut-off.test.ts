@@ -2,7 +2,10 @@ import { type AddressInfo, type Socket, createConnection, createServer } from "n
 import { expect, it, onTestFinished } from "vitest";
 import { clientOf, nodes } from "./harness.test-support.ts";
 
-/** A relay to a node. Held, it keeps what it has and takes more, and carries nothing; released, it carries what comes then. */
+/**
+ * A TCP proxy to a node. After `hold`, it accepts connections but forwards nothing. After `release`, it forwards only
+ * new connections.
+ */
 async function relayTo(target: string) {
   const { hostname, port } = new URL(target);
   const sockets = new Set<Socket>();
@@ -38,10 +41,10 @@ async function relayTo(target: string) {
   };
 }
 
-it("answers a read that was asked during a cut once the way is whole, though the old connection stays dead", async () => {
+it("completes a read sent during a partition once it heals, even if the old connection stays dead", async () => {
   const [node] = await nodes(1);
   const relay = await relayTo(node.url);
-  // The node of the test knows no other URL of itself.
+  // The fake node advertises no other URL, so all traffic goes through the proxy.
   const client = clientOf([relay.url], { timeoutMs: 60_000 });
   await client.put("k", "v");
   relay.hold();

@@ -70,7 +70,7 @@ const pageMax = 10_000;
 export function failuresOf(runner: Runner): Failures {
   const resolve = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
     requireOptions(options);
-    // It contains an instance ID, so it may be longer than one.
+    // A failure ID contains an instance ID, so the usual length limit does not apply.
     if (typeof failureId !== "string" || !failureId.isWellFormed()) {
       throw invalid(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
     }

@@ -35,7 +35,7 @@ import type {
   SessionResult,
 } from "@quorate/protos/contract";
 
-/** An answer with the trailers of a node. */
+/** An error response with the trailers that a real node sends. */
 export class Refusal extends Error {
   readonly code: number;
   readonly metadata = new Metadata();
@@ -52,47 +52,47 @@ export class Refusal extends Error {
   }
 }
 
-/** What a handler sees of a call. */
+/** The context of a call, as passed to a handler. */
 export interface Incoming {
-  /** What is left of the deadline that the client sent, when the call arrives. */
+  /** The time remaining until the client's deadline when the call arrives. */
   readonly deadlineMs: number;
-  /** Resolves when the client gives the call up. */
+  /** Resolves when the client cancels the call. */
   readonly cancelled: Promise<void>;
 }
 
 type Handler = (request: never, incoming: Incoming) => object | Promise<object>;
 type StreamHandler = (request: never, send: (progress: ChangeProgress) => void) => void | Promise<void>;
 
-/** Never answers. */
+/** A handler that never responds. */
 export const never = (): Promise<never> => new Promise(() => {});
 
 type SessionStream = ServerDuplexStream<Buffer, Buffer>;
 
-/** A node on a real socket that keeps values in memory, and whose every method can be replaced. */
+/** A fake node that listens on a real socket and stores values in memory. Tests can override any method. */
 export class FakeNode {
-  /** Whether nodes that listen from now on have sessions. */
+  /** Whether nodes started from now on support sessions. */
   static hasSessions = true;
 
   readonly name: string;
   /** The open sessions. */
   readonly sessions: Set<SessionStream> = new Set();
-  /** The messages that came on sessions: how many requests and bytes each had. */
+  /** The number of requests and bytes of each message received on a session. */
   readonly messages: { readonly requests: number; readonly bytes: number }[] = [];
   clusterId = "c1";
   epoch = 1;
   members: readonly { readonly name: string; readonly peerUrl: string }[] = [];
   joining: readonly { readonly name: string; readonly peerUrl: string }[] = [];
-  /** The methods called so far: "Put", "MemberList". */
+  /** The names of the methods called so far, such as "Put" or "MemberList". */
   readonly calls: string[] = [];
-  /** While true, every call arrives and none is answered, as in a stopped process. */
+  /** While true, calls are recorded but get no response, as with a paused process. */
   paused = false;
-  /** The hint at the owner that is sent with every session response. */
+  /** The owner hint that is sent with every session response. */
   ownerUrl = "";
-  /** What it says when it is asked for its health. */
+  /** The result of health checks. */
   isServing = true;
   /** While true, sessions reject operations with write options, as release 0.2.0 does. */
   isOutdated = false;
-  /** Replacements by method, such as `Put`. */
+  /** Handler overrides by method name, such as `Put`. */
   readonly on: Record<string, Handler> = {};
   readonly onStream: Record<string, StreamHandler> = {};
   readonly values: Map<string, Buffer>;
@@ -116,7 +116,7 @@ export class FakeNode {
     return `http://127.0.0.1:${this.port}`;
   }
 
-  /** How often a method was called. */
+  /** Returns how often a method was called. */
   count(method: string): number {
     return this.calls.filter((name) => name === method).length;
   }
@@ -126,7 +126,7 @@ export class FakeNode {
     this.server.forceShutdown();
   }
 
-  /** Answers what has arrived, refuses the rest, and frees the port. */
+  /** Shuts down gracefully: completes the calls in flight, rejects new ones, and frees the port. */
   stop(): Promise<void> {
     this.sayDraining();
     return new Promise((resolve, reject) => {
@@ -134,7 +134,7 @@ export class FakeNode {
     });
   }
 
-  /** Listens again, at the same port. */
+  /** Restarts the server on the same port. */
   async restart(): Promise<void> {
     this.kill();
     this.server = new Server();
@@ -187,7 +187,7 @@ export class FakeNode {
     };
   }
 
-  /** Tells the callers of all sessions that it is about to stop. */
+  /** Notifies all open sessions that the node is draining. */
   sayDraining(): void {
     for (const session of this.sessions) {
       const writer = new WireWriter();
@@ -196,7 +196,7 @@ export class FakeNode {
     }
   }
 
-  /** Ends all sessions as if nothing of them had been looked at, as a careless proxy does. */
+  /** Resets all sessions with REFUSED_STREAM even though requests were processed, as a faulty proxy may. */
   refuseSessions(): void {
     for (const session of this.sessions) {
       const { call } = session as unknown as { readonly call: { readonly stream: ServerHttp2Stream } };
@@ -286,7 +286,7 @@ export class FakeNode {
       FakeWatches.changed(this.values, key);
       return { deleted };
     },
-    /** Pages of three, whatever is asked for. */
+    /** Returns at most three keys per page, even if the limit is higher. */
     List: ({ prefix, after, limit, snapshot, keys: wanted }: ListRequestReceived) => {
       if (wanted.length > 0) {
         const found = wanted.filter((key) => this.values.has(key));
@@ -343,7 +343,7 @@ const emptyAnswer = {
   stateJson: "",
 };
 
-/** The operation as the request of a call of its own arrives. */
+/** Converts a session operation to the request of the equivalent unary call. */
 function requestOf(received: SessionOperation): object {
   const { kind: _, ...operation } = received;
   if ("ifRevision" in operation) {
@@ -357,7 +357,7 @@ function requestOf(received: SessionOperation): object {
     : { ...rest, expected: "revision", revision: expected.revision };
 }
 
-/** The response of a call of its own as an answer; uint64 may be texts in it. */
+/** Converts a unary response, whose uint64 fields may be strings, to a session result. */
 function answerOf(kind: SessionOperation["kind"], response: object): SessionResult {
   const { version, deleted, ...rest }: Record<string, unknown> = { ...emptyAnswer, ...response };
   return { ...rest, version: Number(version), deleted: Number(deleted), kind } as unknown as SessionResult;
@@ -376,14 +376,14 @@ function failureOf(error: Error): SessionFailure {
   };
 }
 
-/** A URL at which nobody listens. */
+/** Returns a URL at which no server listens. */
 export async function unusedUrl(): Promise<string> {
   const { url, close } = await mute();
   await close();
   return url;
 }
 
-/** A server that accepts connections and says nothing, not even the preface of HTTP/2. */
+/** Starts a server that accepts connections and sends nothing, not even the HTTP/2 preface. */
 export async function mute(): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
   const sockets = new Set<{ destroy(): void }>();
   const server = createServer((socket) => {

@@ -10,7 +10,9 @@ interface Nodes {
   readonly 3: readonly [FakeNode, FakeNode, FakeNode];
 }
 
-/** Nodes of one cluster that share their values and do not know each other; they end with the test. */
+/**
+ * Starts fake nodes that share their values but do not list each other as members. They are stopped when the test ends.
+ */
 export async function nodes<Count extends keyof Nodes>(count: Count): Promise<Nodes[Count]> {
   const values = new Map<string, Buffer>();
   const started = Array.from({ length: count }, (_, index) => FakeNode.start(`n${index + 1}`, values));
@@ -19,7 +21,7 @@ export async function nodes<Count extends keyof Nodes>(count: Count): Promise<No
   return all as Nodes[Count];
 }
 
-/** A client of these nodes or URLs, closed with the test. */
+/** Creates a client for these nodes or URLs, which is closed when the test ends. */
 export function clientOf(
   endpoints: readonly (FakeNode | string)[],
   options: Omit<ConnectOptions, "endpoints"> = {},
@@ -30,14 +32,16 @@ export function clientOf(
   return client;
 }
 
-/** The URL of a server that accepts connections and says nothing, closed with the test. */
+/**
+ * Starts a server that accepts connections and never responds, and returns its URL. It is closed when the test ends.
+ */
 export async function muteUrl(): Promise<string> {
   const { url, close } = await mute();
   onTestFinished(close);
   return url;
 }
 
-/** What a promise rejected with; fails if it resolved, or rejected with anything that is not a QuorateError. */
+/** Returns the QuorateError that a promise rejects with. Throws if it resolves, or rejects with anything else. */
 export async function failureOf(promise: Promise<unknown>): Promise<QuorateError> {
   const error: unknown = await promise.then(
     (value) => new Error(`resolved with ${JSON.stringify(value)}`),

@@ -7,8 +7,8 @@ import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
-describe("a deadline", () => {
-  it("travels with every call, early enough for a last word to arrive", async () => {
+describe("an operation's deadline", () => {
+  it("is sent with every call, shortened so that the node's error can arrive in time", async () => {
     const [node] = await nodes(1);
     const seen: number[] = [];
     const look = (_request: never, { deadlineMs }: { readonly deadlineMs: number }): object => {
@@ -30,33 +30,33 @@ describe("a deadline", () => {
     expect(get).toBeLessThanOrEqual(375);
   });
 
-  it("that passes before anything was sent leaves nothing applied", async () => {
+  it("gives outcome not-applied if it expires before the request is sent", async () => {
     const error = await failureOf(clientOf([await muteUrl()], { timeoutMs: 200 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true, code: 4 });
   });
 
-  it("that passes while nobody listens says so", async () => {
+  it("gives UNREACHABLE if it expires while no endpoint accepts connections", async () => {
     const client = clientOf([await unusedUrl(), await unusedUrl()], { timeoutMs: 300 });
     const error = await failureOf(client.put("k", "v"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 });
     expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts in \d+ ms\); nothing was applied$/);
   });
 
-  it("that passes after a write was sent leaves its outcome unknown", async () => {
+  it("gives outcome unknown if it expires after a write was sent", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = never;
     const error = await failureOf(clientOf([node], { timeoutMs: 300 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: false, code: 4 });
   });
 
-  it("that passes for a read has applied nothing", async () => {
+  it("gives outcome not-applied if it expires during a read", async () => {
     const [node] = await nodes(1);
     node.on["Get"] = never;
     const error = await failureOf(clientOf([node], { timeoutMs: 300 }).get("k"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true });
   });
 
-  it("is kept although everybody refuses at once, and nobody is asked without a pause", async () => {
+  it("limits the retries against an overloaded node, which are spaced by a backoff", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = () => {
       throw new Refusal(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied");
@@ -69,17 +69,17 @@ describe("a deadline", () => {
   });
 });
 
-describe("a signal", () => {
+describe("an operation's AbortSignal", () => {
   const why = new Error("the user left");
 
-  it("that has fired already sends nothing", async () => {
+  it("prevents any request if it is already aborted", async () => {
     const [node] = await nodes(1);
     const error = await failureOf(clientOf([node]).put("k", "v", { signal: AbortSignal.abort(why) }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", retryable: false, code: 1, cause: why });
     expect(node.calls).toEqual([]);
   });
 
-  it("that fires while a connection is awaited leaves nothing applied, and rejects at once", async () => {
+  it("rejects immediately with outcome not-applied if aborted while connecting", async () => {
     const stop = new AbortController();
     const failure = failureOf(clientOf([await muteUrl()]).put("k", "v", { signal: stop.signal }));
     const firedAt = performance.now();
@@ -88,7 +88,7 @@ describe("a signal", () => {
     expect(performance.now() - firedAt).toBeLessThan(900);
   });
 
-  it("that fires while the node proves that it is alive leaves nothing applied", async () => {
+  it("gives outcome not-applied if aborted during the liveness check before a write", async () => {
     const [node] = await nodes(1);
     const stop = new AbortController();
     node.on["Status"] = () => {
@@ -100,7 +100,7 @@ describe("a signal", () => {
     expect(node.count("Put")).toBe(0);
   });
 
-  it("that fires between two attempts leaves nothing applied, and rejects at once", async () => {
+  it("rejects immediately with outcome not-applied if aborted between two attempts", async () => {
     const [node] = await nodes(1);
     const stop = new AbortController();
     let firedAt = 0;
@@ -109,7 +109,7 @@ describe("a signal", () => {
         firedAt = performance.now();
         stop.abort(why);
       };
-      // By then the pauses between attempts are so long that this is in the middle of one.
+      // By the fifth attempt the backoff is long enough that the signal fires during it.
       if (node.count("Put") === 5) setTimeout(fire, 100);
       throw new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
     };
@@ -119,7 +119,7 @@ describe("a signal", () => {
     expect(node.count("Put")).toBe(5);
   });
 
-  it("that fires after a write was sent leaves its outcome unknown, and rejects at once", async () => {
+  it("rejects immediately with outcome unknown if aborted after a write was sent", async () => {
     const [node] = await nodes(1);
     const stop = new AbortController();
     let firedAt = 0;
@@ -132,16 +132,16 @@ describe("a signal", () => {
         return {};
       };
     });
-    // So patient that the node would not end the call by itself while this test runs.
+    // The timeout is long enough that the call cannot expire during the test.
     const client = clientOf([node], { timeoutMs: 60_000 });
     const error = await failureOf(client.put("k", "v", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown", retryable: false, cause: why });
     expect(performance.now() - firedAt).toBeLessThan(900);
-    // A session goes on: there is no call that could be ended.
+    // Only a unary call is cancelled on the node. A session stays open.
     if (!FakeNode.hasSessions) await ended;
   });
 
-  it("that fires during a read has applied nothing", async () => {
+  it("gives outcome not-applied if aborted during a read", async () => {
     const [node] = await nodes(1);
     const stop = new AbortController();
     node.on["Get"] = () => {
@@ -153,10 +153,10 @@ describe("a signal", () => {
   });
 
   it.each([
-    ["of a controller", () => new AbortController().signal],
-    ["of a time limit", () => AbortSignal.timeout(60_000)],
-    ["made of others", () => AbortSignal.any([new AbortController().signal, AbortSignal.timeout(60_000)])],
-  ])("%s has one listener for all operations that share it, and none after them", async (_, make) => {
+    ["from an AbortController", () => new AbortController().signal],
+    ["from AbortSignal.timeout", () => AbortSignal.timeout(60_000)],
+    ["from AbortSignal.any", () => AbortSignal.any([new AbortController().signal, AbortSignal.timeout(60_000)])],
+  ])("%s gets one listener for all operations that share it, and none once they finish", async (_, make) => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const signal = make();
@@ -167,13 +167,13 @@ describe("a signal", () => {
       return {};
     };
     const ask = (): Promise<unknown> => Promise.all([client.get("k", { signal }), client.status(node.url, { signal })]);
-    // The first ones wait for a connection, those after them have one.
+    // The first round waits for a connection, and later rounds reuse it.
     for (let round = 0; round < 3; round++) await Promise.all(Array.from({ length: 20 }, ask));
     expect([most.listeners, getEventListeners(signal, "abort").length]).toEqual([1, 0]);
     expect(added).toHaveBeenCalled();
   });
 
-  it("ends all operations that share it, and each for itself", async () => {
+  it("cancels all operations that share it, and no others", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.get("k");
@@ -190,7 +190,7 @@ describe("a signal", () => {
 });
 
 describe("closing the client", () => {
-  it("ends what is running, with its outcome", async () => {
+  it("rejects operations in flight, with outcome not-applied if unsent and unknown if sent", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     node.on["Put"] = () => {
@@ -204,7 +204,7 @@ describe("closing the client", () => {
     expect(await failureOf(client.put("k", "v"))).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "unknown" });
   });
 
-  it("refuses everything afterwards, and may be done twice", async () => {
+  it("rejects all later operations, and is idempotent", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -215,7 +215,7 @@ describe("closing the client", () => {
     }
   });
 
-  it("lets nodes stop, because no connection is left", async () => {
+  it("closes all connections, so that a node can shut down gracefully", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");

@@ -5,7 +5,7 @@ import type { Client } from "./client.ts";
 const text = new TextDecoder();
 
 describe("get, put, delete and compareAndSet", () => {
-  it("read what was written, texts and bytes", async () => {
+  it("round-trip string and binary values", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     expect(await client.get("k")).toBeUndefined();
@@ -20,7 +20,7 @@ describe("get, put, delete and compareAndSet", () => {
     expect(await client.delete("k")).toEqual({ deleted: 0 });
   });
 
-  it("send what is expected", async () => {
+  it("send their preconditions in the request", async () => {
     const [node] = await nodes(1);
     const requests: object[] = [];
     const keep = (request: never): object => {
@@ -42,7 +42,7 @@ describe("get, put, delete and compareAndSet", () => {
     ]);
   });
 
-  it("send the bytes as they were when the operation was asked for", async () => {
+  it("copy the value when called, so that later changes to the buffer are not sent", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const bytes = Uint8Array.of(1, 2);
@@ -52,7 +52,7 @@ describe("get, put, delete and compareAndSet", () => {
     expect((await client.get("k"))?.value).toEqual(Uint8Array.of(1, 2));
   });
 
-  it("return bytes of their own, and not a view on a frame", async () => {
+  it("return a copy of the value instead of a view of the received frame", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -70,38 +70,50 @@ describe("get, put, delete and compareAndSet", () => {
   });
 });
 
-describe("an argument that no node would take", () => {
+describe("an invalid argument", () => {
   const wrong = <Value>(value: unknown): Value => value as Value;
 
   it.each<[string, (client: Client) => Promise<unknown>, string]>([
     ["an empty key", (client) => client.get(""), "key must not be empty"],
     ["a key of more than 1 KiB", (client) => client.put("ä".repeat(513), "v"), "1024 bytes of UTF-8, got 1026"],
-    ["half a surrogate pair in a key", (client) => client.delete("a\ud800"), "lone surrogate"],
-    ["a key that is no string", (client) => client.get(wrong(7)), "key must be a string, got number"],
-    ["half a surrogate pair in a value", (client) => client.put("k", "\udc00"), "lone surrogate"],
+    ["a lone surrogate in a key", (client) => client.delete("a\ud800"), "lone surrogate"],
+    ["a key that is not a string", (client) => client.get(wrong(7)), "key must be a string, got number"],
+    ["a lone surrogate in a value", (client) => client.put("k", "\udc00"), "lone surrogate"],
     [
       "a value that is neither text nor bytes",
       (client) => client.put("k", wrong(new ArrayBuffer(1))),
       "got ArrayBuffer",
     ],
-    ["a value that is missing", (client) => client.put("k", wrong(undefined)), "got undefined"],
+    ["a missing value", (client) => client.put("k", wrong(undefined)), "got undefined"],
     ["an empty revision", (client) => client.delete("k", { ifRevision: "" }), "ifRevision must not be empty"],
     [
-      "a condition by another name",
+      "a misnamed condition option",
       (client) => client.delete("k", wrong({ revision: "r" })),
       "option revision; valid options are ifRevision",
     ],
-    ["two conditions of a put", (client) => client.put("k", "v", { ifRevision: "r", ifAbsent: true }), "combined"],
-    ["a condition that is not a boolean", (client) => client.put("k", "v", wrong({ ifAbsent: "false" })), "ifAbsent"],
-    ["no expectation", (client) => client.compareAndSet("k", wrong({}), "v"), "{ revision } or { absent: true }"],
     [
-      "two expectations",
+      "both ifRevision and ifAbsent on a put",
+      (client) => client.put("k", "v", { ifRevision: "r", ifAbsent: true }),
+      "combined",
+    ],
+    ["a condition that is not a boolean", (client) => client.put("k", "v", wrong({ ifAbsent: "false" })), "ifAbsent"],
+    [
+      "an empty compareAndSet condition",
+      (client) => client.compareAndSet("k", wrong({}), "v"),
+      "{ revision } or { absent: true }",
+    ],
+    [
+      "a compareAndSet condition with both revision and absent",
       (client) => client.compareAndSet("k", wrong({ revision: "r", absent: true }), "v"),
       "{ revision } or { absent: true }",
     ],
-    ["no time", (client) => client.get("k", { timeoutMs: 0 }), "between 1 and 86400000, got 0"],
-    ["a time that is no number", (client) => client.get("k", { timeoutMs: Number.NaN }), "got NaN"],
-    ["a signal that is none", (client) => client.get("k", { signal: wrong({}) }), "AbortSignal, got Object"],
+    ["a timeout of 0", (client) => client.get("k", { timeoutMs: 0 }), "between 1 and 86400000, got 0"],
+    ["a timeout of NaN", (client) => client.get("k", { timeoutMs: Number.NaN }), "got NaN"],
+    [
+      "a signal that is not an AbortSignal",
+      (client) => client.get("k", { signal: wrong({}) }),
+      "AbortSignal, got Object",
+    ],
     ["a machine without an id", (client) => client.machine("m", "").get(), "instance id must not be empty"],
     [
       "an input that JSON would change",
@@ -114,12 +126,12 @@ describe("an argument that no node would take", () => {
       '"http://host:port" or "host:port", got "http://host"',
     ],
     [
-      "an epoch that is no number",
+      "an epoch that is not an integer",
       (client) => client.removeMember("n2", { expectedEpoch: 1.5 }),
       "expectedEpoch must be a non-negative integer, got 1.5",
     ],
     ["an empty set of members", (client) => client.reconfigure([]), "`members` must be a non-empty array"],
-  ])("is refused before anything is sent: %s", async (_name, call, message) => {
+  ])("is rejected before anything is sent: %s", async (_name, call, message) => {
     const [node] = await nodes(1);
     const error = await failureOf(call(clientOf([node])));
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied", retryable: false, code: 3 });
@@ -127,7 +139,7 @@ describe("an argument that no node would take", () => {
     expect(node.calls).toEqual([]);
   });
 
-  it("is refused as too large where it is", async () => {
+  it("is rejected with VALUE_TOO_LARGE if a value or input exceeds 2 MiB", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const value = "x".repeat(2 * 1024 * 1024 + 1);

@@ -22,7 +22,7 @@ export const silenceMs = 1_000;
 /** A write requires a response from its endpoint within this period, or else a liveness check first. */
 export const trustMs = 2_000;
 
-/** The timeout of that liveness check. */
+/** The timeout of the liveness check that precedes a write. */
 export const proofMs = 1_000;
 
 /** A write is not sent with less time remaining than this, or than a fifth of its timeout if that is less. */
@@ -46,7 +46,10 @@ export const avoidForeignMs = 60_000;
  */
 export const awayMs = 30_000;
 
-/** How long writes follow a hint to the owner of their keys. Then they return, and the hint is renewed if it still holds. */
+/**
+ * How long writes follow a hint about the owner of their keys. They then return to the preferred endpoint, which
+ * repeats the hint if it still applies.
+ */
 export const followMs = 30_000;
 
 /** The bounds of the jittered backoff between passes over the endpoints. */
@@ -106,7 +109,7 @@ export const approachMs = 10_000;
 /** A connection that receives nothing for this long while a response is pending is pinged. */
 export const doubtMs = 250;
 
-/** If that ping takes longer than this, a replacement connection is opened in parallel. */
+/** If a ping on a silent connection takes longer than this, a replacement connection is opened in parallel. */
 export const signMs = 100;
 
 /** The interval and timeout of keepalive pings on a connection in use. */

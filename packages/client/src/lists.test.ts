@@ -9,8 +9,8 @@ async function all<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed
   return listed;
 }
 
-describe("a list", () => {
-  it("goes on from page to page as it is read, and asks for no more than was wanted", async () => {
+describe("listing keys", () => {
+  it("fetches pages lazily, and stops at the limit or when iteration ends", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const names = Array.from({ length: 8 }, (_, index) => `k${index}`);
@@ -26,7 +26,7 @@ describe("a list", () => {
     expect(node.count("List")).toBe(5);
   });
 
-  it("gives each value a buffer of its own, for whoever reads numbers there or hands it to a worker", async () => {
+  it("gives each value its own ArrayBuffer, which can be viewed as a typed array or transferred", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const numbers = [0.5, 1.5, 2.5];
@@ -39,7 +39,7 @@ describe("a list", () => {
     expect(values.map(({ length }) => length)).toEqual([0, 8, 8]);
   });
 
-  it("of one instant begins anew where a later page says that it changed, and shows nothing before", async () => {
+  it("restarts a snapshot listing after RANGE_CHANGED, without yielding partial results", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const pages: string[] = [];
@@ -64,7 +64,7 @@ describe("a list", () => {
     });
   });
 
-  it("of some keys has them in the order in which they were asked for", async () => {
+  it("with snapshot() returns entries in the order of the requested keys", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("b", "2");
@@ -74,7 +74,7 @@ describe("a list", () => {
     expect(await failureOf(client.snapshot("b" as never))).toMatchObject({ reason: "INVALID_ARGUMENT" });
   });
 
-  it("refuses an option that it does not have: under another name a prefix would be none", async () => {
+  it("rejects a misspelled option or a negative limit before sending a request", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     expect(await failureOf(client.list({ prefxi: "k" } as object).next())).toMatchObject({

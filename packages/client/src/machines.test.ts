@@ -28,11 +28,11 @@ type DoorMachine = MachineDefinition<
   }
 >;
 
-// The client uses nothing of a definition but its name and its types.
+// The client uses only the name and the types of a definition.
 const door = { kind: "quorate-machine", name: "door", initial: { open: false, by: "" } } as DoorMachine;
 
 describe("a typed machine", () => {
-  it("takes and answers what the definition says", () => {
+  it("infers input, output and state types from the definition", () => {
     const calls = async (client: Client): Promise<void> => {
       const machine = client.machine(door, "front");
       expectTypeOf(await machine.execute("open", { by: "Lee" })).toEqualTypeOf<{
@@ -57,7 +57,7 @@ describe("a typed machine", () => {
     expectTypeOf(calls).toBeFunction();
   });
 
-  it("sends JSON and reads JSON", async () => {
+  it("encodes inputs and decodes outputs and states as JSON", async () => {
     const [node] = await nodes(1);
     const requests: object[] = [];
     node.on["Execute"] = (request: never) => {
@@ -79,7 +79,7 @@ describe("a typed machine", () => {
     ]);
   });
 
-  it("has no revision before anything is stored", async () => {
+  it("returns an undefined revision if the instance has no stored state", async () => {
     const [node] = await nodes(1);
     node.on["Machine.Get"] = () => ({ stateJson: '{"open":false,"by":""}', revision: "", version: 0 });
     expect(await clientOf([node]).machine(door, "front").get()).toEqual({
@@ -91,7 +91,7 @@ describe("a typed machine", () => {
 });
 
 describe("an untyped machine", () => {
-  it("is deleted, whatever its state or only at a revision", async () => {
+  it("deletes an instance unconditionally or at a given revision", async () => {
     const [node] = await nodes(1);
     const requests: object[] = [];
     node.on["Machine.Delete"] = (request: never) => {
@@ -107,7 +107,7 @@ describe("an untyped machine", () => {
     ]);
   });
 
-  it("takes any JSON by the machine's name", async () => {
+  it("accepts any JSON value as input", async () => {
     const [node] = await nodes(1);
     node.on["Execute"] = ({ inputJson }: { inputJson: string }) => ({
       outputJson: inputJson,
@@ -146,7 +146,7 @@ describe("an untyped machine", () => {
     ["Buffer", [Buffer.from("abc")]],
     ["invalid Date", { at: new Date("never") }],
     ["Hidden", new Hidden()],
-  ])("refuses an input that JSON would lose something of: %s", async (name, input) => {
+  ])("rejects an input that JSON cannot represent, with an error that mentions %s", async (name, input) => {
     const [node] = await nodes(1);
     const error = await failureOf(clientOf([node]).machine("door", "front").execute("open", input));
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
@@ -154,7 +154,7 @@ describe("an untyped machine", () => {
     expect(node.calls).toEqual([]);
   });
 
-  it("takes what says by itself how it is written, and instances that show their content", async () => {
+  it("accepts inputs with a toJSON method and class instances with public fields", async () => {
     const [node] = await nodes(1);
     node.on["Execute"] = ({ inputJson }: { inputJson: string }) => ({
       outputJson: inputJson,
@@ -169,7 +169,7 @@ describe("an untyped machine", () => {
     expect(output).toEqual(["1970-01-01T00:00:00.000Z", "http://a/", { x: 1 }, 3, {}, {}, []]);
   });
 
-  it("refuses a cycle", async () => {
+  it("rejects an input with a circular reference", async () => {
     const [node] = await nodes(1);
     const cycle: Record<string, unknown> = {};
     cycle["self"] = cycle;
@@ -177,14 +177,14 @@ describe("an untyped machine", () => {
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
   });
 
-  it("calls a transition applied although its answer cannot be read", async () => {
+  it("reports outcome applied if a transition's output is malformed JSON", async () => {
     const [node] = await nodes(1);
     node.on["Execute"] = () => ({ outputJson: "{", revision: "r", version: 1 });
     const error = await failureOf(clientOf([node]).machine("door", "front").execute("open"));
     expect(error).toMatchObject({ reason: "INTERNAL", outcome: "applied", retryable: false });
   });
 
-  it("that says no rejects with its own words, code and details", async () => {
+  it("reports the machine's message, code and details when it rejects a transition", async () => {
     const [node] = await nodes(1);
     const refuse = (reason: string, facts: Readonly<Record<string, string>>) => {
       node.on["Execute"] = () => {

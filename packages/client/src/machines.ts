@@ -102,7 +102,7 @@ export function inputOf(inputJson: string): Json | undefined {
   return inputJson === "" ? undefined : (decodeJson(inputJson, "not-applied") as Json);
 }
 
-/** The instance `id` of the machine with this name. */
+/** Creates a handle for the instance `id` of the named state machine. */
 export function untypedMachine(operator: Operator, name: string, id: string): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {

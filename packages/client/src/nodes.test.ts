@@ -9,8 +9,8 @@ import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
-describe("status", () => {
-  it("is that node's own, whether the client uses it or not", async () => {
+describe("client.status", () => {
+  it("returns the status of the given node, even if it is not one of the client's endpoints", async () => {
     const [used, other] = await nodes(2);
     const client = clientOf([used]);
     for (const node of [used, other]) {
@@ -37,13 +37,13 @@ describe("status", () => {
     expect(client.endpoints).toEqual([used.url]);
   });
 
-  it("fails at once when nobody listens there, although others do", async () => {
+  it("fails immediately if the given node is unreachable, without failing over", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node], { timeoutMs: 60_000 });
     expect(await failureOf(client.status(await unusedUrl()))).toMatchObject({ reason: "UNREACHABLE", code: 14 });
   });
 
-  it("says so where the URL is that of a REST server", async () => {
+  it("explains in the error that the URL serves HTTP/1.1 instead of gRPC", async () => {
     const server = createServer((_, response) => response.end());
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     onTestFinished(() => void server.close());
@@ -57,7 +57,7 @@ describe("status", () => {
     }
   });
 
-  it("fails at its deadline when nothing answers there", async () => {
+  it("fails with DEADLINE if the node never responds", async () => {
     const [node] = await nodes(1);
     node.paused = true;
     const client = clientOf([node]);
@@ -68,7 +68,7 @@ describe("status", () => {
     }
   });
 
-  it("fails with the node's own words", async () => {
+  it("passes on the node's error, and rejects an invalid URL", async () => {
     const [node] = await nodes(1);
     node.on["Status"] = () => {
       throw new Refusal(status.UNAVAILABLE, "NOT_READY", "not-applied");
@@ -78,12 +78,12 @@ describe("status", () => {
   });
 });
 
-describe("health", () => {
+describe("client.health", () => {
   it.each([
     [[0x08, 1], "serving"],
     [[0x08, 2], "not-serving"],
     [[], "not-serving"],
-  ])("reads the answer %j of grpc.health.v1 as %s", async (bytes, health) => {
+  ])("decodes the grpc.health.v1 response %j as %s", async (bytes, health) => {
     const requests: Buffer[] = [];
     const server = new Server();
     addHealth(server, (request) => {

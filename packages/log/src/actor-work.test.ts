@@ -15,7 +15,7 @@ const order = defineMachine({
   },
 });
 
-it("gives a transition its instance's id, also on replay", async () => {
+it("logMachine passes the instance ID to a transition, also on replay", async () => {
   const memory = new Memory();
   await logMachine(memory.client(), order, "a").execute("name");
   expect((await logMachine(memory.client(), order, "a").get()).state).toBe("order/a");
@@ -26,9 +26,12 @@ it.each([
   ["mail", "TRANSITION_FAILED", 'it starts the effect "mail"'],
   ["forget", "TRANSITION_FAILED", "it deletes its instance"],
   ["expire", "UNKNOWN_TRANSITION", "is internal"],
-])("rejects the transition %s and appends nothing", async (transition, reason, text) => {
-  const machine = logMachine(new Memory().client(), order, "a");
-  const error = { reason, message: expect.stringContaining(text) };
-  await expect(machine.execute(transition as "send")).rejects.toMatchObject(error);
-  expect(await machine.get()).toMatchObject({ state: "", version: 0 });
-});
+])(
+  "logMachine rejects the unsupported or internal transition %s and appends nothing",
+  async (transition, reason, text) => {
+    const machine = logMachine(new Memory().client(), order, "a");
+    const error = { reason, message: expect.stringContaining(text) };
+    await expect(machine.execute(transition as "send")).rejects.toMatchObject(error);
+    expect(await machine.get()).toMatchObject({ state: "", version: 0 });
+  },
+);

@@ -47,7 +47,7 @@ export class Batches<Item extends Weighed, Result> {
         end: (answer) => {
           clearTimeout(timer);
           signal?.removeEventListener("abort", abort);
-          // A second answer, after a timeout or cancellation, must not create a rejected promise that nobody handles.
+          // A second result, after a timeout or cancellation, must not create an unhandled rejection.
           if (!hasEnded) resolve((async () => answer())());
           hasEnded = true;
         },

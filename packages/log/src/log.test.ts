@@ -16,11 +16,11 @@ async function all<Event>(entries: AsyncIterable<LogEntry<Event>>): Promise<LogE
 
 const readAll = <Event>(log: Log<Event>, options?: ReadOptions) => all(log.read(options));
 
-/** What is read of events of which each was appended alone. */
+/** The expected entries if each event was appended in a batch of its own. */
 const alone = (events: readonly Note[], from = 0): LogEntry<Note>[] =>
   events.map((event, index) => ({ position: (from + index) * 1_000, event }));
 
-/** The key of the batch that begins here. */
+/** The key of the batch with this number. */
 const keyOf = (position: number): string => `log/notes/events/${String(position).padStart(16, "0")}`;
 
 // The number of reads in an append depends on the time since the last one.
@@ -28,7 +28,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 describe("a log", () => {
-  it("is read as it was appended, from anywhere", async () => {
+  it("returns events in append order from any position", async () => {
     const log = openLog<Note>(new Memory().client(), "notes");
     expect(await readAll(log)).toEqual([]);
     expect(await log.bounds()).toEqual({ begin: 0, end: 0 });
@@ -44,7 +44,7 @@ describe("a log", () => {
     expect(await log.bounds()).toEqual({ begin: 0, end: 2_000 });
   });
 
-  it("takes two round trips for an append where nobody else does, and one write for what comes together", async () => {
+  it("needs two round trips for an uncontended append, and batches concurrent appends into one write", async () => {
     const memory = new Memory();
     const log = openLog<Note>(memory.client(), "notes");
     await log.append(["first"]);
@@ -69,7 +69,7 @@ describe("a log", () => {
     expect(kinds).toBe(`${"compareAndSet ".repeat(4)}update get list compareAndSet get`);
   });
 
-  it("keeps what several writers append at once, each once and in its order", async () => {
+  it("stores the events of concurrent writers exactly once and in each writer's order", async () => {
     const memory = new Memory();
     const writers = ["a", "b", "c"].map((name) => ({ name, log: openLog<string>(memory.client(), "notes") }));
     await Promise.all(
@@ -85,18 +85,21 @@ describe("a log", () => {
     }
   });
 
-  it.each(["lost-before", "lost-after"] as const)("appends once when a connection is %s", async (fault) => {
-    const memory = new Memory();
-    const log = openLog<Note>(memory.client(), "notes");
-    await log.append(["first"]);
-    let faults = 2;
-    memory.meddle = (call) => (call === `compareAndSet ${keyOf(1)}` && faults-- > 0 ? fault : undefined);
-    expect(await log.append(["second"])).toEqual({ position: 1_000 });
-    await log.append(["third"]);
-    expect(await readAll(log)).toEqual(alone(["first", "second", "third"]));
-  });
+  it.each(["lost-before", "lost-after"] as const)(
+    "appends exactly once after a connection failure (%s)",
+    async (fault) => {
+      const memory = new Memory();
+      const log = openLog<Note>(memory.client(), "notes");
+      await log.append(["first"]);
+      let faults = 2;
+      memory.meddle = (call) => (call === `compareAndSet ${keyOf(1)}` && faults-- > 0 ? fault : undefined);
+      expect(await log.append(["second"])).toEqual({ position: 1_000 });
+      await log.append(["third"]);
+      expect(await readAll(log)).toEqual(alone(["first", "second", "third"]));
+    },
+  );
 
-  it("goes on behind somebody else's event when its own was lost", async () => {
+  it("retries at the next position if its write was lost and another writer took the position", async () => {
     const memory = new Memory();
     const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
     await log.append(["first"]);
@@ -111,7 +114,7 @@ describe("a log", () => {
     expect(await readAll(log)).toEqual(alone(["first", "theirs", "mine"]));
   });
 
-  it("finds the end of a long one that others have written without reading it all", async () => {
+  it("finds its end without listing all batches", async () => {
     const memory = new Memory();
     const [log, writer] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
     const late = openLog<Note>(memory.client(), "notes");
@@ -125,7 +128,7 @@ describe("a log", () => {
     expect((await log.bounds()).end).toBe(2_502_000);
   });
 
-  it("sends less at a time to nodes that take less", async () => {
+  it("splits batches if a node rejects them as too large", async () => {
     const memory = new Memory();
     memory.valueBytesMax = 3_000;
     const log = openLog<string>(memory.client(), "notes");
@@ -135,14 +138,14 @@ describe("a log", () => {
     await expect(log.append(["x".repeat(3_000)])).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });
 
-  it("lies in no other log, whatever their names are", async () => {
+  it("is isolated from other logs whose names overlap or contain slashes", async () => {
     const client = new Memory().client();
     const names = ["a", "a/events", "a/b", "a%2Fb", "log/a"];
     for (const name of names) await openLog<string>(client, name).append([name]);
     for (const name of names) expect(await readAll(openLog<string>(client, name))).toEqual(alone([name]));
   });
 
-  it("refuses what cannot be meant", async () => {
+  it("rejects invalid arguments without writing", async () => {
     const memory = new Memory();
     const log = openLog<unknown>(memory.client(), "notes");
     const refusals: readonly [Promise<unknown>, string][] = [
@@ -164,8 +167,8 @@ describe("a log", () => {
   });
 });
 
-describe("an append that does not end", () => {
-  it("is given up when its time is out or its signal says so, with what became of it", async () => {
+describe("a stalled append", () => {
+  it("rejects on timeout or abort, with outcome unknown if it was sent and not-applied otherwise", async () => {
     const memory = new Memory();
     const log = openLog<Note>(memory.client(), "notes");
     await log.append(["first"]);
@@ -188,7 +191,7 @@ describe("an append that does not end", () => {
 });
 
 describe("a trimmed log", () => {
-  it("begins where it was told to, or with the batch that has that event", async () => {
+  it("begins at the batch that contains the trim position", async () => {
     const memory = new Memory();
     const log = openLog<Note>(memory.client(), "notes");
     for (const from of [0, 3, 6]) await log.append(notes(3, from));
@@ -204,7 +207,7 @@ describe("a trimmed log", () => {
     expect(await openLog<Note>(memory.client(), "notes").append(["next"])).toEqual({ position: 3_000 });
   });
 
-  it("tells readers behind it, those that are reading as well", async () => {
+  it("fails reads before its start with LOG_TRIMMED, including reads in progress", async () => {
     const log = openLog<Note>(new Memory().client(), "notes");
     const large = "x".repeat(1_000_000);
     for (let turn = 0; turn < 12; turn++) await log.append([large]);
@@ -219,7 +222,7 @@ describe("a trimmed log", () => {
     expect((await next).value).toEqual({ position: 12_000, event: "next" });
   });
 
-  it("takes no event from who slept through it", async () => {
+  it("moves the append of a writer with a stale position to the new end", async () => {
     const memory = new Memory();
     const [sleeper, log] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
     await sleeper.append(["first"]);
@@ -295,7 +298,7 @@ describe("an append that races with a trim", () => {
       for (const { event } of await readAll(other)) consumed.push(event);
       await other.trim((await other.bounds()).end);
     };
-    /** Runs `action` once, before the next such call. */
+    /** Runs `action` once, before the next call that equals `wanted`. */
     const before = (wanted: string, action: () => Promise<unknown>): void => {
       memory.meddle = async (call) => {
         if (call !== wanted) return undefined;
@@ -377,7 +380,7 @@ describe("an append that races with a trim", () => {
 });
 
 describe("following a log", () => {
-  it("tells what is there, then what comes, until it is left", async () => {
+  it("yields the existing events and then new ones, until the loop exits", async () => {
     const log = openLog<Note>(new Memory().client(), "notes");
     for (const note of notes(2)) await log.append([note]);
     const seen: LogEntry<Note>[] = [];
@@ -391,7 +394,7 @@ describe("following a log", () => {
     expect(seen).toEqual(alone([...notes(4), "last"]).slice(1));
   });
 
-  it("ends by its signal, and when what it waits for is deleted", async () => {
+  it("rejects when its signal is aborted or the awaited position is trimmed", async () => {
     const memory = new Memory();
     const log = openLog<Note>(memory.client(), "notes");
     const stop = new AbortController();
@@ -400,7 +403,7 @@ describe("following a log", () => {
     await expect.poll(() => memory.calls.filter((call) => call.startsWith("list")).length).toBe(2);
     stop.abort();
     await expect(stopped).rejects.toMatchObject({ reason: "CANCELLED" });
-    // It hears of nothing but that the log begins later.
+    // The follower sees only the new bounds, not the trimmed batches.
     await memory.client().update("log/notes/bounds", () => ({ begin: 7, reached: 7, late: 0 }));
     await expect(behind).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
   });

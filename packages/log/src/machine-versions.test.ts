@@ -57,7 +57,7 @@ describe("a new version of a log machine", () => {
     await expect(executed).rejects.toThrow("unexpected state");
   });
 
-  it("stops the old version with its events, and with its snapshot", async () => {
+  it("makes the old version fail with MACHINE_OUTDATED once it has written an event or a snapshot", async () => {
     const { client, old } = await snapshotted({ isTrimmed: false });
     const outdated = { reason: "MACHINE_OUTDATED", outcome: "not-applied" };
     const machine = logMachine(client, v2, "a");
@@ -76,7 +76,7 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
     return client;
   }
 
-  it("is read as it is by version 1", async () => {
+  it("is read without migration by machine version 1", async () => {
     expect((await logMachine(await legacy({ count: 2 }, true), v1, "a").get()).state).toEqual({ count: 2 });
   });
 
@@ -84,7 +84,7 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
     [1, { count: 2 }],
     [2, { total: 2 }],
   ])(
-    "of version %i is skipped if the log is complete, and otherwise is migrated once its version is named",
+    "written by version %i is skipped if the log is complete, and otherwise migrated given legacySnapshotVersion",
     async (version, state) => {
       expect((await logMachine(await legacy(state, false), v2, "a").get()).state).toEqual({ total: 2 });
       const client = await legacy(state, true);
@@ -94,7 +94,7 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
     },
   );
 
-  it("takes only a positive integer as its version", () => {
+  it("requires legacySnapshotVersion to be a positive integer", () => {
     expect(() => logMachine(new Memory().client(), v2, "a", { legacySnapshotVersion: 0 })).toThrow("got 0");
   });
 });

@@ -21,9 +21,9 @@ const counter = defineMachine({
   },
 });
 
-describe("a machine on a log", () => {
-  it("has the calls and the answers of one on a register", async () => {
-    // Whoever takes the one takes the other.
+describe("logMachine", () => {
+  it("has the same execute and get interface and results as client.machine", async () => {
+    // The type annotation checks that a log machine can stand in for a TypedMachine.
     const machine: Pick<TypedMachine<typeof counter>, "execute" | "get"> = logMachine(
       new Memory().client(),
       counter,
@@ -36,7 +36,7 @@ describe("a machine on a log", () => {
     expect(await machine.get()).toEqual({ state: { value: 3 }, revision: "2", version: 2 });
   });
 
-  it("says no as a node does, and keeps nothing of it", async () => {
+  it("returns the same errors as a node for rejected transitions, and appends nothing", async () => {
     const machine = logMachine(new Memory().client(), counter, "a");
     const full = machine.execute("add", { by: 5_001 });
     await expect(full).rejects.toBeInstanceOf(QuorateError);
@@ -55,7 +55,7 @@ describe("a machine on a log", () => {
     expect(await machine.log.bounds()).toEqual({ begin: 0, end: 0 });
   });
 
-  it("applies each transition once, whoever does them at once", async () => {
+  it("applies each transition exactly once under concurrent writers", async () => {
     const memory = new Memory();
     const machines = [1, 2, 3].map(() => logMachine(memory.client(), counter, "a", { snapshotEvery: 10 }));
     const outputs = await Promise.all(
@@ -72,7 +72,7 @@ describe("a machine on a log", () => {
     for (const machine of machines) expect((await machine.get()).state).toEqual({ value: 120 });
   });
 
-  it("does not refuse by a state that others have changed", async () => {
+  it("does not reject a transition based on a stale cached state", async () => {
     const memory = new Memory();
     const [machine, other] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
     await machine.execute("add", { by: 5_000 });
@@ -80,7 +80,7 @@ describe("a machine on a log", () => {
     expect((await machine.execute("add", {})).output).toBe(1);
   });
 
-  it("has its history, and begins from a snapshot and what came after it", async () => {
+  it("keeps the full event history, and replays only the events after the last snapshot", async () => {
     const memory = new Memory();
     const machine = logMachine(memory.client(), counter, "a", { snapshotEvery: 100 });
     for (let turn = 0; turn < 250; turn++) await machine.execute("add", {});
@@ -91,7 +91,7 @@ describe("a machine on a log", () => {
     expect(memory.calls).toContain(`list log/counter%2Fa/events/${"199".padStart(16, "0")}`);
   });
 
-  it("is the same after its log was trimmed up to a snapshot, also for who slept meanwhile", async () => {
+  it("keeps its state after the log is trimmed up to a snapshot, also in a process with a stale cache", async () => {
     const memory = new Memory();
     const [machine, sleeper] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
     await sleeper.execute("add", {});
@@ -122,7 +122,7 @@ describe("a machine on a log", () => {
     expect((await other.get()).state).toEqual({ value: 2 });
   });
 
-  it("says which event a new version of the machine does not accept", async () => {
+  it("names the event that a changed definition can no longer replay", async () => {
     const memory = new Memory();
     await logMachine(memory.client(), counter, "a").execute("add", { by: 2 });
     const later = defineMachine({
@@ -136,7 +136,7 @@ describe("a machine on a log", () => {
   });
 });
 
-describe("features that a log machine does not support", () => {
+describe("logMachine with unsupported features", () => {
   const order = defineMachine({
     name: "order",
     initial: 0,
@@ -147,7 +147,7 @@ describe("features that a log machine does not support", () => {
     },
   });
 
-  it("fails a transition that sets an alarm, and not the others of its batch", async () => {
+  it("fails a transition that sets an alarm, without failing the rest of its batch", async () => {
     const machine = logMachine(new Memory().client(), order, "a");
     const failed = { status: "rejected", reason: { reason: "TRANSITION_FAILED", outcome: "not-applied" } };
     const calls = [machine.execute("at"), machine.execute("after"), machine.execute("clear")];

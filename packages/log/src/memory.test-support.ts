@@ -7,21 +7,21 @@ interface Held {
   readonly version: number;
 }
 
-/** What goes wrong with a call: before it does anything, or after. */
+/** An injected connection failure, before or after the call takes effect. */
 export type Fault = "lost-before" | "lost-after";
 
-/** The registers of a cluster in memory, with what a test wants to go wrong. */
+/** An in-memory stand-in for a cluster's keys, with fault injection. */
 export class Memory {
   readonly held = new Map<string, Held>();
   valueBytesMax: number = Number.POSITIVE_INFINITY;
-  /** Every call, as `get KEY`. */
+  /** A record of every call, in the form `get KEY`. */
   readonly calls: string[] = [];
-  /** Called before each; resolves with what goes wrong. */
+  /** Called before each call. Returns the fault to inject, if any. */
   meddle: (call: string) => Promise<Fault | undefined> | Fault | undefined = () => undefined;
   private readonly listeners = new Set<(key: string) => void>();
   private revisions = 0;
 
-  /** Another client of the same cluster. */
+  /** Creates a client of this cluster. */
   client(): Registers {
     return {
       get: (key) => this.call(`get ${key}`, () => this.held.get(key)),
@@ -71,7 +71,7 @@ export class Memory {
     return written;
   }
 
-  /** Shows each key as it is when its turn comes. */
+  /** Like a real listing, reads each key only when the iteration reaches it. */
   private async *list({ prefix = "", after = "", limit = Number.POSITIVE_INFINITY }: ListOptions = {}) {
     await this.call(`list ${after === "" ? prefix : after}`, () => undefined);
     const keys = [...this.held.keys()].filter((key) => key.startsWith(prefix) && key > after).toSorted();

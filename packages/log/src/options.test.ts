@@ -10,7 +10,7 @@ const counter = defineMachine({
   transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } },
 });
 
-it("R28: rejects an option whose absence would give a wrong result, before any call to the cluster", async () => {
+it("R28: rejects an unknown option that would give a wrong result if ignored, before any request", async () => {
   const memory = new Memory();
   const client = memory.client();
   const [log, machine, once] = [openLog(client, "l"), logMachine(client, counter, "a"), writeOnce(client, "k")];
@@ -34,7 +34,7 @@ it("R28: rejects an option whose absence would give a wrong result, before any c
   expect(memory.calls).toEqual([]);
 });
 
-it("R28: ignores any other option, as release 0.2.0 did, with one warning", async () => {
+it("R28: ignores a harmless unknown option with one warning, as release 0.2.0 accepted it", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const client = new Memory().client();

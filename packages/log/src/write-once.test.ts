@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { Memory } from "./memory.test-support.ts";
 import { writeOnce } from "./write-once.ts";
 
-it("keeps the first value, and tells everybody which that is", async () => {
+it("writeOnce keeps the first value and returns it to every writer", async () => {
   const memory = new Memory();
   const registers = ["a", "b", "c"].map((name) => ({ name, register: writeOnce(memory.client(), "leader") }));
   expect(await registers[0]?.register.read()).toBeUndefined();
@@ -12,19 +12,22 @@ it("keeps the first value, and tells everybody which that is", async () => {
   expect(await registers[1]?.register.write("late")).toBe(told[0]);
 });
 
-it.each(["lost-before", "lost-after"] as const)("knows its value when the connection is %s", async (fault) => {
-  const memory = new Memory();
-  let isFirst = true;
-  memory.meddle = (call) => {
-    if (!isFirst || !call.startsWith("compareAndSet")) return undefined;
-    isFirst = false;
-    return fault;
-  };
-  expect(await writeOnce(memory.client(), "leader").write("a")).toBe("a");
-  expect(await writeOnce(memory.client(), "leader").write("b")).toBe("a");
-});
+it.each(["lost-before", "lost-after"] as const)(
+  "writeOnce resolves with the stored value after a connection failure (%s)",
+  async (fault) => {
+    const memory = new Memory();
+    let isFirst = true;
+    memory.meddle = (call) => {
+      if (!isFirst || !call.startsWith("compareAndSet")) return undefined;
+      isFirst = false;
+      return fault;
+    };
+    expect(await writeOnce(memory.client(), "leader").write("a")).toBe("a");
+    expect(await writeOnce(memory.client(), "leader").write("b")).toBe("a");
+  },
+);
 
-it("says that it does not know when the time is out before anybody can tell", async () => {
+it("writeOnce rejects with outcome unknown if it cannot read back an in-doubt write", async () => {
   const memory = new Memory();
   memory.meddle = () => "lost-after";
   await expect(writeOnce(memory.client(), "leader").write("a")).rejects.toMatchObject({ outcome: "unknown" });

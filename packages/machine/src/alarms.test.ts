@@ -5,7 +5,7 @@ import { runTransition, transitionChange } from "./transition.ts";
 
 const moment = { now: 1_000, seed: 7 };
 
-/** A machine with one transition that wants these alarms. */
+/** Runs a transition that returns these alarms. */
 function setting(alarms: unknown) {
   const step = (state: number) => ({ state, output: null, alarms: alarms as never });
   const machine = defineMachine({
@@ -17,7 +17,7 @@ function setting(alarms: unknown) {
 }
 
 describe("alarms of a transition", () => {
-  it("are said by when, or after how long, and come with a state even if that has not changed", () => {
+  it("take an absolute or a relative time, and cause the state to be written even if it is unchanged", () => {
     const alarms = {
       soon: { afterMs: 500.4, transition: "ring" },
       later: { at: 5_000, transition: "ring", input: { a: [1] } },
@@ -36,25 +36,25 @@ describe("alarms of a transition", () => {
     expect(setting(undefined)).toEqual({ kind: "applied", state: undefined, output: "null" });
   });
 
-  it("have any name, such as one that a user chose", () => {
+  it("can have any name, including __proto__", () => {
     const alarms = { ["__proto__"]: { afterMs: 1, transition: "ring" } };
     expect(JSON.stringify(setting(alarms))).toContain('"alarms":{"__proto__":{"at":1001,"transition":"ring"}}');
   });
 
   it.each([
-    ["of another shape", []],
+    ["given as an array", []],
     ["without a time", { a: { transition: "ring" } }],
-    ["at no time", { a: { transition: "ring", afterMs: Number.NaN } }],
-    ["for no transition", { a: { transition: "toString", afterMs: 1 } }],
-    ["with an input that is no JSON", { a: { transition: "ring", afterMs: 1, input: 1n } }],
-    ["without a name", { "": { transition: "ring", afterMs: 1 } }],
-    ["that is a number", { a: 5 }],
-  ])("%s are a mistake of the machine", (_, alarms) => {
+    ["with a time of NaN", { a: { transition: "ring", afterMs: Number.NaN } }],
+    ["for an unknown transition", { a: { transition: "toString", afterMs: 1 } }],
+    ["with an input that is not JSON", { a: { transition: "ring", afterMs: 1, input: 1n } }],
+    ["with an empty name", { "": { transition: "ring", afterMs: 1 } }],
+    ["given as a number", { a: 5 }],
+  ])("%s fail the transition as a bug in the machine", (_, alarms) => {
     expect(setting(alarms)).toMatchObject({ kind: "rejected", isMistake: true });
   });
 });
 
-describe("the time and the random numbers of a transition", () => {
+describe("now and random in a transition's context", () => {
   const machine = defineMachine({
     name: "m",
     initial: 0,
@@ -63,7 +63,7 @@ describe("the time and the random numbers of a transition", () => {
     },
   });
 
-  it("are the same however often it runs, and others for other operations", () => {
+  it("are deterministic for one seed, and differ between seeds", () => {
     const draw = (seed: number) => runTransition(machine, "draw", "0", undefined, { now: 5, seed });
     expect(draw(1)).toEqual(draw(1));
     expect(draw(1)).not.toEqual(draw(2));
@@ -71,7 +71,7 @@ describe("the time and the random numbers of a transition", () => {
     expect(change(undefined)).toEqual(change(undefined));
   });
 
-  it("are spread over the whole range", () => {
+  it("yield random numbers that are spread evenly over [0, 1)", () => {
     const { random } = contextOf("m", { now: 0, seed: 3 });
     const numbers = Array.from({ length: 10_000 }, random);
     expect(Math.min(...numbers)).toBeGreaterThanOrEqual(0);
@@ -79,7 +79,7 @@ describe("the time and the random numbers of a transition", () => {
     expect(Math.abs(numbers.reduce((sum, one) => sum + one, 0) / 10_000 - 0.5)).toBeLessThan(0.02);
   });
 
-  it("are not there where it is applied again later", () => {
+  it("fail the transition if the caller provides no time and seed, as in a replay", () => {
     expect(runTransition(machine, "draw", "0", undefined)).toMatchObject({ kind: "rejected", isMistake: true });
   });
 });

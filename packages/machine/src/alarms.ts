@@ -87,7 +87,10 @@ export function alarmChanges(
   return Object.fromEntries(changes);
 }
 
-/** `Number` alone would read null, false and "" as 0, and the alarm would fire at once. */
+/**
+ * Converts `afterMs` to a number. `Number` alone would read null, false and "" as 0, and the alarm would fire
+ * immediately.
+ */
 function millisecondsOf(afterMs: unknown): number {
   const isNumeric = typeof afterMs === "number" || typeof afterMs === "bigint";
   return isNumeric || (typeof afterMs === "string" && afterMs.trim() !== "") ? Number(afterMs) : Number.NaN;

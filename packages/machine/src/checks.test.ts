@@ -70,7 +70,7 @@ const order = defineMachine({
   },
 });
 
-it("offers clients only the transitions that are not internal", () => {
+it("TransitionName excludes internal transitions", () => {
   expectTypeOf<TransitionName<typeof order>>().toEqualTypeOf<"place">();
   expectTypeOf<TransitionName<AnyMachine>>().toEqualTypeOf<string>();
   expectTypeOf<InputOf<typeof article, "restock">>().toEqualTypeOf<{ count: number }>();

@@ -2,7 +2,7 @@ import { assert, property, double } from "fast-check";
 import { describe, expect, it } from "vitest";
 import { inexactNumber } from "./index.ts";
 
-describe("a number in JSON", () => {
+describe("inexactNumber", () => {
   it.each([
     "12345678901234567890",
     "9007199254740993",
@@ -13,7 +13,7 @@ describe("a number in JSON", () => {
     "1e-400",
     "0.1e1000",
     `1${"0".repeat(1_000_000)}`,
-  ])("%s would come out changed", (number) => {
+  ])("reports %s, which parsing would change", (number) => {
     expect(inexactNumber(number)).toBe(number);
     expect(inexactNumber(`{"a\\"1e999":["12345678901234567890",{"n": ${number}}]}`)).toBe(number);
   });
@@ -32,22 +32,22 @@ describe("a number in JSON", () => {
     "0.10000000000000000555",
     "5e-324",
     "1.7976931348623157e308",
-  ])("%s survives", (number) => {
+  ])("accepts %s, which parsing preserves", (number) => {
     expect(inexactNumber(number)).toBeUndefined();
   });
 
-  it("that JavaScript wrote survives", () => {
+  it("accepts every finite number that JavaScript serializes", () => {
     assert(
       property(double({ noNaN: true, noDefaultInfinity: true }), (number) => {
         expect(inexactNumber(JSON.stringify({ number }))).toBeUndefined();
-        // As other languages print every fraction.
+        // Other languages print fractions with 17 digits.
         if (!Number.isInteger(number)) expect(inexactNumber(number.toPrecision(17))).toBeUndefined();
       }),
     );
   });
 });
 
-it("looks through long texts in no time to speak of", () => {
+it("scans a long string with many escapes without timing out", () => {
   const json = JSON.stringify([`${'\\"'.repeat(500_000)}1234567890123456`, 1]);
   expect(inexactNumber(json)).toBeUndefined();
 });

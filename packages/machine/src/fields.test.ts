@@ -30,7 +30,7 @@ describe("the result of a transition", () => {
     ["alarm", "alarms"],
     ["Alarms", "alarms"],
     ["alamrs", "alarms"],
-  ])("fails with %s for %s", (field, meant) => {
+  ])("is rejected if it has the misspelled field %s instead of %s", (field, meant) => {
     expect(run({ [field]: alarms })).toEqual(mistake(`did you mean "${meant}"?`));
     const decision = transitionChange(returning({ [field]: alarms }), "t", undefined, moment)(undefined);
     expect(decision).toEqual({ kind: "keep", output: mistake(`unknown field "${field}"`) });
@@ -59,7 +59,7 @@ describe("the result of a transition", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("is replayed in spite of a misspelt field, because it was accepted before", () => {
+  it("is replayed despite a misspelled field, because it was accepted before", () => {
     expect(replayTransition(returning({ alarm: alarms }), "t", "0", undefined)).toMatchObject({ state: "1" });
     expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
   });
@@ -78,7 +78,7 @@ describe("an alarm", () => {
     [{ afterMs: null }, "must have a valid time"],
     [{ afterMs: "" }, "must have a valid time"],
     [{ afterMs: true }, "must have a valid time"],
-  ])("fails with %j", (alarm, message) => {
+  ])("fails the transition if its time is given as %j", (alarm, message) => {
     expect(setting(alarm)).toEqual(mistake(message));
   });
 
@@ -93,11 +93,11 @@ describe("an alarm", () => {
   });
 });
 
-describe("options", () => {
+describe("machine definition options", () => {
   const define = (options: object) => defineMachine({ name: `m${++machines}`, initial: 0, transitions, ...options });
   const adapt = (options: object) => fromReducer((state: number = 0) => state, 0, options);
 
-  it("throw if they are misspelt", () => {
+  it("cause an error if they are misspelled", () => {
     expect(() => define({ verison: 2 })).toThrow('did you mean "version"?');
     expect(() => define({ transitions: { t: { ...transitions.t, inputs: effectError } } })).toThrow(
       'did you mean "input"?',

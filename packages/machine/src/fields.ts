@@ -118,7 +118,7 @@ export function warnOnce(message: string): void {
 export function resembles(field: string, name: string): boolean {
   const [a, b] = [field.toLowerCase().replaceAll(/[-_]/g, ""), name.toLowerCase()];
   if (a === b) return true;
-  // One letter away from a name as short as "at" is another word.
+  // For a name as short as "at", a difference of one letter is a different word and not a misspelling.
   if (b.length < 4) return false;
   let same = 0;
   while (a[same] === b[same]) same++;

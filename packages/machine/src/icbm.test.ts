@@ -6,7 +6,7 @@ import { decodeState, transitionChange } from "./transition.ts";
 
 const seed = Number(process.env["SEED"]);
 
-describe("the launch machine", () => {
+describe("the example missile-launch machine", () => {
   type Step = readonly ["sign" | "unsign", string];
   const generals = ["Lee", "Ross", "Grant"];
 
@@ -44,7 +44,7 @@ describe("the launch machine", () => {
     ).toMatchObject({ launched: false });
   });
 
-  it("does nothing afterwards", () => {
+  it("ignores all transitions after the launch", () => {
     const steps: Step[] = [
       ["sign", "Lee"],
       ["sign", "Ross"],
@@ -54,7 +54,7 @@ describe("the launch machine", () => {
     expect(launch(steps)).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
   });
 
-  it(`launches exactly when two generals have signed off at once, in any order of steps (seed ${seed})`, () => {
+  it(`launches exactly when two generals have active sign-offs, for any sequence of steps (seed ${seed})`, () => {
     const step = fc.tuple(fc.constantFrom("sign" as const, "unsign" as const), fc.constantFrom(...generals));
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {

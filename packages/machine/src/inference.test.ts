@@ -18,7 +18,7 @@ const initial: Order = { status: "open", history: [], range: [0, 0] };
 const shut = (): Door => ({ kind: "shut" });
 const off = (): "on" | "off" => "off";
 
-it("infers states with literal unions and tuples", () => {
+it("defineMachine infers states with literal unions and tuples", () => {
   const order = defineMachine({
     name: "order",
     initial,
@@ -43,7 +43,7 @@ it("infers states with literal unions and tuples", () => {
   expect(runTransition(order, "pay", undefined, undefined)).toMatchObject({ state: expect.stringContaining("paid") });
 });
 
-it("infers discriminated unions and bare literals", () => {
+it("defineMachine infers discriminated unions and bare literals", () => {
   const door = defineMachine({
     name: "door",
     initial: shut(),
@@ -67,14 +67,14 @@ it("infers discriminated unions and bare literals", () => {
   expectTypeOf<StateOf<typeof light>>().toEqualTypeOf<"on" | "off">();
 });
 
-it("rejects a literal outside the union", () => {
+it("defineMachine gives a type error for a state literal outside the union", () => {
   const define = () =>
     // @ts-expect-error "lost" is not a status
     defineMachine({ name: "a", initial, transitions: { t: { apply: (s) => ({ state: { ...s, status: "lost" } }) } } });
   expectTypeOf(define).toBeFunction();
 });
 
-it("accepts generic wrappers, and transitions typed by an interface", () => {
+it("defineMachine accepts generic wrappers, and transitions typed by an interface", () => {
   const wrap = <State, Schemas, Transitions>(options: MachineOptions<State, Schemas, Transitions>) =>
     defineMachine(options);
   interface Steps {

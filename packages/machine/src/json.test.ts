@@ -30,14 +30,14 @@ describe(`encodeJson (seed ${seed})`, () => {
     );
   });
 
-  it("either refuses a value or writes a text that reads back as the same value", () => {
+  it("either rejects a value or encodes it so that it parses back to the same value", () => {
     fc.assert(
       fc.property(fc.anything({ withBigInt: true, withDate: true, withMap: true, withSparseArray: true }), (value) => {
         const encoded = encodeJson(value, "state");
         if (encoded.kind === "not-json") return;
         const back: unknown = JSON.parse(encoded.text);
         expect(textOf(back)).toBe(encoded.text);
-        // Properties that are undefined are left out, which `toEqual` takes for the same.
+        // Undefined properties are omitted, which `toEqual` treats as equal.
         expect(withoutNegativeZero(back)).toEqual(withoutNegativeZero(value));
       }),
       property,
@@ -59,19 +59,19 @@ describe(`encodeJson (seed ${seed})`, () => {
     ["bytes", { bytes: new Uint8Array(1) }, "an instance of Uint8Array at state.bytes is not JSON-serializable"],
     ["an instance of a class", { who: new General() }, "an instance of General at state.who is not JSON-serializable"],
     [
-      "an array with a name",
+      "an array with a named property",
       Object.assign([1], { extra: 2 }),
       "an array with named properties at state is not JSON-serializable",
     ],
-  ])("refuses %s and says where it is", (_name, value, message) => {
+  ])("rejects %s and reports its path", (_name, value, message) => {
     expect(messageOf(value)).toBe(message);
   });
 
-  it("leaves out a property that is undefined, as JSON.stringify does", () => {
+  it("omits an undefined property, as JSON.stringify does", () => {
     expect(textOf({ ok: true, error: undefined, deep: [{ at: undefined }] })).toBe('{"ok":true,"deep":[{}]}');
   });
 
-  it("refuses a cycle, and accepts the same object twice", () => {
+  it("rejects a cycle, but accepts the same object twice", () => {
     const shared = { a: 1 };
     const cycle: { inner: { back?: unknown } } = { inner: {} };
     cycle.inner.back = cycle;
@@ -79,13 +79,13 @@ describe(`encodeJson (seed ${seed})`, () => {
     expect(textOf([shared, shared])).toBe('[{"a":1},{"a":1}]');
   });
 
-  it("refuses a value that is nested too deeply instead of overflowing the stack", () => {
+  it("rejects a value that is nested too deeply instead of overflowing the stack", () => {
     let deep: unknown = 1;
     for (let level = 0; level < 100_000; level++) deep = [deep];
     expect(messageOf(deep)).toMatch(/nested more than 200 levels deep$/);
   });
 
-  it("refuses a value whose getter throws", () => {
+  it("rejects a value whose getter throws", () => {
     const value = {
       get broken(): number {
         throw new Error("no reading");
@@ -94,14 +94,14 @@ describe(`encodeJson (seed ${seed})`, () => {
     expect(messageOf(value)).toBe("state cannot be read: no reading");
   });
 
-  it("keeps a key named __proto__ as the key it is, and ignores an inherited toJSON", () => {
+  it("preserves a key named __proto__, and ignores an inherited toJSON", () => {
     const tricky: unknown = JSON.parse('{"__proto__":{"admin":true}}');
     expect(textOf(tricky)).toBe('{"__proto__":{"admin":true}}');
     expect(textOf(Object.create({ __proto__: null, toJSON: () => "gone" }))).toBe("{}");
   });
 });
 
-/** JSON has one zero, and no value here depends on which. */
+/** Replaces -0 with 0, because JSON.stringify does not preserve the sign of zero. */
 function withoutNegativeZero(value: unknown): unknown {
   if (Object.is(value, -0)) return 0;
   if (Array.isArray(value)) return value.map(withoutNegativeZero);

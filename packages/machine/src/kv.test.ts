@@ -8,23 +8,23 @@ const value = Uint8Array.of(1, 2, 3);
 const current: Current = { payload: Uint8Array.of(9), revision: "r7", version: 7 };
 
 describe("putChange", () => {
-  it("writes whatever is there and says whether the key was new", () => {
+  it("writes unconditionally and reports whether it created the key", () => {
     expect(putChange(value)(undefined)).toEqual({ kind: "write", payload: value, output: { created: true } });
     expect(putChange(value)(current)).toEqual({ kind: "write", payload: value, output: { created: false } });
   });
 
-  it("writes even the value that is there, so that a put always gets a revision of its own", () => {
+  it("writes even an unchanged value, so that every put gets a new revision", () => {
     expect(putChange(current.payload)(current)).toMatchObject({ kind: "write" });
   });
 });
 
 describe("deleteChange", () => {
-  it("deletes a key that is there and changes nothing for a missing one", () => {
+  it("deletes an existing key, and is a no-op for a missing one", () => {
     expect(deleteChange()(current)).toEqual({ kind: "delete", output: { kind: "deleted", count: 1 } });
     expect(deleteChange()(undefined)).toEqual({ kind: "keep", output: { kind: "deleted", count: 0 } });
   });
 
-  it("deletes only the revision that is asked for, else says which is there", () => {
+  it("deletes only at the given revision, and otherwise reports the current one", () => {
     expect(deleteChange("r7")(current)).toMatchObject({ kind: "delete" });
     expect(deleteChange("r6")(current)).toEqual({ kind: "keep", output: { kind: "revision-mismatch", current: "r7" } });
     expect(deleteChange("r6")(undefined)).toEqual({
@@ -35,7 +35,7 @@ describe("deleteChange", () => {
 });
 
 describe("compareAndSetChange", () => {
-  it("writes over the expected revision only", () => {
+  it("writes only if the key has the expected revision", () => {
     const change = compareAndSetChange({ kind: "revision", revision: "r7" }, value);
     expect(change(current)).toEqual({ kind: "write", payload: value, output: { kind: "set", created: false } });
     expect(change({ ...current, revision: "r8" })).toEqual({
@@ -45,7 +45,7 @@ describe("compareAndSetChange", () => {
     expect(change(undefined)).toEqual({ kind: "keep", output: { kind: "revision-mismatch", current: undefined } });
   });
 
-  it("creates only where there is nothing", () => {
+  it("creates a key only if it is absent", () => {
     const change = compareAndSetChange({ kind: "absent" }, value);
     expect(change(undefined)).toEqual({ kind: "write", payload: value, output: { kind: "set", created: true } });
     expect(change(current)).toEqual({ kind: "keep", output: { kind: "key-exists", current: "r7" } });
@@ -53,7 +53,7 @@ describe("compareAndSetChange", () => {
 });
 
 describe(`the key-value machine (seed ${seed})`, () => {
-  it("behaves like a cell with revisions, whatever the order of operations", () => {
+  it("matches a reference model for any sequence of puts, deletes and compare-and-sets", () => {
     const revision = fc.nat(6).map((number) => `r${number}`);
     const operation = fc.oneof(
       fc.record({ kind: fc.constant("put" as const) }),

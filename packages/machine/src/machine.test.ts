@@ -36,7 +36,7 @@ type Counter = typeof counter;
 const apply = (state: number) => ({ state });
 
 describe("defineMachine infers", () => {
-  it("the state from the initial one", () => {
+  it("the state type from the initial state", () => {
     expectTypeOf<StateOf<Counter>>().toEqualTypeOf<{ count: number; by: string }>();
     expectTypeOf(decodeState(counter, undefined)).toEqualTypeOf<{ count: number; by: string }>();
   });
@@ -66,7 +66,7 @@ describe("defineMachine infers", () => {
     expectTypeOf<OutputOf<Counter, "maybe">>().toEqualTypeOf<"yes" | null>();
   });
 
-  it("what apply receives: the state, and what the schema makes of the input", () => {
+  it("the parameters of apply from the state and the schema's output", () => {
     defineMachine({
       name: "types",
       initial: { open: false },
@@ -89,14 +89,14 @@ describe("defineMachine infers", () => {
     });
   });
 
-  it("a machine that is accepted wherever any machine is", () => {
+  it("a machine type that is assignable to AnyMachine", () => {
     expectTypeOf(counter).toExtend<AnyMachine>();
     expectTypeOf(icbm).toExtend<AnyMachine>();
     expectTypeOf<InputOf<typeof icbm, "sign">>().toEqualTypeOf<{ general: string }>();
     expectTypeOf<OutputOf<typeof icbm, "sign">["launched"]>().toEqualTypeOf<boolean>();
   });
 
-  it("errors: another state, an asynchronous apply, an input without schema, a misspelt field, no schema", () => {
+  it("type errors for a wrong state, an async apply, an input without a schema, a misspelled apply or an invalid schema", () => {
     const transitions = () => {
       // @ts-expect-error the new state has another type
       defineMachine({ name: "a", initial: { n: 0 }, transitions: { t: { apply: () => ({ state: { n: "" } }) } } });
@@ -114,7 +114,7 @@ describe("defineMachine infers", () => {
 });
 
 describe("defineMachine", () => {
-  it("keeps a frozen copy of the initial state, so that nobody changes it later", () => {
+  it("keeps a deeply frozen copy of the initial state", () => {
     const initial = { signed: ["Lee"] };
     const machine = defineMachine({ name: "m", initial, transitions: { t: { apply: (state) => ({ state }) } } });
     initial.signed.push("Ross");
@@ -124,14 +124,14 @@ describe("defineMachine", () => {
 
   it.each([
     ["empty", "", "must be a non-empty string"],
-    ["not a text", 3, "must be a non-empty string"],
+    ["not a string", 3, "must be a non-empty string"],
     ["too long", "x".repeat(129), "at most 128"],
     ["not printable", "a\u0007b", 'with a space, got "a\\u0007b"'],
-    ["a line break", "a\u2028b", "must be printable"],
-    ["half a surrogate pair", "a\ud800", "must be printable"],
-    ["with a space at its end", "a ", "start or end with a space"],
-    ["with a slash", "a/b", 'must not contain "/"'],
-  ])("refuses a name that is %s, for machines and for transitions", (_name, name, message) => {
+    ["split by a line separator", "a\u2028b", "must be printable"],
+    ["invalid Unicode", "a\ud800", "must be printable"],
+    ["padded with a trailing space", "a ", "start or end with a space"],
+    ["split by a slash", "a/b", 'must not contain "/"'],
+  ])("rejects a machine or transition name that is %s", (_name, name, message) => {
     const nameless = { name: name as string, initial: 0, transitions: { t: { apply } } };
     expect(() => defineMachine(nameless)).toThrow(TypeError);
     expect(() => defineMachine(nameless)).toThrow(message);
@@ -148,7 +148,7 @@ describe("defineMachine", () => {
     expect(Object.keys(machine.transitions)).toEqual([name]);
   });
 
-  it("refuses an initial state that is not JSON and says where", () => {
+  it("rejects an initial state that is not JSON and reports the path", () => {
     const initial = { at: [new Date(0)] };
     const define = () => defineMachine({ name: "m", initial, transitions: { t: { apply: (state) => ({ state }) } } });
     expect(define).toThrow(
@@ -159,21 +159,21 @@ describe("defineMachine", () => {
   });
 
   it.each([
-    ["nothing at all", undefined],
-    ["no transitions", { name: "m", initial: 0, transitions: {} }],
+    ["missing options", undefined],
+    ["an empty set of transitions", { name: "m", initial: 0, transitions: {} }],
     ["transitions in an array", { name: "m", initial: 0, transitions: [{ apply }] }],
     ["a transition that is a function", { name: "m", initial: 0, transitions: { t: apply } }],
     ["a transition without apply", { name: "m", initial: 0, transitions: { t: {} } }],
-    ["an input that is no schema", { name: "m", initial: 0, transitions: { t: { apply, input: {} } } }],
+    ["an input that is not a schema", { name: "m", initial: 0, transitions: { t: { apply, input: {} } } }],
     [
-      "a transition that became the prototype",
+      "a transition named __proto__ in an object literal",
       { name: "m", initial: 0, transitions: { t: { apply }, __proto__: { apply } } },
     ],
-  ])("refuses %s with a TypeError", (_name, options) => {
+  ])("rejects %s with a TypeError", (_name, options) => {
     expect(() => defineMachine(options as never)).toThrow(TypeError);
   });
 
-  it("finds only the machine's own transitions, whatever name is asked for", () => {
+  it("does not resolve inherited properties such as toString as transitions", () => {
     for (const name of ["constructor", "__proto__", "toString", "hasOwnProperty", ""]) {
       expect(findTransition(counter, name)).toBeUndefined();
     }
@@ -187,7 +187,7 @@ describe("defineMachine", () => {
 });
 
 describe("isMachineDefinition", () => {
-  it("knows a machine from other exports of a module", () => {
+  it("distinguishes a machine definition from other values", () => {
     expect(isMachineDefinition(counter)).toBe(true);
     for (const other of [
       undefined,

@@ -17,7 +17,7 @@ const machine = defineMachine({
   transitions: { add, keep: { apply: (state) => ({ state }) } },
 });
 
-it("a state of an earlier version is migrated before a transition, and stored even if that changes nothing", () => {
+it("migrates an older state before a transition, and stores it even if the transition changes nothing", () => {
   const run = (transition: string, state: string | undefined, version?: number) =>
     runTransition(machine, transition, state, undefined, undefined, version);
   expect(run("add", "5", 1)).toEqual({ kind: "applied", state: '{"total":6}', output: "5" });
@@ -35,10 +35,10 @@ it.each([
       throw new Error("no such field");
     },
   ],
-  ["says no", () => reject("OLD")],
-  ["forgets its return", () => undefined],
+  ["calls reject", () => reject("OLD")],
+  ["returns undefined", () => undefined],
   ["is asynchronous", async () => Promise.reject(new Error("later"))],
-])("a migrate that %s is a mistake, and nobody's refusal", (_, migrate) => {
+])("reports a migrate function that %s as a bug, not as a deliberate rejection", (_, migrate) => {
   const broken = defineMachine({
     name: "m",
     version: 2,
@@ -57,7 +57,7 @@ it.each([
   expect(run).not.toHaveProperty("code");
 });
 
-it("a machine without a version has the first, and one with a later one needs migrate", () => {
+it("defaults a machine's version to 1, and requires migrate for a higher version", () => {
   const given = { name: "m", initial: 0, transitions: { set: { apply: (state: number) => ({ state }) } } };
   expect(versionOf(defineMachine(given))).toBe(1);
   expect(() => defineMachine({ ...given, version: 2 })).toThrow("must have a migrate");

@@ -5,7 +5,7 @@ import { checkTransition, runTransition } from "./transition.ts";
 const sum = (state = 0, { type, by }: { readonly type: string; readonly by?: number }) =>
   type === "add" ? state + (by ?? 1) : state;
 
-it("a reducer is a machine that begins as the reducer says, or as it is told", () => {
+it("fromReducer creates a machine with the reducer's initial state, or the one given", () => {
   const machine = fromReducer(sum);
   expect([machine.name, machine.initial, fromReducer(sum, 7, { name: "sum" })]).toMatchObject([
     "reducer",
@@ -19,7 +19,7 @@ it("a reducer is a machine that begins as the reducer says, or as it is told", (
   expect(checkTransition(machine, "dispatch", 5)).toMatchObject({ kind: "invalid-input" });
 });
 
-it("a reducer whose state has changed reads the states of before", () => {
+it("fromReducer migrates states written by an earlier version", () => {
   const total = (state = { total: 0 }, { type }: { readonly type: string }) =>
     type === "add" ? { total: state.total + 1 } : state;
   const machine = fromReducer(total, undefined, { version: 2, migrate: (state: number) => ({ total: state }) });

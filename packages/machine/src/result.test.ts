@@ -37,7 +37,7 @@ const run = (fields: object) => runTransition(returning(fields), "t", "0", undef
 const applied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
 const mistake = (text: string) => ({ kind: "rejected", isMistake: true, message: expect.stringContaining(text) });
 
-describe("send", () => {
+describe("the send field of a transition's result", () => {
   it("is returned in order, with the state even if that is unchanged", () => {
     expect(run({ send: [...send, message("mailbox", "b", "put", { n: [1] })] })).toStrictEqual(
       applied({
@@ -59,21 +59,21 @@ describe("send", () => {
     [[{ machine: "a", id: "a" }], "send[0].transition must be a non-empty string"],
     [[{ ...send[0], inputs: 1 }], 'unknown field "inputs" in send[0]; did you mean "input"?'],
     [[message("a", "a", "t", { n: Number.NaN })], "NaN at send[0].input.n is not JSON-serializable"],
-  ])("fails with %j", (given, text) => {
+  ])("fails the transition if it is %j", (given, text) => {
     expect(run({ send: given })).toEqual(mistake(text));
   });
 
-  it("fails with a transition that the sender's own machine lacks", () => {
+  it("fails the transition if a message to its own machine names an unknown transition", () => {
     const machine = machineOf((context) => ({ send: [message(context.machine, "b", "toString")] }));
     expect(runTransition(machine, "t", "0", undefined)).toEqual(mistake("send[0] must name a transition of"));
   });
 
-  it("names a receiver that is undefined, as after a circular import", () => {
+  it("throws a descriptive error if the receiver is undefined, as after a circular import", () => {
     expect(() => message(undefined as unknown as string, "a", "t")).toThrow("definition or its name, got undefined");
   });
 });
 
-describe("effects", () => {
+describe("the effects in a transition's result", () => {
   it("are returned with their defaults", () => {
     const full = { type: "a", onDone: "t", onError: "t", timeoutMs: 5, queue: "q" };
     const retry = { attempts: 1, delayMs: 0, maxDelayMs: 2 };
@@ -89,7 +89,7 @@ describe("effects", () => {
   it.each([
     [{ delayMs: 90_000 }, { delayMs: 90_000, maxDelayMs: 90_000 }],
     [{ maxDelayMs: 10 }, { delayMs: 10, maxDelayMs: 10 }],
-  ])("adapt the other delay to %j", (retry, delays) => {
+  ])("derive the default of the other retry delay from %j", (retry, delays) => {
     expect(run({ effects: { e: { type: "a", retry } } })).toMatchObject({ effects: { e: delays } });
   });
 
@@ -110,16 +110,19 @@ describe("effects", () => {
     [{ retry: { delayMs: 5, maxDelayMs: 4 } }, "maxDelayMs must be at least delayMs (5), got 4"],
     [{ queue: "" }, "queue must be a string of 1 to 512 characters"],
     [{ input: new Date(0) }, 'an instance of Date at effects["e"].input'],
-  ])("fail with %j", (fields, text) => {
+  ])("fail the transition if an effect has %j", (fields, text) => {
     expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(mistake(text));
   });
 
-  it.each([[{ type: "a", onDone: "t" }], [[{ type: "a", onDone: "t" }]]])("fail without names: %j", (given) => {
-    expect(run({ effects: given })).toEqual(mistake("effects must be an object that maps names to effects"));
-  });
+  it.each([[{ type: "a", onDone: "t" }], [[{ type: "a", onDone: "t" }]]])(
+    "fail the transition if they are not keyed by name: %j",
+    (given) => {
+      expect(run({ effects: given })).toEqual(mistake("effects must be an object that maps names to effects"));
+    },
+  );
 });
 
-describe("delete", () => {
+describe("delete: true in a transition's result", () => {
   it("needs no state, and keeps the output, the messages and cancellations", () => {
     const result = { state: undefined, delete: true, output: 1, send, effects: { e: null } };
     expect(run(result)).toStrictEqual(applied({ output: "1", isDeleted: true, send, effects: { e: null } }));
@@ -128,18 +131,18 @@ describe("delete", () => {
   it.each([
     [{ effects }, 'cannot start the effect "mail"'],
     [{ alarms: { a: { at: 1, transition: "t" } } }, 'cannot set the alarm "a"'],
-  ])("fails together with %j", (fields, text) => {
+  ])("fails the transition if combined with %j", (fields, text) => {
     expect(run({ delete: true, ...fields })).toEqual(mistake(text));
   });
 });
 
-it("writes nothing for a result without work", () => {
+it("a result with empty send, effects and delete fields causes no write and no warning", () => {
   expect(run({ send: [], effects: {}, delete: false })).toStrictEqual(applied({ state: undefined }));
   expect(run({ send: null, effects: null })).toStrictEqual(applied({ state: undefined }));
   expect(warnings).toEqual([]);
 });
 
-describe("a field that resembles a new one", () => {
+describe("a field that resembles one added after release 0.2.0", () => {
   it.each([
     [{ sent: send }, "send"],
     [{ sends: send }, "send"],
@@ -147,7 +150,7 @@ describe("a field that resembles a new one", () => {
     [{ effect: effects }, "effects"],
     [{ effect: { type: "email", onDone: "t" } }, "effects"],
     [{ delte: true }, "delete"],
-  ])("is a misspelling in %j", (fields, meant) => {
+  ])("is rejected as a misspelling in %j", (fields, meant) => {
     expect(run(fields)).toEqual(mistake(`did you mean "${meant}"?`));
   });
 
@@ -169,7 +172,7 @@ describe("a field that resembles a new one", () => {
     expect(warnings).toEqual([expect.stringContaining(`"${Object.keys(fields).join()}" in the result of`)]);
   });
 
-  it("is judged by its value in a definition too", () => {
+  it("is accepted, rejected or ignored in a machine definition, depending on its value", () => {
     const define = (options: object, fields: object = {}) =>
       defineMachine({ name: "d", initial: 0, transitions: { t: { ...transitions.t, ...fields } }, ...options });
     const handlers = { email: () => 1 };
@@ -193,7 +196,7 @@ it.each([
   expect(replayTransition(machine, "t", "0", undefined)).toStrictEqual(applied({ state: "1" }));
 });
 
-describe("the context", () => {
+describe("a transition's context", () => {
   it("identifies the instance and the finished effect", () => {
     const machine = machineOf((context) => ({ output: [context.machine, context.id, context.effect] }));
     const effect = { name: "mail", id: "e-1", meta: "[1]" };
@@ -201,7 +204,7 @@ describe("the context", () => {
     expect(runTransition(machine, "t", "0", undefined, { ...moment, effect })).toMatchObject({ output });
   });
 
-  it("fails only a transition that reads a missing id", () => {
+  it("fails a transition that reads a missing id, but not one that copies the context", () => {
     const outcome = (make: (context: InstanceContext) => object) =>
       runTransition(machineOf(make), "t", "0", undefined, { now: 1, seed: 1 });
     expect(outcome(({ id }) => ({ output: id }))).toMatchObject(mistake("cannot use `id`"));

@@ -60,7 +60,10 @@ const addedFields: AddedFields = {
   },
 };
 
-/** An ignored output is visible to the caller at once, but nothing would show that an alarm was not set. */
+/**
+ * Whether ignoring a misspelled field would drop alarms. The caller sees an ignored output immediately, but nothing
+ * would show that an alarm was not set.
+ */
 function losesAlarms(meant: string, value: unknown): boolean {
   return meant === "alarms" && resemblesAlarms(value);
 }

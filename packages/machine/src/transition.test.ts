@@ -37,7 +37,7 @@ function run(machine: AnyMachine, current?: Current, input?: unknown) {
 }
 
 describe("checkTransition", () => {
-  it("answers the input as the schema makes it, for zod and for valibot", () => {
+  it("returns the schema's output as the input, for zod and for valibot", () => {
     const zod = machineOf(0, () => ({ state: 0 }), z.object({ by: z.string(), amount: z.number().default(1) }));
     const valibot = machineOf(0, () => ({ state: 0 }), v.object({ by: v.string(), amount: v.optional(v.number(), 1) }));
     for (const machine of [zod, valibot]) {
@@ -45,7 +45,7 @@ describe("checkTransition", () => {
     }
   });
 
-  it("says what is wrong with an input and where", () => {
+  it("reports the path and cause of an invalid input", () => {
     const zod = machineOf(0, () => ({ state: 0 }), z.object({ generals: z.array(z.string()) }));
     const checked = checkTransition(zod, "t", { generals: ["Lee", 3] });
     expect(checked).toEqual({ kind: "invalid-input", message: expect.stringMatching(/^input\.generals\.1: .*string/) });
@@ -56,7 +56,7 @@ describe("checkTransition", () => {
     });
   });
 
-  it("keeps the message short however much is wrong", () => {
+  it("truncates the message if there are many issues", () => {
     const machine = machineOf(0, () => ({ state: 0 }), z.array(z.string()));
     const checked = checkTransition(
       machine,
@@ -67,13 +67,13 @@ describe("checkTransition", () => {
     expect(checked.kind === "invalid-input" && checked.message.length).toBeLessThan(1100);
   });
 
-  it("names the transitions there are when asked for another, names of every object included", () => {
+  it("lists the known transitions for an unknown name, including inherited names such as constructor", () => {
     for (const name of ["launch", "constructor", "__proto__"]) {
       expect(checkTransition(icbm, name, {})).toEqual({ kind: "unknown-transition", known: ["sign", "unsign"] });
     }
   });
 
-  it("refuses an input where the transition takes none", () => {
+  it("rejects an input if the transition takes none", () => {
     const machine = machineOf(0, () => ({ state: 0 }));
     expect(checkTransition(machine, "t", { a: 1 })).toEqual({
       kind: "invalid-input",
@@ -83,7 +83,7 @@ describe("checkTransition", () => {
     expect(checkTransition(machine, "t", null)).toEqual({ kind: "ok", input: undefined });
   });
 
-  it("refuses a schema that answers with a promise, that throws, or that makes what is not JSON or nothing at all", () => {
+  it("reports a schema that is async, throws, or returns a non-JSON value or no result", () => {
     const schemas = [
       z.string().refine(async () => Promise.resolve(true)),
       schemaOf(async () => Promise.reject(new Error("late"))),
@@ -117,7 +117,7 @@ describe("checkTransition", () => {
 });
 
 describe("transitionChange", () => {
-  it("writes the new state and answers the output", () => {
+  it("writes the new state and returns the output", () => {
     const machine = machineOf({ n: 1 }, ({ n }: { n: number }) => ({ state: { n: n + 1 }, output: n }));
     const first = run(machine);
     expect(first).toMatchObject({ kind: "write", output: { kind: "applied", output: 1 } });
@@ -126,11 +126,11 @@ describe("transitionChange", () => {
     expect(run(machine, holding(payload))).toMatchObject({ kind: "write", output: { kind: "applied", output: 2 } });
   });
 
-  it("answers null for a transition without an output", () => {
+  it("returns null for a transition without an output", () => {
     expect(run(machineOf(1, () => ({ state: 2 })))).toMatchObject({ kind: "write", output: { output: null } });
   });
 
-  it("keeps the register when the new state is the old one byte for byte, absent registers included", () => {
+  it("does not write if the state is unchanged, even if the register is absent", () => {
     const machine = machineOf({ n: 1 }, (state) => ({ state, output: "same" }));
     const kept = { kind: "keep", output: { kind: "applied", output: "same" } };
     expect(run(machine)).toEqual(kept);
@@ -146,21 +146,21 @@ describe("transitionChange", () => {
       "not today",
     ],
     [
-      "throws something indescribable",
+      "throws a value that cannot be converted to a string",
       () => {
         throw Object.create(null);
       },
       "a thrown value that cannot be converted to a string",
     ],
     [
-      "throws at great length",
+      "throws a very long message",
       () => {
         throw new Error("x".repeat(5000));
       },
       `${"x".repeat(1000)}…`,
     ],
     [
-      "never ends",
+      "recurses infinitely",
       function forever(): unknown {
         return [forever()];
       },
@@ -190,7 +190,7 @@ describe("transitionChange", () => {
       "undefined at output is not JSON-serializable",
     ],
     [
-      "returns a trap",
+      "returns a proxy that throws",
       () =>
         new Proxy(
           {},
@@ -206,7 +206,7 @@ describe("transitionChange", () => {
     expect(run(machineOf({ n: 1 }, apply))).toMatchObject({ kind: "keep", output: { kind: "rejected", message } });
   });
 
-  it("tells a refusal, which the machine means, from a mistake in its code, which comes with its stack", () => {
+  it("distinguishes a deliberate rejection from a bug in the machine's code", () => {
     const outcomeOf = (apply: () => unknown) => run(machineOf(0, apply)).output;
     expect(outcomeOf(() => reject("EXPIRED", { at: 7, by: undefined }))).toEqual({
       kind: "rejected",
@@ -242,7 +242,7 @@ describe("transitionChange", () => {
     }
   });
 
-  it("runs on texts as on a register", () => {
+  it("has an equivalent for JSON strings in runTransition", () => {
     const machine = machineOf({ n: 1 }, ({ n }: { n: number }, by: number) => ({ state: { n: n + by } }), z.number());
     expect(runTransition(machine, "t", undefined, "2")).toEqual({ kind: "applied", state: '{"n":3}', output: "null" });
     expect(runTransition(machine, "t", '{"n":5}', "0")).toEqual({ kind: "applied", state: undefined, output: "null" });
@@ -252,7 +252,7 @@ describe("transitionChange", () => {
     expect(() => runTransition(machine, "u", undefined, undefined)).toThrow("has no transition");
   });
 
-  it("rejects when something else than a state is stored", () => {
+  it("rejects the transition if the stored value is not a valid state", () => {
     const machine = machineOf({ n: 1 }, (state) => ({ state }));
     for (const payload of [Uint8Array.of(0xff), new TextEncoder().encode("{")]) {
       expect(run(machine, holding(payload))).toMatchObject({ kind: "keep", output: { kind: "rejected" } });
@@ -260,7 +260,7 @@ describe("transitionChange", () => {
     }
   });
 
-  it("gives every run copies of its own, so that an apply that mutates harms nothing", () => {
+  it("passes fresh copies to each run, so that an apply that mutates its arguments is harmless", () => {
     const machine = machineOf(
       { list: [0] },
       (state: { list: number[] }, input: { items: number[] }) => {
@@ -278,7 +278,7 @@ describe("transitionChange", () => {
     expect(decodeState(machine, undefined)).toEqual({ list: [0] });
   });
 
-  it("fixes its input when it is made", () => {
+  it("captures its input when it is created", () => {
     const machine = machineOf([], (_state, input) => ({ state: input }), z.array(z.number()));
     const input = [1];
     const change = transitionChange(machine, "t", input);
@@ -286,7 +286,7 @@ describe("transitionChange", () => {
     expect(change(undefined)).toMatchObject({ kind: "write", payload: new TextEncoder().encode("[1]") });
   });
 
-  it("is misused with an unknown transition or an input that is not JSON", () => {
+  it("throws a TypeError for an unknown transition or an input that is not JSON", () => {
     expect(() => transitionChange(icbm, "constructor", {})).toThrow(
       new TypeError('state machine "icbm" has no transition "constructor"'),
     );
@@ -295,7 +295,7 @@ describe("transitionChange", () => {
     );
   });
 
-  it(`stores every JSON state and answers every JSON output unchanged (seed ${seed})`, () => {
+  it(`round-trips every JSON state and output (seed ${seed})`, () => {
     const machine = machineOf(null, (_state, input: { state: unknown; output: unknown }) => input, z.any());
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (state, output) => {

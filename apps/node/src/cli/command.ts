@@ -109,7 +109,10 @@ function tlsFor(command: Command, shell: Shell): TlsOptions | undefined {
   return { ...tls, serverName: peerServerName };
 }
 
-/** Commander gives a negated option the default `true` at every level, so {@link flag} would stop at the innermost. */
+/**
+ * Commander gives a negated option the default `true` at every command level, so `findOptionValue` would stop at the
+ * innermost command.
+ */
 function hasNoDiscovery(command: Command | null): boolean {
   return command !== null && (command.getOptionValue("discovery") === false || hasNoDiscovery(command.parent));
 }

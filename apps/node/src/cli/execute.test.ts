@@ -20,7 +20,7 @@ function setUp() {
   return { end, interrupt, path, run, ready };
 }
 
-/** Whether the process whose id is in this file runs. */
+/** Whether the process whose pid is in this file is running. */
 function isRunning(file: string): boolean {
   const stat = `/proc/${readFileSync(file, "utf8").trim()}/stat`;
   return existsSync(stat) && !readFileSync(stat, "utf8").includes(") Z ");
@@ -56,12 +56,12 @@ it.each([false, true])("kills a program that ignores SIGTERM (foreground: %s)", 
   expect(await ended).toBe(128 + 9);
 });
 
-it("waits for the jobs that a script leaves behind", async () => {
+it("waits for background jobs that outlive a script", async () => {
   const { run, path } = setUp();
   expect([await run("(sleep 0.2; : > done) & exit 3"), existsSync(path("done"))]).toEqual([3, true]);
 });
 
-it("reports a program that does not exist", async () => {
+it("returns 127 and reports an error if the program does not exist", async () => {
   const { end, interrupt } = setUp();
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
   const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
@@ -69,7 +69,7 @@ it("reports a program that does not exist", async () => {
   expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
 });
 
-it("kills the group when this process is killed", async () => {
+it("kills the child's process group when the parent process is killed", async () => {
   const { path, ready } = setUp();
   const source = `import { runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";

@@ -88,20 +88,20 @@ export async function runTo(
     else signal.addEventListener("abort", act, { signal: over.signal });
   };
   on(end, terminate);
-  // In the foreground the terminal has already sent it.
+  // A foreground program has already received SIGINT from the terminal.
   on(interrupt, () => void group?.signal("SIGINT"));
   // The default action of a signal, also of a repeated one, would end this process before the program has cleaned up.
   const stopHandling = handleSignals({
     SIGTERM: terminate,
     SIGHUP: terminate,
     SIGQUIT: terminate,
-    // The first one arrives through `interrupt`.
+    // The first SIGINT arrives through `interrupt`, so only later ones are forwarded here.
     SIGINT: () => interrupt.aborted && group?.signal("SIGINT"),
     SIGUSR1: (name) => child.kill(name),
     SIGUSR2: (name) => child.kill(name),
   });
   const code = await exited;
-  // The background jobs of a script ignore SIGINT.
+  // The background jobs of a script ignore SIGINT, so they are terminated instead.
   if (group !== undefined) on(interrupt, terminate);
   await group?.exited();
   stopHandling();

@@ -8,16 +8,16 @@ export interface Call {
   readonly args: readonly unknown[];
 }
 
-/** What surrounds one run of the command line. */
+/** The environment and the fakes for one CLI run. */
 export interface Given {
-  /** Answers by method; a function is called with the arguments, an Error is thrown. */
+  /** The fake responses by client method. A function is called with the arguments, and an Error is thrown. */
   readonly answers?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: Iterable<Uint8Array>;
   /** Collects each write to standard output. */
   readonly writes?: Buffer[];
   readonly isTTY?: boolean;
-  /** What is wrong with a program that was run. */
+  /** A fake `client.leases`. */
   readonly leases?: object;
   readonly auth?: object;
   /** Replaces the fake client, for example with a real one. */
@@ -27,7 +27,7 @@ export interface Given {
   readonly ends?: (program: readonly string[]) => string | undefined;
 }
 
-/** What one run of the command line did. */
+/** The exit code, output and client calls of one CLI run. */
 export interface Result {
   readonly code: number;
   readonly stdout: string;
@@ -62,7 +62,7 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
     {},
     {
       get: (_, method: string) => {
-        // It is no promise, though it has any method.
+        // The proxy has every method, but must not be mistaken for a promise.
         if (method === "then") return undefined;
         if (method === "leases" || method === "auth") return given[method];
         if (method === "failures")
@@ -77,7 +77,7 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
             get: () => answer("state")(...named),
             delete: (...args: unknown[]) => answer("deleteState")(...named, ...args),
           });
-        // What is listed comes as it is read.
+        // These methods return async iterables.
         if (method === "list" || method === "listKeys" || method === "watch")
           return (...args: unknown[]) => listed(answer(method), args);
         return answer(method);
@@ -120,7 +120,7 @@ export function failure(reason: string, outcome: "applied" | "not-applied" | "un
   return failureThat(`it went ${reason}`, reason, outcome, code);
 }
 
-/** The same in these words. */
+/** A client error with the given message. */
 export function failureThat(
   message: string,
   reason: string,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { quorate } from "./fake-cluster.test-support.ts";
 
-describe("a flag whose absence would give a wrong result is a usage error", () => {
+describe("flags that would give a wrong result if ignored", () => {
   it.each([
     [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
@@ -12,17 +12,17 @@ describe("a flag whose absence would give a wrong result is a usage error", () =
     [["del", "--prefix", "a/", "--idempotency-key", "1"], "--idempotency-key"],
     [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
-  ])("%j", async (argv, message) => {
+  ])("cause a usage error in %j", async (argv, message) => {
     const { code, stderr, connected } = await quorate(argv);
     expect({ code, connected }).toEqual({ code: 64, connected: [] });
     expect(stderr).toContain(message);
   });
 
-  it("except the flags of start itself", async () => {
+  it("do not include the flags that follow start", async () => {
     expect((await quorate(["start", "--form"])).code).toBe(0);
   });
 
-  it("except an empty prefix, and a connection flag that overrides an earlier one", async () => {
+  it("do not include an empty prefix, or a connection flag that overrides an earlier one", async () => {
     const { code, connected } = await quorate(["get", "--prefix", "", "--timeout", "1s", "--timeout", "2s"], {
       answers: { list: [] },
     });
@@ -30,7 +30,7 @@ describe("a flag whose absence would give a wrong result is a usage error", () =
   });
 });
 
-describe("any other flag that has no effect is a warning", () => {
+describe("harmless flags that have no effect", () => {
   const answers = { put: { revision: "r", version: 1 }, get: { value: Buffer.from("v"), revision: "r", version: 1 } };
 
   it.each([
@@ -42,7 +42,7 @@ describe("any other flag that has no effect is a warning", () => {
     ],
     [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]],
     [["--token-file", "root.token", "start"], "--token-file has no effect before the word", []],
-  ])("%j", async (argv, message, options) => {
+  ])("cause a warning in %j", async (argv, message, options) => {
     const { code, stderr, calls } = await quorate(argv, { answers });
     expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);
     expect(stderr.trimEnd().split("\n")).toEqual([expect.stringContaining(`warning: ${message}`)]);
@@ -68,7 +68,7 @@ describe("--idempotency-key", () => {
     ["execute m 1 t", "execute"],
     ["state m 1 --delete", "deleteState"],
     ["txn -", "txn"],
-  ])("is passed on by %s", async (line, method) => {
+  ])("is passed to the client by %s", async (line, method) => {
     const stdin = [Buffer.from('{"then":[]}')];
     const { code, calls } = await quorate([...line.split(" "), "--idempotency-key", "a"], { answers, stdin });
     expect([code, calls[0]?.method, calls[0]?.args.at(-1)]).toEqual([0, method, { idempotencyKey: "a" }]);

@@ -23,7 +23,7 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
     const name = command.name();
     if (misplaced === undefined || (command !== start && name !== "dev")) return;
     const problem = `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`;
-    // Release 0.2.0 started a node with such a command line.
+    // Only a warning for `start`, because release 0.2.0 accepted such a command line.
     if (command === start) warn(problem);
     else usageError(command, problem);
   });
@@ -48,7 +48,7 @@ function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (
         command.setOptionValue(name, undefined);
         warn("--lease is empty and is ignored, so the key does not expire");
       } else if (value === "" && !name.endsWith("prefix")) {
-        // Every key starts with the empty prefix. No other empty value names anything.
+        // An empty prefix is valid and matches every key. Any other empty value is a mistake.
         usageError(command, `--${name} must not be empty`);
       }
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findMisspelledVariable } from "./misspelled-variables.ts";
 
-describe("a variable of the environment", () => {
+describe("findMisspelledVariable", () => {
   it.each([
     ["QUORATE_DATADIR", "QUORATE_DATA_DIR"],
     ["QUORATE_DATA_DIRECTORY", "QUORATE_DATA_DIR"],
@@ -12,12 +12,12 @@ describe("a variable of the environment", () => {
     ["QUORATE_FROM", "QUORATE_FORM"],
     ["QUORATE_ENDPOINT", "QUORATE_ENDPOINTS"],
     ["quorate_data_dir", "QUORATE_DATA_DIR"],
-  ])("%s is refused as %s", (name, meant) => {
+  ])("reports %s as a misspelling of %s", (name, meant) => {
     expect(findMisspelledVariable({ [name]: "x" })).toContain(`did you mean ${meant}?`);
   });
 
   it.each([
-    // Of a Kubernetes service of this name.
+    // Kubernetes defines these for a service named quorate.
     "QUORATE_SERVICE_HOST",
     "QUORATE_SERVICE_PORT_GRPC",
     "QUORATE_PORT",
@@ -29,7 +29,7 @@ describe("a variable of the environment", () => {
     "QUORATE_CONFIG_FILE",
     "QUORATE_TIMEOUT",
     "DATADIR",
-  ])("%s is let be", (name) => {
+  ])("does not report %s", (name) => {
     expect(findMisspelledVariable({ [name]: "x" })).toBeUndefined();
   });
 });

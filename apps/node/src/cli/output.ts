@@ -8,7 +8,10 @@ export interface Rows {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** A value for JSON output: text where the bytes are UTF-8, else base64, and `encoding` says which. */
+/**
+ * Encodes a value for JSON output: as text if the bytes are valid UTF-8, and otherwise as base64. `encoding` says
+ * which.
+ */
 export function valueAsJson(value: Uint8Array): { readonly value: string; readonly encoding: "utf8" | "base64" } {
   const shown = valueInJson(value);
   return "value" in shown ? { ...shown, encoding: "utf8" } : { value: shown.valueBase64, encoding: "base64" };

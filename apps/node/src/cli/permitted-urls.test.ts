@@ -9,7 +9,7 @@ it("does not contact a member's plaintext URL from a TLS endpoint", async () => 
   await expect(visit("http://n1:4270")).rejects.toThrow("was not contacted: it is a plaintext URL");
 });
 
-it("contacts only the endpoints without discovery", async () => {
+it("contacts only the configured endpoints if discovery is disabled", async () => {
   const visit = permitted(["https://proxy:443"], false, ask);
   await expect(visit("https://proxy:443")).resolves.toBe("https://proxy:443");
   await expect(visit("https://n1:4270")).rejects.toThrow("was not contacted: discovery is disabled");

@@ -10,7 +10,10 @@ export class ProcessGroup {
     this.#id = id;
   }
 
-  /** Returns whether the group has a member, possibly a zombie or another user's process. */
+  /**
+   * Sends a signal to the group. Returns whether the group has any process, possibly a zombie or another user's
+   * process.
+   */
   signal(name: NodeJS.Signals | 0): boolean {
     try {
       return process.kill(-this.#id, name);
@@ -25,8 +28,8 @@ export class ProcessGroup {
   }
 
   /**
-   * Until the returned function is called, the group shares the fate of this process: it is suspended with it, and killed if
-   * this process dies. Signals from the terminal or a supervisor do not reach another group.
+   * Until the returned function is called, the group is suspended together with this process and killed if this process
+   * dies. This is needed because signals from the terminal or a supervisor do not reach another process group.
    */
   tie(): () => void {
     const spare = killOnDeath(-this.#id);

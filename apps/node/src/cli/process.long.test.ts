@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../main.ts", import.meta.url));
-// A process of its own on a machine that may be busy.
+// Each test spawns a process, on a machine that may be busy.
 const SLOW = { timeout: 60_000 };
 
 interface Ended {
@@ -27,7 +27,7 @@ async function quorate(argv: readonly string[], reader: "reads" | "is gone" = "r
   return { code, stdout, stderr };
 }
 
-/** A port that accepts connections and never says a word, or one where nobody listens. */
+/** Runs `use` with a port that either accepts connections and never responds, or is closed. */
 async function withPort(kind: "silent" | "closed", use: (url: string) => Promise<void>): Promise<void> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => void sockets.add(socket.on("error", () => undefined)));
@@ -48,8 +48,8 @@ async function withPort(kind: "silent" | "closed", use: (url: string) => Promise
   }
 }
 
-describe("the process", () => {
-  it("exits 2 where nobody listens", SLOW, async () => {
+describe("the quorate process", () => {
+  it("exits with 2 if the connection is refused", SLOW, async () => {
     await withPort("closed", async (url) => {
       const { code, stdout, stderr } = await quorate(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect([code, stdout]).toEqual([2, ""]);
@@ -57,7 +57,7 @@ describe("the process", () => {
     });
   });
 
-  it("exits 7 where somebody listens and never answers, because nothing was sent", SLOW, async () => {
+  it("exits with 7 and outcome not-applied if the server accepts the connection but never responds", SLOW, async () => {
     await withPort("silent", async (url) => {
       const { code, stderr } = await quorate(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect(code).toBe(7);
@@ -65,7 +65,7 @@ describe("the process", () => {
     });
   });
 
-  it("exits 5 from endpoint health, whichever way the endpoint fails", SLOW, async () => {
+  it("exits with 5 from endpoint health for both closed and unresponsive endpoints", SLOW, async () => {
     await withPort("closed", async (closed) => {
       await withPort("silent", async (silent) => {
         const argv = ["endpoint", "health", "--endpoints", `${closed},${silent}`, "--timeout", "500ms"];
@@ -77,7 +77,7 @@ describe("the process", () => {
     });
   });
 
-  it("is quiet when its reader is gone", SLOW, async () => {
+  it("exits with 0 and prints no error if standard output is closed", SLOW, async () => {
     const { code, stderr } = await quorate(["--help"], "is gone");
     expect([code, stderr]).toEqual([0, ""]);
   });

@@ -4,7 +4,7 @@ import { failure, failureThat, quorate } from "./fake-cluster.test-support.ts";
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
 describe("the common options", () => {
-  it("stand before the command, after it, or in the environment, the nearest to the command first", async () => {
+  it("take precedence after the command, then before it, then from the environment", async () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
     const connected = async (argv: readonly string[]) => (await quorate(argv, { env, answers })).connected[0];
@@ -17,7 +17,7 @@ describe("the common options", () => {
     });
   });
 
-  it("allow a command as long as they say", async () => {
+  it("pass --timeout to the client", async () => {
     const { connected } = await quorate(["get", "k", "--timeout", "30s"], { answers: { get: FOUND } });
     expect(connected[0]?.timeoutMs).toBe(30_000);
   });
@@ -28,7 +28,7 @@ describe("the common options", () => {
   });
 });
 
-describe("bad usage exits 64, says what is wrong and connects to nothing", () => {
+describe("usage errors", () => {
   it.each([
     [["gett", "k"], {}, "Did you mean get?"],
     [["member", "ad"], {}, "Did you mean add?"],
@@ -55,13 +55,13 @@ describe("bad usage exits 64, says what is wrong and connects to nothing", () =>
     [["member"], {}, "Usage: quorate member"],
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
-  ])("%j with %j", async (argv, env, message) => {
+  ])("%j with environment %j exits with 64, explains the problem and does not connect", async (argv, env, message) => {
     const { code, stdout, stderr, connected } = await quorate(argv, { env });
     expect([code, stdout, connected]).toEqual([64, "", []]);
     expect(stderr).toContain(message);
   });
 
-  it("as a JSON object where JSON was asked for", async () => {
+  it("are printed as a JSON object with -w json", async () => {
     const { code, stderr } = await quorate(["get", "-w", "json"]);
     expect(code).toBe(64);
     expect(JSON.parse(stderr)).toMatchObject({ error: { exitCode: 64, reason: "USAGE", outcome: "not-applied" } });
@@ -94,19 +94,19 @@ describe("help", () => {
 });
 
 describe("version", () => {
-  it.each(["version", "--version"])("is printed by `%s` without asking any node", async (word) => {
+  it.each(["version", "--version"])("is printed by `%s` without contacting a node", async (word) => {
     const { code, stdout, connected } = await quorate([word]);
     expect([code, connected]).toEqual([0, []]);
     expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+(-dev)?\n$/);
   });
 
-  it("is an object where JSON was asked for", async () => {
+  it("is printed as a JSON object with -w json", async () => {
     expect(JSON.parse((await quorate(["version", "-w", "json"])).stdout)).toHaveProperty("version");
   });
 });
 
-describe("an error", () => {
-  it("is three lines: what happened with the stable codes, to whom, what to do next", async () => {
+describe("error reporting", () => {
+  it("prints three lines: the message with its codes, the target, and the next step", async () => {
     const { code, stdout, stderr, closed } = await quorate(["get", "k"], {
       answers: { get: failure("NO_QUORUM", "not-applied", 14) },
     });
@@ -119,7 +119,7 @@ describe("an error", () => {
     ]);
   });
 
-  it("is one JSON object on standard error where JSON was asked for", async () => {
+  it("prints one JSON object on standard error with -w json", async () => {
     const answers = { put: failure("OUTCOME_UNKNOWN", "unknown", 2) };
     const { code, stdout, stderr } = await quorate(["put", "k", "v", "-w", "json"], { answers });
     expect([code, stdout]).toEqual([6, ""]);
@@ -135,13 +135,13 @@ describe("an error", () => {
     ["put", failure("DEADLINE", "unknown", 4), 6],
     ["put", failure("VALUE_TOO_LARGE", "not-applied", 3), 3],
     ["put", new TypeError("a bug"), 1],
-  ] as const)("of %s with %s exits %d", async (method, error, expected) => {
+  ] as const)("maps a failure of %s with %s to exit code %d", async (method, error, expected) => {
     const { code, stderr } = await quorate([method, "k", "v"], { answers: { [method]: error } });
     expect(code).toBe(expected);
     expect(stderr.trimEnd().split("\n")).toHaveLength(3);
   });
 
-  it("of a change with an unknown outcome says where to look before repeating it", async () => {
+  it("suggests checking the status before retrying a membership change with an unknown outcome", async () => {
     const answers = { removeMember: failure("DEADLINE", "unknown", 4) };
     const { code, stderr } = await quorate(["member", "remove", "n2"], { answers });
     expect(code).toBe(6);
@@ -153,21 +153,21 @@ describe("an error", () => {
     ["the change was aborted on request; the old members are in force", false],
     ["the change was aborted by another coordinator; the old members are in force", false],
     ["the change was aborted because no majority of the new members answered for 10000 ms; silent: n4 at d:4", true],
-  ])("of a change that ended as %j asks for silent members: %s", async (message, asks) => {
+  ])("for the abort message %j, suggests checking the unresponsive member: %s", async (message, asks) => {
     const answers = { removeMember: failureThat(message, "RECONFIG_ABORTED", "not-applied", 9) };
     const { code, stderr } = await quorate(["member", "remove", "n2"], { answers });
     expect(code).toBe(4);
     expect(stderr.includes("the named member")).toBe(asks);
   });
 
-  it("of an abort without a change says that none is in progress", async () => {
+  it("says that there is nothing to abort if reconfig abort finds no change in progress", async () => {
     const answers = { abortReconfiguration: failure("EPOCH_MISMATCH", "not-applied", 9) };
     const { stderr } = await quorate(["reconfig", "abort"], { answers });
     expect(stderr).toContain("no membership change to abort");
     expect(stderr).not.toContain("repeat with the epoch");
   });
 
-  it("of an abort that came too late prints no success and says where the members in force are seen", async () => {
+  it("prints no success and suggests member list if reconfig abort comes after the change committed", async () => {
     const message = "the change was decided before the abort: n1, n2 are in force at epoch 5";
     const answers = { abortReconfiguration: failureThat(message, "EPOCH_MISMATCH", "not-applied", 9) };
     const { code, stdout, stderr } = await quorate(["reconfig", "abort"], { answers });
@@ -176,14 +176,14 @@ describe("an error", () => {
     expect(stderr).toContain("`quorate member list`");
   });
 
-  it("of a machine that said no names the request that shows its state", async () => {
+  it("suggests the quorate state command when a state machine rejects a transition", async () => {
     const answers = { execute: failure("REJECTED_BY_TRANSITION", "not-applied", 9) };
     const { code, stderr } = await quorate(["execute", "icbm", "launch/1", "sign"], { answers });
     expect(code).toBe(4);
     expect(stderr).toContain("`quorate state icbm launch/1`");
   });
 
-  it("of an input that names something twice comes before anything is sent", async () => {
+  it("rejects a JSON input with a duplicate property before sending a request", async () => {
     const { code, stderr, calls } = await quorate(["execute", "bank", "b", "pay", '{"to":"Ann","to":"Bob"}']);
     expect([code, calls]).toEqual([3, []]);
     expect(stderr).toContain('"to" twice');

@@ -15,7 +15,7 @@ function recorder(isTTY: boolean) {
   return { isTTY, write: (chunk: string | Uint8Array) => void (text += String(chunk)), text: () => text };
 }
 
-describe("progress of a change", () => {
+describe("membership change progress", () => {
   it("is one line updated in place on a terminal", () => {
     const sink = recorder(true);
     const line = progressLine(sink, () => 0);
@@ -27,7 +27,7 @@ describe("progress of a change", () => {
     expect(sink.text()).toContain("2 of about 10 keys, 2.0 MiB");
   });
 
-  it("is plain lines elsewhere: one for each phase, and at most one a second within a phase", () => {
+  it("prints a line per phase, and at most one per second within a phase, if the output is not a terminal", () => {
     const sink = recorder(false);
     let nowMs = 0;
     const line = progressLine(sink, () => nowMs);

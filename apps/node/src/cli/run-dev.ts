@@ -19,7 +19,7 @@ import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type CommandLine, UsageError, gather } from "../start/settings/sources.ts";
 import { exitAfterStartError, handleUncaughtErrors } from "./run-node.ts";
 
-// The bundled CLI has its own copy of this class, which `dev` does not throw.
+// Re-exported because the bundled CLI has its own copy of this class, and `dev` throws this one.
 export { UsageError };
 
 /** Runs a development node until it stops, then exits the process. Throws a {@link UsageError} before opening anything. */
@@ -109,7 +109,7 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   });
 }
 
-/** Work that waits for code would otherwise be retried only after several seconds. */
+/** Retries work that was waiting for the reloaded code, which would otherwise be retried only after several seconds. */
 function afterReload({ failureLog, alarms, messages, effects }: Services): void {
   failureLog.reset();
   alarms.retryNow();

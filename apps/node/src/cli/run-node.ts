@@ -19,7 +19,7 @@ import { StartRefusal } from "../base/start-refusal.ts";
 import { type CommandLine, type Environment, UsageError, gather } from "../start/settings/sources.ts";
 import { isEmpty, requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 
-// The bundled CLI has its own copy of this class, which `start` does not throw.
+// Re-exported because the bundled CLI has its own copy of this class, and `start` throws this one.
 export { UsageError };
 
 const failpoints = [...stepNames, ...upgradeStepNames, repairFailpoint, ...transactionFailpoints, restoreFailpoint];

@@ -10,7 +10,7 @@ export interface Sink {
 
 /** Everything the CLI needs from its process. Tests supply their own. */
 export interface Surroundings {
-  /** Without the interpreter and the script. */
+  /** The arguments, without the interpreter and the script. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdin: AsyncIterable<string | Uint8Array>;

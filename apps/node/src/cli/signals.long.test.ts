@@ -57,7 +57,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     ["SIGTERM", "group"],
     ["SIGHUP", "foreground"],
     ["SIGQUIT", "group"],
-  ] as const)("may clean up when %s is repeated (%s)", async (name, mode) => {
+  ] as const)("can finish its cleanup even if %s is sent twice (%s mode)", async (name, mode) => {
     const { parent, logged, finish } = await start(mode);
     parent.kill(name);
     await logged("TERM");
@@ -65,7 +65,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     expect(await finish()).toBe(3);
   });
 
-  it("gets each Ctrl-C once, and a SIGTERM that follows", async () => {
+  it("receives each SIGINT exactly once, and a subsequent SIGTERM", async () => {
     const { parent, logged, finish } = await start("group");
     parent.kill("SIGINT");
     await logged("INT");
@@ -76,7 +76,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     expect(await finish()).toBe(3);
   });
 
-  it("gets SIGUSR1 and SIGUSR2", async () => {
+  it("receives forwarded SIGUSR1 and SIGUSR2", async () => {
     const { parent, logged, finish } = await start("group");
     parent.kill("SIGUSR2");
     await logged("USR2");
@@ -85,7 +85,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     expect(await finish()).toBe(3);
   });
 
-  it("is killed with its supervisor in the foreground too", async () => {
+  it("is killed when its supervisor is killed, also with --foreground", async () => {
     const { parent, isRunning } = await start("foreground");
     expect(isRunning()).toBe(true);
     parent.kill("SIGKILL");
@@ -93,7 +93,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
   });
 });
 
-it("a terminated watch ends its command, and waits for it", { timeout: 30_000 }, async () => {
+it("watch forwards SIGTERM to its command and waits for it to exit", { timeout: 30_000 }, async () => {
   const { parent, logged, finish, isRunning } = await start("watch");
   parent.kill("SIGTERM");
   await logged("TERM");

@@ -27,7 +27,7 @@ it("loads neither the server nor the client to parse a command line", () => {
   ).toEqual([]);
 });
 
-it("finds every command of the help by its name, without loading the others", async () => {
+it("loads each command listed in the help by name, without loading the others", async () => {
   const { stdout } = await quorate(["--help"]);
   const names = [...stdout.slice(stdout.indexOf("Commands:")).matchAll(/^ {2}([a-z]+) /gm)].map(
     ([, name = ""]) => name,

@@ -102,7 +102,7 @@ function argvOf(name: string, timeout: string): readonly string[] {
   return `${name} ${commands[name]} --timeout ${timeout} --endpoints ${endpoint}`.split(/ +/);
 }
 
-it("the table has every command", async () => {
+it("the --timeout tests cover every command", async () => {
   const surroundings = { argv: [], env: {} } as unknown as Surroundings;
   const program = await buildProgram(createShell(surroundings), surroundings, new Command("start"));
   const leaves = (command: Command): string[] =>
@@ -111,7 +111,7 @@ it("the table has every command", async () => {
 });
 
 describe.concurrent.each(Object.keys(commands))("%s", (name) => {
-  it("gives the client all of a long --timeout", async () => {
+  it("passes a long --timeout to the client unchanged", async () => {
     const connect = (): never => {
       throw failure("UNREACHABLE", "not-applied", 14);
     };
@@ -122,19 +122,19 @@ describe.concurrent.each(Object.keys(commands))("%s", (name) => {
     const startedAt = performance.now();
     const { stdout, stderr } = await quorate(argvOf(name, "100ms"), { connect });
     expect(stdout + stderr).toMatch(/before the timeout|within \d+ ?ms/);
-    // Below the shortest default, with room for a busy machine.
+    // The bound is below the shortest default timeout, with a margin for a busy machine.
     expect(performance.now() - startedAt).toBeLessThan(4_900);
   });
 });
 
-it("backup save stops waiting for a snapshot at its --timeout, and names the alternatives", async () => {
+it("backup save stops waiting for a snapshot at --timeout, and suggests export and rescue", async () => {
   const backup = ({ signal }: CallOptions) =>
     new Promise((_, reject) => signal?.addEventListener("abort", () => reject(failure("CANCELLED", "not-applied", 1))));
   const { code, stderr } = await quorate(argvOf("backup save", "20ms"), { answers: { backup } });
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 
-it("only a lock can wait for more than a day", async () => {
+it("accepts a --timeout above 24 hours for lock, but not for get", async () => {
   const stderr = expect.stringContaining("--timeout must be at most 24h");
   expect(await quorate(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
   const { calls } = await quorate(argvOf("lock", "48h"), { answers: { lock: failure("LOCKED", "not-applied", 9) } });

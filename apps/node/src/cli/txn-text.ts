@@ -25,7 +25,7 @@ export class TxnText {
   readonly #inputOf: (json: string) => unknown;
   #at = 0;
 
-  /** `inputOf` parses the JSON input of a transition. */
+  /** `parseInput` parses the JSON input of a transition. */
   constructor(inputOf: (json: string) => unknown) {
     this.#inputOf = inputOf;
   }

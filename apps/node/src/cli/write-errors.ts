@@ -2,7 +2,7 @@ import { ExitCode } from "../base/exit-code.ts";
 
 /**
  * Handles write errors on stdout or stderr. A closed pipe, as in `quorate … | head`, is not an error and only calls
- * `onGone`. Any other error sets the exit code, but never stops a node.
+ * `onClosed`. Any other error sets the exit code, but never stops a node.
  */
 export function handleWriteErrors(stream: NodeJS.WriteStream, onGone?: () => void): void {
   stream.on("error", (error: NodeJS.ErrnoException) => {

@@ -94,7 +94,7 @@ const waitingMax = 4;
 /** The idle timeout of the stream. Taking the snapshot can take seconds when a member is down. */
 const silenceMs = 90_000;
 
-/** Besides the usual ones, the errors with which a node ends its own wait for a snapshot. */
+/** Additional retryable reasons: the errors with which a node stops waiting for a snapshot. */
 const transientReasons: ReadonlySet<string> = new Set(["MEMBER_UNREACHABLE", "RECONFIG_IN_PROGRESS"]);
 
 /**
@@ -125,8 +125,9 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
 }
 
 /**
- * A node accepts the request before it takes the snapshot, and may meanwhile be suspended, stop or lose the voter that
- * it relays to. Nothing has been delivered by then, so the request can be repeated.
+ * Opens the stream and waits for the snapshot to begin. A node accepts the request before it takes the snapshot, and
+ * may meanwhile be suspended, stop, or lose the voter that it proxies to. No data has been delivered by then, so the
+ * request can be retried.
  */
 async function start(
   runner: Runner,
@@ -160,7 +161,7 @@ async function open(runner: Runner, options: CallOptions): Promise<Stream> {
     return answer;
   };
   const stream = await runner.open("backup", options, attempt).catch((error: unknown) => {
-    // The stream of a different cluster was open when its header was rejected.
+    // The stream is already open if it was rejected because its header names a different cluster.
     opened?.leave();
     throw error;
   });

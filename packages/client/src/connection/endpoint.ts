@@ -24,7 +24,7 @@ export class Endpoint {
   familiar = false;
   /** Other endpoints are preferred until this time. Infinity means until an operation succeeds here. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
-  /** The node's latest hint at the owner of the keys that it writes. The reader clears it. */
+  /** The node's latest hint about which member owns the keys that it writes. Cleared when it is consumed. */
   ownerUrl: string | undefined;
   private readonly transport: Transport;
   private connection: Connection | undefined;

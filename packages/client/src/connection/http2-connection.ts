@@ -108,7 +108,7 @@ export class Http2Connection implements Connection {
       this.release();
       events.ended(how);
     };
-    // A node sends neither header.
+    // A node sends neither header, so either one reveals a proxy.
     const responded = ({ server, via }: IncomingHttpHeaders): void => {
       this.isProxied ||= server !== undefined || via !== undefined;
     };

@@ -20,13 +20,13 @@ describe("advertised URLs", () => {
     expect(usedBy(poolOf(["http://seed:1"]))).toEqual(advertised);
   });
 
-  it("must be https:// once any endpoint is, unless the caller listed them", () => {
+  it("are used only if they are https:// or listed as endpoints, when any endpoint uses TLS", () => {
     expect(usedBy(poolOf(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
     const mixed = poolOf(["https://seed:1", "http://member:1"]);
     expect(usedBy(mixed)).toEqual(["http://member:1", "https://member:2", "https://hinted:2"]);
   });
 
-  it("are ignored without discovery", async () => {
+  it("are ignored if discovery is disabled", async () => {
     expect(usedBy(poolOf(["http://seed:1"], false))).toEqual([]);
     const [first, second] = await nodes(2);
     first.members = [first, second].map(({ name, url }) => ({ name, peerUrl: url }));

@@ -13,7 +13,10 @@ export type Unanswered =
   /** The node does not support sessions, or this operation in a session. Nothing was applied. */
   | { readonly kind: "unsupported" };
 
-/** One pending operation of a session, with the session's bookkeeping. It ends with `answered` or `failed`. */
+/**
+ * One pending operation of a session, with the session's bookkeeping. It ends with a call of `onResponse` or
+ * `onFailure`.
+ */
 export abstract class SessionCall {
   readonly operation: SessionOperation;
   readonly kind: Kind;

@@ -70,7 +70,7 @@ describe("a session", () => {
     expect(node.values.size).toBe(10_001);
   });
 
-  it("that breaks reports writes as unknown without retrying them, and retries reads elsewhere", async () => {
+  it("reports writes as unknown without retrying them, and retries reads on another node, if it breaks", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -87,7 +87,7 @@ describe("a session", () => {
     expect(second.count("Put")).toBe(0);
   });
 
-  it("of a draining node completes sent operations, and new ones go to another node", async () => {
+  it("completes sent operations while its node drains, and new operations go to another node", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -109,7 +109,7 @@ describe("a session", () => {
     expect(first.count("Put")).toBe(21);
   });
 
-  it("that the node ends cleanly retries its unanswered operations elsewhere", async () => {
+  it("retries pending operations on another node if the node ends the stream with status OK", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -142,7 +142,7 @@ describe("a session", () => {
       const before = node.count("Put");
       const write = failureOf(client.put("k", "w"));
       await vi.waitFor(() => expect(node.count("Put")).toBe(before + 1));
-      // Requests are numbered from 1: answer this one with nothing, then with the answer of a delete.
+      // Requests are numbered from 1. Respond first with an empty result, then with the result of a delete.
       for (const session of node.sessions) {
         session.write(Buffer.of(0x12, 2 + result.length, 0x08, before + 1, ...result));
       }
@@ -206,7 +206,7 @@ describe("a session", () => {
     expect(applied).toEqual([]);
   });
 
-  it("that breaks before a write was sent retries the write elsewhere", async () => {
+  it("retries unsent writes on another node if it breaks", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");

@@ -41,7 +41,7 @@ export interface SessionEvents {
   heard(): void;
   /** No message has arrived for `silenceMs` since a write was sent. */
   silent(): void;
-  /** No message has arrived for `doubtMs` although a response is pending, so the connection may be dead. */
+  /** No message has arrived for `pingAfterMs` although a response is pending, so the connection may be dead. */
   doubted(): void;
   /** The node forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;

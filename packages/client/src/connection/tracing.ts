@@ -28,7 +28,8 @@ export async function traced<Result>(name: string, sent: object, run: () => Prom
   const span = trace.getTracer("@quorate/client").startSpan(`quorate ${name}`, { kind: SpanKind.CLIENT, attributes });
   const { traceId, spanId, traceFlags, traceState } = span.spanContext();
   parents ??= new WeakMap();
-  // Not the program's global propagator: it may be unset or use another format, and nodes read only this one.
+  // Format the header here instead of using the program's global propagator, which may be unset or use a format that
+  // nodes do not read.
   const traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
   const tracestate = traceState?.serialize();
   parents.set(sent, tracestate ? { traceparent, tracestate } : { traceparent });

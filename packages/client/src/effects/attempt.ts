@@ -7,17 +7,23 @@ import { type Failed, type Outcome, returned, threw, timedOut, undeliverable } f
 
 /** How long a handler may continue after its signal is aborted. After that, it no longer counts towards the concurrency. */
 export const abortGraceMs = 5_000;
-/** A result is sent again until the attempt's timeout, and for at least this long, because a rerun costs more. */
+/**
+ * A failed report is retried until the attempt's timeout, and for at least this long, because rerunning the handler
+ * costs more.
+ */
 const reportMsMin = 60_000;
 const reportPauseMs = 1_000;
-/** Lets a handler that dispatches to others, as that of `@quorate/xstate` does, find those that the user has replaced. */
+/**
+ * A context key through which a dispatching handler, such as that of `@quorate/xstate`, finds the handlers that the
+ * user has overridden.
+ */
 const handlersKey = Symbol.for("quorate.handlers");
 
 /** The worker that runs an attempt. */
 export interface AttemptOwner {
   readonly runner: Runner;
   readonly settings: WorkSettings;
-  /** Aborted when the worker no longer waits for anything. */
+  /** Aborted when the worker has shut down. */
   readonly ended: AbortSignal;
 }
 
@@ -33,8 +39,8 @@ export class Attempt {
   #done: Outcome | undefined;
 
   /**
-   * `earlier` is a previous attempt of the effect in this worker. If it has succeeded, its report was too late to prevent
-   * this attempt, and is repeated instead of the handler.
+   * `earlier` is a previous attempt of the same effect in this worker. If it succeeded, its report arrived too late to
+   * prevent this attempt, so its result is reported again instead of rerunning the handler.
    */
   constructor(owner: AttemptOwner, effect: ClaimedEffectReceived, earlier: Attempt | undefined) {
     if (earlier !== undefined && earlier.effect.attempt < effect.attempt) this.#done = earlier.#done;
@@ -56,7 +62,10 @@ export class Attempt {
     this.#failureReport = this.#report(failure);
   }
 
-  /** Resolves when the result is reported or given up. `onIdle` is called if only a slow report remains. Never rejects. */
+  /**
+   * Resolves when the result has been reported or reporting was abandoned. Calls `onIdle` if only a slow report
+   * remains. Never rejects.
+   */
   async run(onIdle: () => void): Promise<void> {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
@@ -133,7 +142,7 @@ export class Attempt {
   }
 }
 
-/** What to report instead of an outcome that the node refuses. */
+/** Returns the outcome to report instead of one that the node rejected as invalid or too large. */
 function reduced(outcome: Outcome, error: unknown): Outcome | undefined {
   if (outcome.kind === "done") return outcome.isPlaceholder ? undefined : undeliverable(error);
   return outcome.dataJson === "" ? undefined : { ...outcome, dataJson: "" };

@@ -1,8 +1,9 @@
 import { describeValue, invalid } from "../input/validate.ts";
 
 /**
- * Encodes a value that JSON preserves exactly, apart from undefined properties. Anything else is an error, which
- * keeps the sockets and requests that errors refer to out of their data. `name` starts the path in that error.
+ * Encodes a value that JSON preserves exactly, apart from undefined properties. Throws for anything else, which keeps
+ * the sockets and requests that an error refers to out of its reported data. `name` is the root of the property path in
+ * the error message.
  */
 export function exactJson(root: unknown, name: string): string {
   const paths = new Map<unknown, string>();

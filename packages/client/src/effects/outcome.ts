@@ -22,8 +22,9 @@ const codeBytesMax = 256;
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
 /**
- * A node of release 0.3.0 knows no reserved output, but lists one that is not a valid input as a failure. It accepts 250
- * levels in a request and only 200 in an input, so even a schema that allows any value cannot pass this one to `onDone`.
+ * A node of release 0.3.0 does not know the reserved output, but records an output that is not a valid input as a
+ * failure. It accepts 250 levels of nesting in a request and only 200 in an input, so this value never reaches
+ * `onDone`, even with a schema that allows any value.
  */
 const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 

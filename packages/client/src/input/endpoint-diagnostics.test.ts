@@ -21,7 +21,7 @@ afterEach(() => {
   server.close();
 });
 
-it("looks once for all who would see the same, and again for who shows or believes something else", async () => {
+it("shares one TLS probe between callers with the same credentials, and probes again for other credentials", async () => {
   const [own, other] = [new Renewal({ insecureSkipVerify: true }), new Renewal({})];
   const seen = [mistakenUrls([`https://${place}`], own), mistakenUrls([`https://${place}`], own)];
   await expect.poll(() => came.length, { interval: 1 }).toBe(1);
@@ -35,7 +35,7 @@ it("looks once for all who would see the same, and again for who shows or believ
   expect(await seenByOther).toContain("TLS handshake");
 });
 
-it("looks once for everybody where no TLS is spoken", async () => {
+it("shares one plaintext probe between all callers", async () => {
   const seen = [new Renewal({ insecureSkipVerify: true }), new Renewal({})].map((encryption) =>
     mistakenUrls([`http://${place}`], encryption),
   );

@@ -16,7 +16,7 @@ function spyOnWarnings(): () => unknown[] {
   return () => spy.mock.calls.map(([message]) => message);
 }
 
-describe("R28: an option whose absence would give a wrong result is rejected by name, and nothing is sent", () => {
+describe("R28: an unknown option that would give a wrong result if ignored", () => {
   it.each<[string, string, (client: Client, url: string) => unknown]>([
     ["put with a number for options", "number", (client) => client.put("k", "v", untyped(5_000))],
     ["put", "ttl", (client) => client.put("k", "v", untyped({ ttl: 5 }))],
@@ -31,7 +31,11 @@ describe("R28: an option whose absence would give a wrong result is rejected by 
       "ifAbsent",
       (client) => client.compareAndSet("k", { absent: true }, "v", untyped({ ifAbsent: true })),
     ],
-    ["the expected content", "ttlMs", (client) => client.compareAndSet("k", untyped({ absent: true, ttlMs: 1 }), "v")],
+    [
+      "the condition of compareAndSet",
+      "ttlMs",
+      (client) => client.compareAndSet("k", untyped({ absent: true, ttlMs: 1 }), "v"),
+    ],
     [
       "list with two objects",
       "single options object",
@@ -57,9 +61,13 @@ describe("R28: an option whose absence would give a wrong result is rejected by 
     ["removeMember", "allowDegraded", (client) => client.removeMember("n2", untyped({ allowDegraded: "false" }))],
     ["inspect", "withValue", (client, url) => client.inspect(url, untyped({ key: "k", withValue: true }))],
     ["putState", "idempotencyKey", (client) => client.putState(entry, key)],
-    ["a change", "roles", (client) => client.auth.change(untyped({ addUser: "ada", roles: ["admin"] }))],
-    ["two changes", "addUser and addRole", (client) => client.auth.change(untyped({ addUser: "a", addRole: "r" }))],
-  ])("%s: %s", async (_, name, call) => {
+    ["auth.change", "roles", (client) => client.auth.change(untyped({ addUser: "ada", roles: ["admin"] }))],
+    [
+      "auth.change with two changes",
+      "addUser and addRole",
+      (client) => client.auth.change(untyped({ addUser: "a", addRole: "r" })),
+    ],
+  ])("is rejected by %s, with an error that names %s, before anything is sent", async (_, name, call) => {
     const [node] = await nodes(1);
     const error = await failureOf((async () => call(clientOf([node]), node.url))());
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
@@ -67,14 +75,14 @@ describe("R28: an option whose absence would give a wrong result is rejected by 
     expect(node.calls).toEqual([]);
   });
 
-  it("connect: clusterID", () => {
+  it("is rejected by connect if it is a misspelled clusterId", () => {
     expect(() => connect(untyped({ endpoints: ["127.0.0.1:1"], clusterID: "a" }))).toThrow("unknown option clusterID");
   });
 });
 
 // test/released/harmless-input.long.test.ts runs the other calls against a node.
-describe("R28: any other unknown option is ignored", () => {
-  it("with one warning for each name", async () => {
+describe("R28: a harmless unknown option", () => {
+  it("is ignored with one warning per name", async () => {
     const warnings = spyOnWarnings();
     const [node] = await nodes(1);
     const client = clientOf([node], untyped({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
@@ -98,7 +106,7 @@ describe("R28: any other unknown option is ignored", () => {
     );
   });
 
-  it("with at most 100 warnings in all", async () => {
+  it("causes at most 100 warnings per process", async () => {
     const warnings = spyOnWarnings();
     vi.resetModules();
     const { optionsProblem } = await import("./options.ts");

@@ -17,7 +17,8 @@ export const significant: Readonly<
   delete: [condition, idempotency],
   expiry: [expiry],
   condition: [condition],
-  // Any name could be meant as a filter, except those that a shared options object has for writes.
+  // For calls that select data, any unknown name could be meant as a filter, except the write options that a shared
+  // options object may carry.
   selection: [{ test: (name) => ![condition, expiry, idempotency].some((family) => family.test(name)) }],
 };
 

@@ -69,7 +69,7 @@ export function requireOptionsOf(rejected: Significant, options: unknown, ...nam
   requireOnly(options, [...names, "timeoutMs", "signal"], rejected);
 }
 
-/** Most calls have no options, and need no list of names. */
+/** A fast path: most calls pass no options, so no list of names has to be built. */
 function isEmptyObject(options: unknown): boolean {
   if (typeof options !== "object" || options === null || Object.getPrototypeOf(options) !== Object.prototype)
     return false;

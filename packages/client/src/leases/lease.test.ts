@@ -4,7 +4,7 @@ import type { Runner } from "../operations/runner.ts";
 import { nodePlatform } from "../platform.ts";
 import { type Lease, beginLease } from "./lease.ts";
 
-/** How each renewal goes: answered after so long, or refused. */
+/** The scripted result of each renewal: its delay, and an error reason if it fails. */
 let renewals: { readonly afterMs: number; readonly reason?: string }[] = [];
 let calls: string[] = [];
 
@@ -32,8 +32,8 @@ afterEach(() => {
 
 const begin = (): Promise<Lease> => beginLease(runner, { ttlMs: 8_000 });
 
-describe("R24: a holder counts on its lease", () => {
-  it("as long as renewals are answered", async () => {
+describe("R24: a client considers its lease valid", () => {
+  it("as long as renewals succeed", async () => {
     const lease = await begin();
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lease.signal.aborted).toBe(false);
@@ -42,9 +42,9 @@ describe("R24: a holder counts on its lease", () => {
     expect([lease.signal.aborted, calls.at(-1)]).toEqual([true, "lease revocation"]);
   });
 
-  it("for seven eighths of its time, from the sending of the last renewal that was answered", async () => {
+  it("for 7/8 of the TTL after the last successful renewal was sent", async () => {
     const lease = await begin();
-    // Sent after 2.75 s, answered after 5.75, and nothing is answered from then on.
+    // The renewal is sent at 2.75 s and succeeds at 5.75 s. No later renewal gets a response.
     renewals = [{ afterMs: 3_000 }, ...Array.from({ length: 99 }, () => ({ afterMs: 1e9 }))];
     await vi.advanceTimersByTimeAsync(2_750 + 6_900);
     expect(lease.signal.aborted).toBe(false);
@@ -53,15 +53,15 @@ describe("R24: a holder counts on its lease", () => {
     expect(lease.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
   });
 
-  it("by whichever clock ran further", async () => {
+  it("only until either the wall clock or the monotonic clock shows that it has expired", async () => {
     const lease = await begin();
     await vi.advanceTimersByTimeAsync(1_000);
-    // The machine slept: only the wall clock went on.
+    // Simulate system sleep, during which only the wall clock advances.
     vi.setSystemTime(Date.now() + 7_000);
     expect(lease.signal.aborted).toBe(true);
   });
 
-  it("until it hears that there is none any more, and tries again after anything else", async () => {
+  it("until a renewal fails with LEASE_NOT_FOUND, and retries after other errors", async () => {
     const lease = await begin();
     renewals = [
       { afterMs: 10, reason: "NO_QUORUM" },

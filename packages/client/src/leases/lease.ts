@@ -30,7 +30,7 @@ export const ttlMsDefault = 10_000;
 
 /** The fraction of the TTL for which the holder relies on a lease (R24). */
 const safeShare = 7 / 8;
-/** A lease is renewed after this fraction of its TTL, and checked `looks` times per TTL. */
+/** A lease is renewed after this fraction of its TTL, and checked `checksPerTtl` times per TTL. */
 const renewShare = 1 / 3;
 const looks = 32;
 /** The timeout for revoking a lease that is already lost. */
@@ -71,7 +71,7 @@ export function requireTtl(ttlMs: unknown): number {
   throw invalid(`ttlMs must be a positive integer, got ${describeValue(ttlMs)}`);
 }
 
-/** See {@link beginLease}. */
+/** A lease that renews itself. See {@link grantRenewedLease}. */
 export class RenewedLease implements Lease {
   readonly id: string;
   readonly ttlMs: number;

@@ -3,7 +3,10 @@ import { timeoutMsMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
 import { within } from "../wait.ts";
 
-/** The number of concurrent calls that join the queue of one lock, and of all locks. One busy lock leaves room for others. */
+/**
+ * The maximum number of concurrent calls that join the queue of one lock, and of all locks. The difference keeps one
+ * busy lock from blocking the others.
+ */
 const joinsMax = 32;
 const allJoinsMax = 40;
 
@@ -13,7 +16,7 @@ const allLocks = Symbol("all locks");
 interface Joins {
   active: number;
   succeeded: number;
-  /** Starts a delayed call; in arrival order. */
+  /** The callbacks that start the delayed calls, in arrival order. */
   readonly delayed: Set<() => void>;
 }
 
@@ -30,8 +33,8 @@ export class JoinLimiter {
   }
 
   /**
-   * Runs `join` when there is room, after `limitMs`, or when the signal is aborted. Its argument tells whether other calls are
-   * delayed. In an outage all delayed calls start, so that they do not fail one batch at a time.
+   * Runs `join` when a slot is free, after `limitMs`, or when the signal is aborted. Its argument says whether other
+   * calls are delayed. In an outage all delayed calls start, so that they do not fail one batch at a time.
    */
   run<Result>(
     name: string,

@@ -9,7 +9,7 @@ import { type NodeWait, waitOnNode } from "./lock-wait.ts";
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
-/** A node that never answers a call. A wait on it ends with the kind of the attempt's result. */
+/** A node that never responds to a call. A long poll on it rejects with the kind of the attempt's result. */
 function silentNode(isProxied = false) {
   const state = { isFrozen: false, pings: 0, waits: [] as number[], ends: [] as unknown[], abandoned: 0 };
   const ping = (onAlive: () => void): void => {
@@ -35,7 +35,7 @@ function silentNode(isProxied = false) {
   return { state, runner, wait };
 }
 
-it("waiters make one call each and share the pings, until the node freezes", async () => {
+it("long polls on one connection share its pings, and all time out when the node freezes", async () => {
   const { state, wait } = silentNode();
   for (let index = 0; index < 3; index++) wait();
   await vi.advanceTimersByTimeAsync(20_000);
@@ -46,7 +46,7 @@ it("waiters make one call each and share the pings, until the node freezes", asy
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it("a wait ends when its lease is lost, and when the client drains", async () => {
+it("a long poll ends when its lease is lost or the client drains", async () => {
   const { state, runner, wait } = silentNode();
   const loss = new AbortController();
   wait({ until: loss.signal });
@@ -59,13 +59,13 @@ it("a wait ends when its lease is lost, and when the client drains", async () =>
   expect(state.ends).toEqual(["lost", "stopped"]);
 });
 
-it("a call through a proxy is short, because pings do not reach the node", () => {
+it("a long poll through a proxy lasts one second, because pings do not reach the node", () => {
   const { state, wait } = silentNode(true);
   wait();
   expect(state.waits).toEqual([1_000]);
 });
 
-it("calls join a queue 32 at a time and in order, unless they time out, are cancelled or meet an outage", async () => {
+it("JoinLimiter admits 32 joins at a time in order, and admits a call early on timeout, cancellation or outage", async () => {
   const limiter = new JoinLimiter(nodePlatform);
   const started = new Map<unknown, PromiseWithResolvers<void>>();
   const run = async (id: unknown, limitMs = Number.POSITIVE_INFINITY, signal?: AbortSignal, name = "a") => {

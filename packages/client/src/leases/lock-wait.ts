@@ -8,18 +8,18 @@ import { heartbeatMs, silentBeatsMax } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
 
-/** How long one call waits on the node, which is the most that a node allows. */
+/** The duration of one long poll, which is the maximum that a node allows. */
 const waitMsMax = 30_000;
 
 /** A proxy answers pings itself, so only the end of a call shows that the node behind it is alive. */
 const proxiedWaitMs = 1_000;
 
-/** A read that the node answers when a lock changes. */
+/** A long poll: a read to which the node responds when a lock changes. */
 export interface NodeWait<Request, Response> {
   readonly name: string;
   readonly method: Method<Request & { readonly waitMs: number }, Response>;
   readonly request: Request;
-  /** The time, by the monotonic clock, at which the node should answer at the latest. */
+  /** The time, by the monotonic clock, by which the node should respond. */
   readonly endsAt?: number;
   /** Ends the wait with the reason of the signal. */
   readonly until?: AbortSignal;
@@ -28,8 +28,8 @@ export interface NodeWait<Request, Response> {
 }
 
 /**
- * Makes a call that waits on the node, with failover. `options.timeoutMs` limits the search for a node, not the wait. A
- * timeout would notice a frozen node too late, so the connection is pinged instead.
+ * Runs a long poll, with failover. `options.timeoutMs` limits the search for a node, not the wait. A timeout would
+ * detect a frozen node too late, so the connection is pinged instead.
  */
 export async function waitOnNode<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
   runner: Runner,
@@ -75,7 +75,7 @@ async function attempt<Request, Response>(
   return isLate && answer.kind === "stopped" ? { kind: "late" } : answer;
 }
 
-/** Is told after each heartbeat interval whether the node has failed to answer a ping in time. */
+/** Called after each heartbeat interval with whether the node has missed the ping deadline. */
 type Listener = (isSilent: boolean) => void;
 
 const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: Timer }>();

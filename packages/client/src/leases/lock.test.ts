@@ -16,7 +16,7 @@ interface Call {
   readonly request: { readonly lease?: string; readonly id?: string; readonly by?: string };
 }
 
-/** How the next calls of a name go; the rest are answered at once, and the lock is free. */
+/** The scripted result of a call. Calls without a plan succeed immediately and find the lock free. */
 type Plan = {
   readonly afterMs?: number;
   readonly reason?: string;
@@ -26,7 +26,7 @@ type Plan = {
 let plans: Record<string, Plan[]> = {};
 let calls: Call[] = [];
 
-/** A client's runner whose calls do not travel. */
+/** A runner that returns scripted results instead of using the network. */
 class Nodes extends Runner {
   override async open(name: string, options: CallOptions, open: Parameters<Runner["open"]>[2]): Promise<never> {
     const unary = (_: unknown, request: object) =>
@@ -60,7 +60,7 @@ let runner: Runner;
 const named = (name: string) => calls.filter((call) => call.name === name);
 const waiting = { answer: { acquired: false, ahead: 1 } };
 
-/** What becomes of a promise within some time. */
+/** Advances the clock by `ms`, and returns "pending", "done" or the reason of the promise's rejection. */
 async function within(ms: number, promise: Promise<unknown>): Promise<unknown> {
   let end: unknown = "pending";
   promise.then(
@@ -82,13 +82,13 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe("whoever waits for a lock", () => {
-  it("begins no lease for a name that is none", async () => {
+describe("acquiring a lock", () => {
+  it("rejects an empty name before granting a lease", async () => {
     await expect(locks.acquire("")).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
     expect(calls).toEqual([]);
   });
 
-  it("has its own patience where no lease can be begun", async () => {
+  it("applies each caller's own timeout and signal while the shared lease is being granted", async () => {
     plans["lease"] = [{ afterMs: 5_000 }];
     const stop = new AbortController();
     const stopped = locks.acquire("a", { signal: stop.signal });
@@ -100,7 +100,7 @@ describe("whoever waits for a lock", () => {
     expect(named("lease")).toHaveLength(1);
   });
 
-  it("keeps its place while there is no quorum, as long as its lease lives", async () => {
+  it("keeps its queue entry through a loss of quorum while its lease is valid", async () => {
     plans["lock"] = [waiting, { afterMs: 4_000, reason: "NO_QUORUM" }, waiting];
     expect(await within(5_000, locks.acquire("a"))).toBe("done");
     expect(named("lease")).toHaveLength(1);
@@ -139,7 +139,7 @@ describe("during an outage", () => {
     expect(await within(1_000, patient)).toBe("done");
   });
 
-  it("a new campaign waits, and a new lock fails", async () => {
+  it("a new campaign keeps waiting, but a new lock request fails", async () => {
     outage();
     const leading = campaign();
     expect(await within(1_000, locks.acquire("b"))).toBe("UNREACHABLE");
@@ -148,7 +148,7 @@ describe("during an outage", () => {
     expect(await within(1_000, leading)).toBe("done");
   });
 
-  it("a campaign ends with a final error, and when the client is closed", async () => {
+  it("a campaign ends on a non-retryable error or when the client is closed", async () => {
     plans["lock"] = [{ reason: "PERMISSION_DENIED", isFinal: true }];
     expect(await within(10, campaign())).toBe("PERMISSION_DENIED");
     outage();
@@ -159,7 +159,7 @@ describe("during an outage", () => {
   });
 });
 
-it("a campaign waits longer than a day", async () => {
+it("a campaign can wait for longer than 24 hours", async () => {
   plans["lease"] = [{ answer: { ttlMs: "86400000" } }];
   plans["lock"] = Array.from({ length: 9_100 }, () => ({ ...waiting, afterMs: 10_000 }));
   const leading = electionOf(runner, locks, "a").campaign("me");
@@ -168,7 +168,7 @@ it("a campaign waits longer than a day", async () => {
   expect(await within(11_000, leading)).toBe("done");
 });
 
-it("rejects misspelt and contradictory options before any call", async () => {
+it("lock, election and lease calls reject misspelled or contradictory options before any request", async () => {
   const [election, leases, ttl] = [electionOf(runner, locks, "a"), leasesOf(runner), { ttl: 5_000 } as never];
   const attempts = [
     locks.acquire("a", ttl),
@@ -188,7 +188,7 @@ it("rejects misspelt and contradictory options before any call", async () => {
   expect(calls).toEqual([]);
 });
 
-it("whoever loses the lease while it waits begins again with another one", async () => {
+it("a lock waiter that loses its lease rejoins the queue with a new lease", async () => {
   plans["lock"] = [waiting, { reason: "LEASE_NOT_FOUND", isFinal: true }];
   const lock = await settled(locks.acquire("a"));
   expect(lock.signal.aborted).toBe(false);
@@ -198,10 +198,10 @@ it("whoever loses the lease while it waits begins again with another one", async
   expect(await within(50, locks.acquire("b", { timeoutMs: 20 }))).toBe("LEASE_NOT_FOUND");
 });
 
-describe("a place that was given up", () => {
-  it("is given up again where a node may have read a call late, and its lease serves nobody else", async () => {
+describe("releasing a lock", () => {
+  it("repeats the release and retires the lease if a frozen node may still process the acquire request", async () => {
     const other = await settled(locks.acquire("other"));
-    // Answered by the second node that was asked: the first one was frozen.
+    // The delay simulates a failover from a frozen node to a second one.
     plans["lock"] = [{ afterMs: 1_300 }];
     const lock = await settled(locks.acquire("a"), 1_400);
     await settled(lock.release());
@@ -218,7 +218,7 @@ describe("a place that was given up", () => {
     await settled(next.release());
   });
 
-  it("is given up again after a failure, by itself and by whoever asks", async () => {
+  it("is retried after a failure, both in the background and when release() is called again", async () => {
     const other = await settled(locks.acquire("other"));
     const lock = await settled(locks.acquire("a"));
     plans["release"] = [{ reason: "NO_QUORUM" }, { reason: "NO_QUORUM" }];
@@ -230,7 +230,7 @@ describe("a place that was given up", () => {
     await settled(other.release());
   });
 
-  it("keeps its lease for the next lock, and no process alive", async () => {
+  it("keeps the lease for the next lock without keeping the process alive", async () => {
     const timers = vi.spyOn(globalThis, "setInterval");
     const hasRef = () => timers.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef());
     const lock = await settled(locks.acquire("a"));
@@ -242,7 +242,7 @@ describe("a place that was given up", () => {
   });
 });
 
-it("whoever observes a lock goes on after a lost quorum", async () => {
+it("observing a lock's holder survives a loss of quorum after the first response", async () => {
   plans["holder"] = [{}, { reason: "NO_QUORUM" }, { answer: { fence: "8" } }];
   const seen = holders(runner, "a");
   expect(await settled(seen.next())).toMatchObject({ value: { fence: 7 } });
@@ -251,7 +251,7 @@ it("whoever observes a lock goes on after a lost quorum", async () => {
   expect(await within(10, holders(runner, "a").next())).toBe("NO_QUORUM");
 });
 
-/** The result of a promise for which a little time has to pass. */
+/** Advances the fake clock slightly, then returns the promise's result. */
 async function settled<Result>(promise: Promise<Result>, ms = 20): Promise<Result> {
   await vi.advanceTimersByTimeAsync(ms);
   return await promise;

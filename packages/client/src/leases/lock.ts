@@ -140,8 +140,8 @@ function isLoss(error: unknown): boolean {
 }
 
 /**
- * Resolves with the response, or with undefined after a transient failure (such as a lost quorum) if `isPatient` allows
- * a retry.
+ * Resolves with the response, or with undefined after a transient failure (such as a lost quorum) if `mayRetry` returns
+ * true.
  */
 async function patiently<Answer>(answer: Promise<Answer>, isPatient: () => boolean): Promise<Answer | undefined> {
   try {

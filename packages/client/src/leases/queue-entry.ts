@@ -72,7 +72,10 @@ export class Place {
     return waitOnNode(this.runner, wait, call());
   }
 
-  /** The first call is short, because a node removes the entry if the connection breaks before it has answered. */
+  /**
+   * Joins the queue. This first call is short, because a node removes the entry if the connection breaks before it has
+   * responded.
+   */
   private async join(value: string, waitMs: number, options: CallOptions): Promise<Turn> {
     const request = { ...this.request, value, waitMs: Math.max(0, Math.floor(waitMs)) };
     const sentAt = this.runner.platform.now();

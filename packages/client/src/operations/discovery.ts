@@ -101,7 +101,7 @@ export class Directory {
     const epoch = header?.clusterId === this.cluster ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;
     if (epoch <= this.epoch || this.closing.aborted) return;
     this.epoch = epoch;
-    // A witness or a suspended voter only relays requests, so it is used only if no voter is reachable.
+    // A witness or a suspended voter only proxies requests, so it is used only if no voter is reachable.
     const isVoter = ({ role }: MemberReceived): boolean => role === "" || role === "voter";
     const others = members.filter((member) => !isVoter(member));
     this.pool.learn(urlsOf(members.filter(isVoter)), urlsOf([...joining, ...others]));

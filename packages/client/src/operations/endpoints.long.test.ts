@@ -18,15 +18,15 @@ async function timed(promise: Promise<unknown>): Promise<number> {
   return performance.now() - startedAt;
 }
 
-describe("the endpoint an operation goes to", () => {
-  it("is the first one, for as long as it serves", async () => {
+describe("endpoint selection", () => {
+  it("uses the first endpoint as long as it serves requests", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     for (let n = 0; n < 5; n++) await client.put(`k${n}`, "v");
     expect([first.count("Put"), second.count("Put")]).toEqual([5, 0]);
   });
 
-  it("is the first one also for what is begun after the members are known and before anything is answered", async () => {
+  it("keeps using the configured endpoint after discovery, even before any write has completed", async () => {
     const [other, given] = await nodes(2);
     introduce([other, given]);
     const slowly = (): Promise<object> => new Promise((resolve) => setTimeout(resolve, 100, { revision: "r" }));
@@ -42,7 +42,7 @@ describe("the endpoint an operation goes to", () => {
     expect([other.count("Put"), given.count("Put")]).toEqual([0, 21]);
   });
 
-  it("is the one that served last after another failed, so that the failure costs once", async () => {
+  it("stays on the new endpoint after a failover, so that only one operation pays for it", async () => {
     const [first, second] = await nodes(2);
     first.on["Put"] = () => {
       throw new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
@@ -52,7 +52,7 @@ describe("the endpoint an operation goes to", () => {
     expect([first.count("Put"), second.count("Put")]).toEqual([1, 5]);
   });
 
-  it("is another one within about a second for a read when a node hangs, and at once for the next", async () => {
+  it("fails a read over from a hung node within two seconds, and skips that node for the next read", async () => {
     const [first, second] = await nodes(2);
     first.paused = true;
     const client = clientOf([first, second]);
@@ -61,7 +61,7 @@ describe("the endpoint an operation goes to", () => {
     expect(first.count("Get")).toBe(1);
   });
 
-  it("is never a hanging node for a write: the node has to prove first that it is alive", async () => {
+  it("never sends a write to a hung node, because it fails the liveness check", async () => {
     const [first, second] = await nodes(2);
     first.paused = true;
     const client = clientOf([first, second]);
@@ -69,14 +69,14 @@ describe("the endpoint an operation goes to", () => {
     expect(first.calls).toEqual(["Status"]);
   });
 
-  it("is another one when the connection is accepted and nothing ever answers", async () => {
+  it("fails over if a server accepts the connection but never responds", async () => {
     const [node] = await nodes(1);
     const client = clientOf([await muteUrl(), node]);
     expect(await timed(client.put("k", "v"))).toBeLessThan(2_500);
     expect(await timed(client.get("k"))).toBeLessThan(900);
   });
 
-  it("is another one for new writes while an old one still waits for a node that fell silent", async () => {
+  it("sends new writes elsewhere while an earlier write still waits on a silent node", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second], { timeoutMs: 2_500 });
     await client.put("before", "v");
@@ -84,21 +84,21 @@ describe("the endpoint an operation goes to", () => {
     // The clock counts whole milliseconds, and the write must be sent later than the node's last response.
     await new Promise((resolve) => setTimeout(resolve, 50));
     const stuck = failureOf(client.put("stuck", "v"));
-    // Longer than a node may be silent, and shorter than a sign of life is good for.
+    // Longer than `silenceMs`, and shorter than `livenessValidMs`.
     await new Promise((resolve) => setTimeout(resolve, 1_300));
     await expect(client.put("after", "v")).resolves.toMatchObject({ created: true });
     expect(await stuck).toMatchObject({ reason: "DEADLINE", outcome: "unknown" });
     expect([first.count("Put"), second.count("Put")]).toEqual([2, 1]);
   });
 
-  it("is asked only once for a sign of life by all writes that start together", async () => {
+  it("shares one liveness check among concurrent writes", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await Promise.all(Array.from({ length: 50 }, (_, n) => client.put(`k${n}`, "v")));
     expect([node.count("Status"), node.count("Put")]).toEqual([1, 50]);
   });
 
-  it("finds a slow cluster's answer, because reads wait longer in every round", async () => {
+  it("retries a read with a longer timeout, so that it succeeds on a slow cluster", async () => {
     const [node] = await nodes(1);
     node.on["Get"] = async () => {
       await new Promise((resolve) => setTimeout(resolve, 1_500));
@@ -109,7 +109,7 @@ describe("the endpoint an operation goes to", () => {
   });
 
   it.each(["NO_QUORUM", "DRAINING", "NOT_A_MEMBER"])(
-    "is not one that said %s while others may serve",
+    "avoids an endpoint that returned %s while others are available",
     async (reason) => {
       const [first, second, third] = await nodes(3);
       const client = clientOf([first, second, third]);
@@ -124,7 +124,7 @@ describe("the endpoint an operation goes to", () => {
   );
 
   it.each(["DRAINING", "NOT_A_MEMBER"])(
-    "is one that said %s when no other serves, and stays it then",
+    "returns to an endpoint that returned %s if no other serves, and then stays there",
     async (reason) => {
       const [first, second] = await nodes(2);
       const client = clientOf([first, second]);
@@ -140,7 +140,7 @@ describe("the endpoint an operation goes to", () => {
     },
   );
 
-  it("stays the one that served last, even if there is nothing to blame the other for", async () => {
+  it("stays on the new endpoint after an OVERLOADED error, although the first is not marked as failed", async () => {
     const [first, second] = await nodes(2);
     first.on["Put"] = () => {
       throw new Refusal(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied");
@@ -151,15 +151,15 @@ describe("the endpoint an operation goes to", () => {
   });
 });
 
-describe("a client that had to leave the endpoint it was given first", () => {
-  /** Has that much time pass for the client. */
+describe("failback to the first configured endpoint", () => {
+  /** Advances the client's monotonic clock. */
   const pass = (ms: number): void => {
     const now = performance.now.bind(performance);
     vi.spyOn(performance, "now").mockImplementation(() => now() + ms);
   };
   afterEach(() => vi.restoreAllMocks());
 
-  it("returns there within a minute of its serving again, and is not taken back by an answer that was under way", async () => {
+  it("happens within a minute of its recovery, and is not undone by a late response from another node", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second], { timeoutMs: 600_000 });
     await client.put("k", "v");
@@ -184,7 +184,7 @@ describe("a client that had to leave the endpoint it was given first", () => {
     expect(second.count("Get")).toBe(before);
   });
 
-  it("stays where it is while the other is there, but does not serve", async () => {
+  it("does not happen while that endpoint is reachable but reports not-serving", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -200,8 +200,8 @@ describe("a client that had to leave the endpoint it was given first", () => {
   });
 });
 
-describe("the endpoints a client uses", () => {
-  it("are the members it learns of after first contact", async () => {
+describe("member discovery", () => {
+  it("adds the cluster's members to the endpoints after the first response", async () => {
     const [first, second, third] = await nodes(3);
     introduce([first, second, third]);
     const client = clientOf([first]);
@@ -212,7 +212,7 @@ describe("the endpoints a client uses", () => {
     await expect(client.get("k")).resolves.toBeUndefined();
   });
 
-  it("follow every change of the members, and leave the old ones", async () => {
+  it("follows membership changes and drops removed members", async () => {
     const [first, second, third] = await nodes(3);
     introduce([first, second]);
     const client = clientOf([first]);
@@ -226,7 +226,7 @@ describe("the endpoints a client uses", () => {
     });
   });
 
-  it("include those of the set that is about to be in force, in case the old ones are gone when it is", async () => {
+  it("includes joining members, in case the old members are gone after the change", async () => {
     const [old, fresh] = await nodes(2);
     introduce([old]);
     old.joining = [{ name: "n2", peerUrl: fresh.url }];
@@ -236,12 +236,12 @@ describe("the endpoints a client uses", () => {
     await vi.waitFor(() => expect(old.count("MemberList")).toBe(1));
     await client.get("k");
     old.kill();
-    // A write before the client has noticed might have left.
+    // Read first, so that the client notices the failure. A write sent before that could have an unknown outcome.
     await client.get("k");
     await expect(client.put("k", "v")).resolves.toMatchObject({ created: true });
   });
 
-  it("include those that a node names when it says that it is no member", async () => {
+  it("uses the members listed in a NOT_A_MEMBER error", async () => {
     const [removed, member] = await nodes(2);
     removed.on["Put"] = () => {
       const members = `n2=${member.url},n3=not a url`;
@@ -251,7 +251,7 @@ describe("the endpoints a client uses", () => {
     expect(member.count("Put")).toBe(1);
   });
 
-  it("include a witness only as a last resort, because it relays every request", async () => {
+  it("uses a witness only as a last resort, because it proxies every request", async () => {
     const [seed, witness, voter] = await nodes(3);
     const listed = [
       { name: "w1", peerUrl: witness.url, role: "witness" },
@@ -269,7 +269,7 @@ describe("the endpoints a client uses", () => {
     expect(witness.count("Get")).toBe(1);
   });
 
-  it("still include those it was given, if nobody listens at the members' URLs", async () => {
+  it("falls back to the configured endpoints if the members' URLs are unreachable", async () => {
     const [node] = await nodes(1);
     node.members = [{ name: "n1", peerUrl: await unusedUrl() }];
     const client = clientOf([node]);
@@ -278,7 +278,7 @@ describe("the endpoints a client uses", () => {
     await expect(client.put("k", "v")).resolves.toBeDefined();
   });
 
-  it("stay as they are when the list cannot be had or makes no sense, and no operation notices", async () => {
+  it("keeps the endpoints and fails no operation if MemberList fails, hangs or returns invalid URLs", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const lists = [
@@ -301,21 +301,22 @@ describe("the endpoints a client uses", () => {
     expect(client.endpoints).toEqual([node.url]);
   });
 
-  it("are asked for in the background, at most one list at a time, however many answers come in", async () => {
+  it("has at most one MemberList request in flight, however many responses arrive", async () => {
     const [node] = await nodes(1);
     node.on["MemberList"] = never;
     const client = clientOf([node]);
     await client.get("k");
     await vi.waitFor(() => expect(node.count("MemberList")).toBe(1));
     await Promise.all(Array.from({ length: 100 }, () => client.get("k")));
-    // The connection keeps the order: what the answers above caused has arrived before this is answered.
+    // The connection preserves order, so any request triggered by the responses above arrives before this one
+    // completes.
     await client.get("k");
     expect(node.count("MemberList")).toBe(1);
   });
 });
 
-describe("the cluster", () => {
-  it("is the one the client was told: another one's answer is an error, and no write goes there", async () => {
+describe("the cluster ID check", () => {
+  it("rejects responses from a cluster other than clusterId, and sends no write there", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node], { clusterId: "mine" });
     const error = await failureOf(client.put("k", "v"));
@@ -326,19 +327,19 @@ describe("the cluster", () => {
     expect(node.count("Put")).toBe(0);
   });
 
-  it("is the first one that answered, if the client was not told", async () => {
+  it("pins the first cluster that responds if clusterId is not set", async () => {
     const [first, second] = await nodes(2);
     second.clusterId = "c2";
     const client = clientOf([first, second]);
     await client.put("k", "v");
     first.kill();
-    // A write before the client has noticed might have left.
+    // Read first, so that the client notices the failure. A write sent before that could have an unknown outcome.
     expect(await failureOf(client.get("k"))).toMatchObject({ reason: "CLUSTER_ID_MISMATCH" });
     expect(await failureOf(client.put("k", "v"))).toMatchObject({ reason: "CLUSTER_ID_MISMATCH" });
     expect(second.count("Put")).toBe(0);
   });
 
-  it("is not decided by a node that belongs to none yet", async () => {
+  it("is not pinned by a node that has not joined a cluster", async () => {
     const [blank, member] = await nodes(2);
     blank.clusterId = "";
     blank.on["Get"] = () => ({});
@@ -348,7 +349,7 @@ describe("the cluster", () => {
     await expect(client.get("k")).resolves.toBeUndefined();
   });
 
-  it("is checked before a write even if only refusals were heard from there", async () => {
+  it("runs before a write even if the node has so far returned only errors", async () => {
     const [node] = await nodes(1);
     node.on["Get"] = () => {
       throw new Refusal(status.DATA_LOSS, "CORRUPT", "unknown");
@@ -359,7 +360,7 @@ describe("the cluster", () => {
     expect(node.count("Put")).toBe(0);
   });
 
-  it("is checked again when a connection is made anew", async () => {
+  it("runs again on a new connection", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -370,7 +371,7 @@ describe("the cluster", () => {
     expect(node.count("Put")).toBe(1);
   });
 
-  it("leaves the outcome of a write unknown if it changes behind the client's back", async () => {
+  it("reports a write's outcome as unknown if the cluster ID changes on an open connection", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");

@@ -9,7 +9,7 @@ beforeEach(useEventLoopClock);
 const once = { idempotencyKey: "a" };
 
 describe("R16: the outcome of a write with an idempotency key", () => {
-  it("is unknown if one node is down and the other received it and never answered", async () => {
+  it("is unknown if one node is down and the other received the write but never responded", async () => {
     const [down, frozen] = await nodes(2);
     down.kill();
     frozen.on["TxnOnce"] = never;
@@ -45,16 +45,22 @@ describe("R16: the outcome of a write with an idempotency key", () => {
 
   it.each([
     [
-      "a lost answer, then a recorded rejection",
+      "a lost response, then a recorded rejection",
       lost,
       rejection(rejected, { recorded: "true" }),
       rejected,
       "not-applied",
     ],
-    ["a lost answer, then an unrecorded rejection", lost, rejection(rejected), "OUTCOME_UNKNOWN", "unknown"],
-    ["a lost answer, then a revoked permission", lost, rejection("PERMISSION_DENIED"), "PERMISSION_DENIED", "unknown"],
-    ["a declined attempt, then an unrecorded rejection", declined, rejection(rejected), rejected, "not-applied"],
-  ])("after %s", async (_, first, second, reason, outcome) => {
+    ["a lost response, then an unrecorded rejection", lost, rejection(rejected), "OUTCOME_UNKNOWN", "unknown"],
+    [
+      "a lost response, then a revoked permission",
+      lost,
+      rejection("PERMISSION_DENIED"),
+      "PERMISSION_DENIED",
+      "unknown",
+    ],
+    ["a NO_QUORUM error, then an unrecorded rejection", declined, rejection(rejected), rejected, "not-applied"],
+  ])("accounts for both attempts after %s", async (_, first, second, reason, outcome) => {
     const [node] = await nodes(1);
     node.on["TxnOnce"] = () => Promise.reject(node.count("TxnOnce") === 1 ? first : second);
     const error = await failureOf(clientOf([node]).machine("m", "1").execute("t", undefined, once));

@@ -30,7 +30,7 @@ export interface Network {
   readonly directory: Directory;
 }
 
-/** The first attempt of an operation, made on the fast path before {@link perform}. */
+/** The first attempt of an operation, made on the fast path before {@link runWithFailover}. */
 export interface Begun<Response> {
   readonly startedAt: number;
   /** The endpoint and result of that attempt. `answer` is undefined if nothing was sent. */
@@ -38,7 +38,7 @@ export interface Begun<Response> {
   readonly answer: Answer<Response> | undefined;
 }
 
-/** The result of one attempt. Every kind except `done` and `over` leads to a retry. */
+/** The result of one attempt. `done` is a success and `over` a final error. Every other kind leads to a retry. */
 type Attempt<Response> =
   | { readonly kind: "done"; readonly response: Response }
   | { readonly kind: "over"; readonly error: QuorateError }
@@ -131,7 +131,10 @@ function mostTelling(before: Judgement | undefined, last: Attempt<unknown>): Jud
   return before?.fromServer === true && judgement?.fromServer !== true ? before : judgement;
 }
 
-/** A write sent just before the deadline rarely succeeds, and would turn a not-applied outcome into an unknown one. */
+/**
+ * The time before the deadline in which no write is sent. A write sent that late rarely succeeds, and would turn a
+ * not-applied outcome into an unknown one.
+ */
 export function reserveMs({ kind, startMs }: { readonly kind: Kind; readonly startMs: number }): number {
   return kind === "read" ? 0 : Math.min(writeReserveMs, startMs / 5);
 }
@@ -159,7 +162,8 @@ async function attempt<Response>(
     if (connection === "stopped") return { kind: "over", error: interruption("not-applied") };
     endpoint.failed();
     if (connection === "failed") return { kind: "unreachable" };
-    // The limit decides this, not the clock: a timer can fire slightly before now() reaches the deadline.
+    // Compare the limit instead of reading the clock, because a timer can fire slightly before now() reaches the
+    // deadline.
     return { kind: limitMs < connectMs ? "cut-off" : "silent" };
   }
   if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.familiar)) {

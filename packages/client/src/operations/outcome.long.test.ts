@@ -6,7 +6,7 @@ import { clientOf, failureOf, muteUrl, nodes } from "../harness.test-support.ts"
 
 beforeEach(useEventLoopClock);
 
-/** Refuses the first call of a method and serves the others as usual. */
+/** Returns a handler that rejects its first call and succeeds afterwards. */
 function refuseOnce(refusal: Refusal): () => object {
   let refused = false;
   return () => {
@@ -25,7 +25,7 @@ describe("a write", () => {
     ["BALLOT_CONFLICT", status.ABORTED],
     ["OVERLOADED", status.RESOURCE_EXHAUSTED],
     ["STALE_EPOCH", status.FAILED_PRECONDITION],
-  ])("is tried on another endpoint after %s, when it is known to be not applied", async (reason, code) => {
+  ])("is retried on another endpoint after %s with outcome not-applied", async (reason, code) => {
     const [first, second] = await nodes(2);
     first.on["Put"] = () => {
       throw new Refusal(code, reason, "not-applied");
@@ -34,7 +34,7 @@ describe("a write", () => {
     expect([first.count("Put"), second.count("Put")]).toEqual([1, 1]);
   });
 
-  it("is tried again on the only endpoint there is", async () => {
+  it("is retried on the same endpoint if there is no other", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = refuseOnce(new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
     await expect(clientOf([node]).put("k", "v")).resolves.toMatchObject({ revision: "r" });
@@ -47,7 +47,7 @@ describe("a write", () => {
     ["OUTCOME_UNKNOWN", status.UNKNOWN, "unknown"],
     ["INTERNAL", status.INTERNAL, "unknown"],
     ["DRAINING", status.UNAVAILABLE, "something new"],
-  ])("is never tried again after %s with code %i and outcome %s", async (reason, code, outcome) => {
+  ])("is not retried after %s with code %i and outcome %s", async (reason, code, outcome) => {
     const [first, second] = await nodes(2);
     first.on["Put"] = () => {
       throw new Refusal(code, reason, outcome);
@@ -63,7 +63,7 @@ describe("a write", () => {
     ["INVALID_ARGUMENT", status.INVALID_ARGUMENT],
     ["REJECTED_BY_TRANSITION", status.FAILED_PRECONDITION],
     ["RECONFIG_IN_PROGRESS", status.ABORTED],
-  ])("is refused for good with %s, and its facts arrive", async (reason, code) => {
+  ])("fails with %s and the error's metadata, without a retry", async (reason, code) => {
     const [first, second] = await nodes(2);
     first.on["CompareAndSet"] = () => {
       throw new Refusal(code, reason, "not-applied", { current: "r7" });
@@ -74,7 +74,7 @@ describe("a write", () => {
     expect(second.count("CompareAndSet")).toBe(0);
   });
 
-  it("keeps the outcome applied when the node says so", async () => {
+  it("reports outcome applied if the node's error says so", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = () => {
       throw new Refusal(status.INTERNAL, "INTERNAL", "applied");
@@ -94,7 +94,7 @@ describe("a write", () => {
   });
 
   it.each([status.UNAVAILABLE, status.UNKNOWN, status.CANCELLED, status.ABORTED, status.RESOURCE_EXHAUSTED])(
-    "has an unknown outcome after a bare code %i, whatever that promises",
+    "has an unknown outcome after gRPC status %i without quorate's trailers",
     async (code) => {
       const [first, second] = await nodes(2);
       first.on["Put"] = () => {
@@ -107,7 +107,7 @@ describe("a write", () => {
   );
 
   it.each([status.UNIMPLEMENTED, status.UNAUTHENTICATED, status.PERMISSION_DENIED])(
-    "is not applied when it is turned away with a bare code %i",
+    "is not-applied after gRPC status %i without trailers, which rejects a call before it runs",
     async (code) => {
       const [node] = await nodes(1);
       node.on["Put"] = () => {
@@ -118,7 +118,7 @@ describe("a write", () => {
     },
   );
 
-  it("goes past endpoints that refuse connections", async () => {
+  it("skips endpoints that refuse connections", async () => {
     const [node] = await nodes(1);
     await expect(clientOf([await unusedUrl(), await unusedUrl(), node]).put("k", "v")).resolves.toBeDefined();
   });
@@ -131,7 +131,7 @@ describe("a write", () => {
     await expect(put).resolves.toMatchObject({ created: true });
   });
 
-  it("never fails while nodes are stopped in an orderly way, one after the other", async () => {
+  it("never fails during a graceful rolling restart", async () => {
     const all = await nodes(3);
     const client = clientOf(all);
     let written = 0;
@@ -154,7 +154,7 @@ describe("a write", () => {
     await expect(writers).resolves.toBeDefined();
   });
 
-  it("says what was refused last when it runs out of time, and is not sent in the last moment", async () => {
+  it("reports the node's last error on timeout, and is not resent just before the deadline", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = async (_request, { deadlineMs }) => {
       if (node.count("Put") > 1) return never();
@@ -168,7 +168,7 @@ describe("a write", () => {
     expect(node.count("Put")).toBe(1);
   });
 
-  it("says what a node refused, not that others were silent after it", async () => {
+  it("reports a node's error in preference to a later timeout on another node", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = () => {
       throw new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
@@ -177,7 +177,7 @@ describe("a write", () => {
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
   });
 
-  it("is refused with its reason once, and without the name of the operation", async () => {
+  it("fails with the node's message and URL, without the operation's name", async () => {
     const [node] = await nodes(1);
     node.on["Put"] = () => {
       throw new Refusal(status.ALREADY_EXISTS, "KEY_EXISTS", "not-applied");
@@ -189,13 +189,13 @@ describe("a write", () => {
 
 describe("a read", () => {
   it.each([
-    ["a bare UNAVAILABLE", new Refusal(status.UNAVAILABLE)],
-    ["a bare UNKNOWN", new Refusal(status.UNKNOWN)],
-    ["a bare INTERNAL, as broken streams have it", new Refusal(status.INTERNAL)],
+    ["UNAVAILABLE without trailers", new Refusal(status.UNAVAILABLE)],
+    ["UNKNOWN without trailers", new Refusal(status.UNKNOWN)],
+    ["INTERNAL without trailers, as from a broken stream", new Refusal(status.INTERNAL)],
     ["OUTCOME_UNKNOWN", new Refusal(status.UNKNOWN, "OUTCOME_UNKNOWN", "unknown")],
     ["NO_QUORUM", new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied")],
     ["OVERLOADED", new Refusal(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied")],
-  ])("is tried on another endpoint after %s", async (_name, refusal) => {
+  ])("is retried on another endpoint after %s", async (_name, refusal) => {
     const [first, second] = await nodes(2);
     for (const method of ["Get", "Machine.Get", "MemberList"]) {
       first.on[method] = () => {
@@ -209,7 +209,7 @@ describe("a read", () => {
     await expect(clientOf([first, second]).members()).resolves.toMatchObject({ epoch: 1 });
   });
 
-  it("is tried elsewhere when its connection breaks in flight", async () => {
+  it("is retried on another endpoint if its connection breaks in flight", async () => {
     const [first, second] = await nodes(2);
     first.on["Get"] = () => {
       first.kill();
@@ -219,7 +219,7 @@ describe("a read", () => {
     expect(second.count("Get")).toBe(1);
   });
 
-  it("is refused for good by an error that no other endpoint would cure, and has applied nothing", async () => {
+  it("fails as not-applied, without a retry, after a non-retryable error", async () => {
     const [first, second] = await nodes(2);
     first.on["Get"] = () => {
       throw new Refusal(status.DATA_LOSS, "CORRUPT", "unknown");
@@ -229,7 +229,7 @@ describe("a read", () => {
     expect(second.count("Get")).toBe(0);
   });
 
-  it("that no node answers after one refused it says what was refused", async () => {
+  it("reports a node's earlier error if its retries time out", async () => {
     const [node] = await nodes(1);
     node.on["Get"] = () => {
       if (node.count("Get") > 1) return never();
@@ -240,7 +240,7 @@ describe("a read", () => {
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied", retryable: true });
   });
 
-  it("whose connection breaks after a node refused it says what was refused", async () => {
+  it("reports a node's earlier error if the connection breaks on its retries", async () => {
     const [node] = await nodes(1);
     node.on["Get"] = () => {
       const first = node.count("Get") === 1;

@@ -33,8 +33,8 @@ async function putMany(client: Client): Promise<void> {
   for (let puts = 0; puts < 60; puts++) await client.put("k", "v");
 }
 
-describe("a hint at the owner", () => {
-  it("moves the writes of keys there, but not the reads", async () => {
+describe("an owner hint", () => {
+  it("redirects writes to the owner, but not reads", async () => {
     const { home, owner, client } = await start();
     await putUntilAt(client, owner);
     await client.delete("k");

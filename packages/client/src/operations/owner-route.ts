@@ -26,7 +26,7 @@ export class OwnerRoute {
 
   /** Returns the owner if the operation should go there and can be sent immediately. */
   endpointFor({ kind }: SessionOperation, time: number): Endpoint | undefined {
-    // Not transitions: the owner may lack the machine, and then declines them when they are forwarded.
+    // Transitions are excluded: the owner may lack the state machine, and then declines them when they are forwarded.
     return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usable(time) : undefined;
   }
 
@@ -52,7 +52,7 @@ export class OwnerRoute {
     return owner.ready("write", time) === undefined ? undefined : owner;
   }
 
-  /** Never rejects. */
+  /** Connects to the owner and routes writes to it if it passes a liveness check. Never rejects. */
   private async follow(owner: Endpoint): Promise<void> {
     if ((await owner.connected(connectMs, this.closing)) !== "ready") return;
     if ((await this.network.directory.prove(owner)).kind !== "alive") return;

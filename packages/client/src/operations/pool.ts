@@ -54,7 +54,7 @@ export class Pool {
     return best;
   }
 
-  /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link next}. */
+  /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link nextUntried}. */
   first(time: number): Endpoint | undefined {
     return this.preferred !== undefined && this.preferred.avoidUntil <= time ? this.preferred : undefined;
   }

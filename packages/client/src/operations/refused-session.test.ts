@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { never } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 
-it("does not resend a write when a session stream that has answered others is refused", async () => {
+it("does not resend a write if a session stream that has already returned responses is reset with REFUSED_STREAM", async () => {
   const [first, second] = await nodes(2);
   const client = clientOf([first, second]);
   await client.put("k", "before");

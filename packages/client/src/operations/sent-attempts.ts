@@ -3,12 +3,12 @@ import { QuorateError } from "../error.ts";
 import { judge } from "../failure.ts";
 import { status } from "../status.ts";
 
-/** Callers take these reasons to mean that nothing changed, without looking at the outcome. */
+/** Callers assume that these reasons mean that nothing changed, without checking the outcome. */
 const machineReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "TRANSITION_FAILED"]);
 
 /**
- * The attempts of a write that is safe to retry. It is retried like a read, but an attempt that got no answer may still
- * be applied, so the last attempt alone does not determine the outcome (R16).
+ * The attempts of a write that is safe to retry. It is retried like a read, but an attempt that got no response may
+ * still be applied, so the last attempt alone does not determine the outcome (R16).
  */
 export class SentAttempts {
   private isSent = false;
@@ -25,7 +25,8 @@ export class SentAttempts {
   conclude(name: string, error: QuorateError): QuorateError {
     // A rejection that is recorded under the idempotency key is the result of every attempt.
     if (error.metadata["recorded"] === "true") return error;
-    // A node that gave up could not look up the key, so an earlier call with it may have been applied.
+    // A node that failed with a retryable error could not look up the idempotency key, so an earlier call with that key
+    // may have been applied.
     if (!this.isInDoubt && !(this.isSent && error.retryable)) return error;
     const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; it is safe to retry`;
     const { reason, retryable, code, metadata } = machineReasons.has(error.reason)

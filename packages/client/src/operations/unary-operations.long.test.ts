@@ -1,6 +1,6 @@
 import { FakeNode } from "../fake-node.test-support.ts";
 
-// All of this also holds with nodes that have no sessions, to which every operation goes as a call of its own.
+// Runs these suites again against nodes without sessions, so that every operation is a unary call.
 FakeNode.hasSessions = false;
 
 await import("../kv.test.ts");

@@ -95,7 +95,10 @@ export async function repeat<Result>(
   });
 }
 
-/** A starved function is usually still running at the deadline, but the conflicts are the cause. */
+/**
+ * Builds the timeout error. A starved function is usually still running at the deadline, so the message blames the
+ * conflicts if there were any.
+ */
 function outOfTime(name: string, timeoutMs: number, conflicts: number): QuorateError {
   if (conflicts === 0) {
     return deadlineError(

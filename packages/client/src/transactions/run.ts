@@ -89,7 +89,7 @@ export class Run implements Transaction {
   private readonly pending = new Set<Promise<unknown>>();
   private isOver = false;
 
-  /** `known` holds values that the previous validation returned, which need not be read again. */
+  /** `cache` holds the values that the previous validation returned, which need not be read again. */
   constructor(preview: Preview, known: Known) {
     this.preview = preview;
     this.known = known;
@@ -117,7 +117,7 @@ export class Run implements Transaction {
     return this.read.map(({ look }) => look);
   }
 
-  /** Converts the results of {@link looks} into the cache for the next run. */
+  /** Converts the results of {@link rereadSteps} into the cache for the next run. */
   knownBy(answers: readonly (TxnStepAnswer | undefined)[]): Known {
     return new Map(
       this.read.flatMap(({ name }, index) => {
@@ -260,8 +260,8 @@ export class Run implements Transaction {
   }
 
   /**
-   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. It takes no
-   * options; `rejected` matches those that must not be ignored, such as `ifRevision`.
+   * Starts an operation immediately, so that operations keep the caller's order whether or not each is awaited. It
+   * takes no options; `rejected` matches those that must not be ignored, such as `ifRevision`.
    */
   private act<Result>(options: unknown, rejected: Significant, act: () => Promise<Result>): Promise<Result> {
     if (this.isOver) return Promise.reject(tooLate());

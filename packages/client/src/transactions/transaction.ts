@@ -13,7 +13,7 @@ type Validation = Pick<AnswerTo<Txn<TxnStep>>, "succeeded" | "results">;
 
 const valid: Validation = { succeeded: true, results: [] };
 
-/** The least allowance for the round trip between two attempts. */
+/** The minimum allowance for the round trip between two attempts. */
 const roundTripMsMin = 50;
 
 /**
@@ -31,7 +31,7 @@ export async function transaction<Result>(
   let known: Known = new Map();
   const beganAt = runner.platform.now();
   let [runs, id] = [0, ""];
-  // No request is faster than the round trip to the node.
+  // The duration of the fastest request so far, as an estimate of the round trip to the node.
   let fastestMs: number | undefined;
   /** The last request, if it left a reservation at the node. */
   let reserving: Txn<TxnStep> | undefined;
@@ -134,7 +134,7 @@ async function validateFailed(run: Run, ask: Ask): Promise<Validation> {
     return await validate(run, ask, { preview: true });
   } catch (error) {
     if (isTransient(error) || (error instanceof QuorateError && error.code === status.CANCELLED)) throw error;
-    // For example too many reads for one transaction: a rerun would fail in the same way.
+    // Any other error, such as too many reads for one transaction, would recur in a rerun.
     return valid;
   }
 }

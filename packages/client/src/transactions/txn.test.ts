@@ -24,7 +24,7 @@ describe("txn", () => {
     expect(requests[1]).toEqual(requests[0]);
   });
 
-  it("sends comparisons and operations whole, and says what each answered", async () => {
+  it("sends all comparisons and operations, and returns the result of each operation", async () => {
     const [node] = await nodes(1);
     const bytes = Uint8Array.of(0, 255);
     let request: unknown;
@@ -69,14 +69,14 @@ describe("txn", () => {
   });
 
   it.each<[string, object, string]>([
-    ["an operation that there is not", { then: [{ increment: { key: "a" } }] }, 'property "increment"'],
+    ["an unknown operation", { then: [{ increment: { key: "a" } }] }, 'property "increment"'],
     [
       "an input that JSON would change",
       { then: [{ execute: { machine: "m", id: "1", transition: "t", input: new Map() } }] },
       "Map",
     ],
     ["a value that is too large", { then: [{ put: { key: "a", value: new Uint8Array(2 ** 21 + 1) } }] }, "at most"],
-  ])("refuses %s before anything is sent", async (_, request, words) => {
+  ])("rejects %s before anything is sent", async (_, request, words) => {
     const [node] = await nodes(1);
     const error = await failureOf(clientOf([node]).txn(request));
     expect(error).toMatchObject({ outcome: "not-applied" });
@@ -85,11 +85,12 @@ describe("txn", () => {
   });
 
   it.each([true, false])(
-    "says of a node without transactions that it is older; with sessions: %s",
+    "fails with UNIMPLEMENTED on a node that does not support transactions (sessions: %s)",
     async (hasSessions) => {
       FakeNode.hasSessions = hasSessions;
       const [node] = await nodes(1);
-      // So says release 0.1.0 of what it does not know in a session; a call of its own ends with UNIMPLEMENTED.
+      // Release 0.1.0 returns this error for an unknown operation in a session. A unary call fails with UNIMPLEMENTED
+      // instead.
       const unknown = new Refusal(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
       unknown.message = "the request has no operation that this node knows";
       if (hasSessions) node.on["Txn"] = () => Promise.reject(unknown);

@@ -4,7 +4,7 @@ import type { Told } from "./source.ts";
 
 let position = 0;
 
-/** "a=1" is a put with the revision 1, "-a" a deletion, and everything else a mark. */
+/** Parses "a=1" as a put at revision 1, "-a" as a deletion, and anything else as an event kind such as SYNCED. */
 function told(text: string): Told {
   const [, deleted, key = deleted ?? "", revision = ""] = /^(?:-(\w+)|(\w+)=(\w+))$/.exec(text) ?? [];
   const kind = deleted === undefined ? (revision === "" ? (text as Told["kind"]) : "PUT") : "DELETE";
@@ -18,8 +18,8 @@ function hear(memory: Memory, ...texts: readonly string[]): readonly string[] {
   );
 }
 
-describe("what a watcher knows", () => {
-  it("takes from the first node everything as it comes", () => {
+describe("watch event deduplication", () => {
+  it("delivers every change from the first node unchanged", () => {
     const memory = new Memory();
     expect(hear(memory, "a=1", "b=1")).toEqual(["a=1", "b=1"]);
     expect(hear(memory, "a=2", "-b", "SYNCED", "a=3", "PROGRESS", "-a", "a=4")).toEqual([
@@ -32,22 +32,22 @@ describe("what a watcher knows", () => {
     ]);
   });
 
-  it("hears of another node only what differs, with keys that are gone, and no second mark", () => {
+  it("delivers only the differences after a failover, including deletions, and no second SYNCED", () => {
     const memory = new Memory();
     hear(memory, "a=1", "b=1", "c=1", "SYNCED");
     expect(hear(memory, "RESET", "a=1", "c=2", "d=1")).toEqual([]);
     expect(hear(memory, "SYNCED", "a=2")).toEqual(["-b", "c=2", "d=1", "a=2"]);
   });
 
-  it("does not go back where the other node is behind the first", () => {
+  it("delivers no stale values if the new node lags behind the previous one", () => {
     const memory = new Memory();
     hear(memory, "a=1", "b=1", "SYNCED", "a=2", "-b", "c=5");
-    // It catches up with what is known, and goes beyond.
+    // The new node catches up with the delivered revisions and then passes them.
     expect(hear(memory, "RESET", "a=1", "b=1", "c=4", "a=2", "-b", "c=5", "c=6", "SYNCED")).toEqual(["c=6"]);
     expect(hear(memory, "RESET", "a=1", "c=6", "-a", "SYNCED")).toEqual(["-a"]);
   });
 
-  it("goes on with the beginning where the first node was lost in the midst of it", () => {
+  it("completes the initial values on another node if the first fails before SYNCED", () => {
     const memory = new Memory();
     expect(hear(memory, "a=2", "b=1", "c=1", "-c")).toEqual(["a=2", "b=1", "c=1", "-c"]);
     expect(hear(memory, "RESET", "a=1", "c=1", "d=1", "e=1")).toEqual(["d=1", "e=1"]);
@@ -55,7 +55,7 @@ describe("what a watcher knows", () => {
     expect(hear(memory, "c=2")).toEqual(["c=2"]);
   });
 
-  it("goes on without a break where the node knows the position", () => {
+  it("continues without a reset if the new node can resume from the last position", () => {
     const memory = new Memory();
     hear(memory, "a=1", "b=1");
     const { position: before } = memory;

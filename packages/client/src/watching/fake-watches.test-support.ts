@@ -11,17 +11,17 @@ import type {
 type Stream = ServerDuplexStream<WatchRequestReceived, WatchResponse>;
 type Values = ReadonlyMap<string, Buffer>;
 
-/** Who watches the values that nodes share. */
+/** The change listeners for each map of values that fake nodes share. */
 const watching = new WeakMap<Values, Set<(key: string) => void>>();
 const heartbeatMs = 100;
 
-/** The watches of a fake node: of keys, whatever a machine would be. */
+/** The watch service of a fake node. It watches only keys, and ignores state machine targets. */
 export class FakeWatches {
-  /** What each watch was created with. */
+  /** The create request of each watch. */
   readonly created: WatchCreateReceived[] = [];
-  /** Ends streams that begin. */
+  /** If set, new streams fail with this error. */
   failure: Partial<ServiceError> | undefined;
-  /** Refuses watches. */
+  /** If set, new watches are rejected with this error. */
   refusal: SessionError | undefined;
   /** False for a node without a quorum, which sends heartbeats but cannot confirm progress. */
   hasQuorum = true;
@@ -29,7 +29,7 @@ export class FakeWatches {
   private readonly values: Values;
   private readonly header: () => SessionHeader | undefined;
 
-  /** `header` answers undefined while the node says nothing. */
+  /** `header` returns undefined while the node is paused. */
   constructor(values: Values, header: () => SessionHeader | undefined) {
     this.values = values;
     this.header = header;
@@ -40,7 +40,7 @@ export class FakeWatches {
     for (const tell of watching.get(values) ?? []) tell(key);
   }
 
-  /** Says that the node stops, and ends all streams. */
+  /** Announces that the node is draining, and ends all streams. */
   drain(): void {
     for (const stream of this.streams) {
       stream.write({ header: this.header() ?? null, draining: true });

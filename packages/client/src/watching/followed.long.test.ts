@@ -7,7 +7,7 @@ const textOf = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
   Buffer.from(map.get("a")?.value ?? []).toString();
 const currentMs = ({ currentAt }: Followed<unknown, unknown>): number => currentAt?.getTime() ?? Number.NaN;
 
-describe("client.follow when a different cluster answers", patient, () => {
+describe("client.follow when its endpoint starts serving a different cluster", patient, () => {
   it("closes with CLUSTER_ID_MISMATCH, and leaves no stream open there", async () => {
     const [node] = await nodes(1);
     const map = clientOf([node]).follow("a");
@@ -18,7 +18,7 @@ describe("client.follow when a different cluster answers", patient, () => {
     await expect.poll(() => [...node.watches.streams].filter(({ writableEnded }) => !writableEnded)).toEqual([]);
   });
 
-  it("closes too if the other members stay down, and takes no value from the new cluster", async () => {
+  it("closes if the other members stay down, without applying values from the new cluster", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("a", "old");

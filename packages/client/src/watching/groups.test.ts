@@ -24,7 +24,7 @@ function print(news: readonly News[]): string {
   return news.map((one) => name(one) + (one.more === true ? "+" : "")).join(" ");
 }
 
-describe("a group of changes (R32)", () => {
+describe("a group of watch events that must be applied together (R32)", () => {
   it("ends even if its last event is a duplicate", () => {
     const memory = new Memory();
     memory.take(parse("a=1 b=1 SYNCED"));

@@ -28,7 +28,10 @@ export class NetworkSource implements Source, StreamEvents {
   private openedAt = 0;
   /** The URLs of nodes that do not support watches. */
   private readonly lacking = new Set<string>();
-  /** Endpoints that answered for a different cluster since this one last answered, and when the first of them did. */
+  /**
+   * The endpoints that have responded for a different cluster since this cluster last responded, and when the first of
+   * them did.
+   */
   private foreign: { readonly since: number; readonly urls: Set<string | undefined> } | undefined;
   private readonly poll: ProgressPoll;
 
@@ -129,7 +132,7 @@ export class NetworkSource implements Source, StreamEvents {
       if (stream.header?.clusterId) this.foreign = undefined;
       return stream;
     } catch (error) {
-      // The stream of a different cluster was open when its header was rejected.
+      // The stream is already open if it was rejected because its header names a different cluster.
       opened?.leave();
       if (signal.aborted) return undefined;
       if (!(error instanceof QuorateError)) throw error;
@@ -144,8 +147,8 @@ export class NetworkSource implements Source, StreamEvents {
   }
 
   /**
-   * Whether a different cluster has replaced this one, as after a restore. A single address may also have been reassigned, so
-   * the remaining endpoints get some time to answer.
+   * Whether a different cluster has replaced this one, as after a restore. A single address may also have been
+   * reassigned, so the remaining endpoints get some time to respond.
    */
   private isReplaced({ metadata }: QuorateError): boolean {
     this.foreign ??= { since: this.runner.platform.now(), urls: new Set() };

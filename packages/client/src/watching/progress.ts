@@ -5,7 +5,7 @@ import type { Listener } from "./source.ts";
 const pollMs = 1_000;
 const listenersMax = 100;
 
-/** Periodically requests a progress mark for the listeners that want to know when they were last current. */
+/** Periodically requests a PROGRESS event for the listeners that track when they were last current. */
 export class ProgressPoll {
   private readonly listeners = new Set<Listener>();
   private readonly platform: Platform;

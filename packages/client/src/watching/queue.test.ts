@@ -7,7 +7,7 @@ function news(kind: News["kind"], key: string, revision: string): News {
   return { kind, key, revision, value: new Uint8Array(1), version: 1, position: "p" };
 }
 
-it("tells all that was there before the mark that says so, whatever changed since", () => {
+it("compaction delivers every initial value before SYNCED, even if the key has changed since", () => {
   const queue = new Queue();
   queue.push(news("PUT", "a", "1"));
   queue.push(news("PUT", "b", "1"));

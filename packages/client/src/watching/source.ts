@@ -20,7 +20,10 @@ export interface Told {
   readonly more?: boolean | undefined;
 }
 
-/** A request for a mark. Once the mark arrives, the listener has every write that was acknowledged before `requestedAt`. */
+/**
+ * A pending SYNCED or PROGRESS event (a mark). Once it arrives, the listener has every write that was acknowledged
+ * before `requestedAt`.
+ */
 export interface AwaitedMark {
   readonly kind: "SYNCED" | "PROGRESS";
   readonly requestedAt: Date;

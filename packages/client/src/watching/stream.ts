@@ -14,7 +14,7 @@ const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
 
 /** The callbacks of an open stream. */
 export interface StreamEvents {
-  /** The node reports another configuration or cluster than before. The owner may leave the stream. */
+  /** The node reports a different configuration or cluster than before. The owner may close the stream. */
   moved(stream: Stream): void;
   /** The node rejected or ended one watch. The stream continues without it. */
   refused(stream: Stream, listener: Listener, error: SessionFailure): void;
@@ -102,7 +102,7 @@ export class Stream {
     return !this.isOver;
   }
 
-  /** Closes the stream without invoking the `ended` callback. */
+  /** Closes the stream without invoking `onEnded`. */
   leave(): void {
     if (this.isOver) return;
     this.isOver = true;

@@ -15,7 +15,7 @@ function shown(event: KeyEvent | StateEvent<unknown> | undefined): string {
   return `${name}=${"id" in event ? JSON.stringify(event.state) : Buffer.from(event.value).toString()}`;
 }
 
-/** The next events, in short. */
+/** Reads the next `count` events and returns them as short strings. */
 async function take(watching: Watching<KeyEvent | StateEvent<unknown>>, count: number): Promise<readonly string[]> {
   const events: string[] = [];
   for (let turn = 0; turn < count; turn++) events.push(shown((await watching.next()).value));
@@ -23,7 +23,7 @@ async function take(watching: Watching<KeyEvent | StateEvent<unknown>>, count: n
 }
 
 describe("client.watch", () => {
-  it("tells what there is, that this was all, and then what changes", async () => {
+  it("yields the current values, then synced, then changes", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("a/1", "one");
@@ -37,7 +37,7 @@ describe("client.watch", () => {
     expect(node.watches.streams.size).toBe(1);
   });
 
-  it("goes on at another node when its own is lost: nothing twice, and nothing missing", async () => {
+  it("fails over to another node without duplicate or missing events", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     for (const key of ["a", "b", "c"]) await client.put(key, "1");
@@ -45,7 +45,7 @@ describe("client.watch", () => {
     await take(all, 4);
     const [here, there] = first.watches.streams.size === 1 ? [first, second] : [second, first];
     here.kill();
-    // Changes that no node has told of.
+    // These changes are made without notifying any watch.
     there.values.set("a", Buffer.from("2"));
     there.values.delete("b");
     const startedAt = performance.now();
@@ -55,7 +55,7 @@ describe("client.watch", () => {
     expect(await take(all, 1)).toEqual(["c=2"]);
   });
 
-  it("leaves a node that drains, and one that has fallen silent", async () => {
+  it("fails over from a node that drains or stops sending heartbeats", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     const all = client.watch({ prefix: "" });
@@ -72,7 +72,7 @@ describe("client.watch", () => {
     expect(await take(all, 1)).toEqual(["a=2"]);
   });
 
-  it("ends by close, by leaving the loop and by its signal, and its node hears of it", async () => {
+  it("ends on close(), break or an aborted signal, and closes its stream to the node", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const leaving = new AbortController();
@@ -99,7 +99,7 @@ describe("client.watch", () => {
     expect(await failureOf(client.watch("a").next())).toMatchObject({ reason: "CLIENT_CLOSED" });
   });
 
-  it("begins without a pause after others have ended", async () => {
+  it("starts without a backoff after earlier watches have been closed", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const startedAt = performance.now();
@@ -111,7 +111,7 @@ describe("client.watch", () => {
     expect(performance.now() - startedAt).toBeLessThan(1_000);
   });
 
-  it("says why it cannot begin, in its time", async () => {
+  it("rejects within its timeout with the reason why it cannot start", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node], { timeoutMs: 400 });
     const nobody = clientOf([await unusedUrl()], { timeoutMs: 400 });
@@ -126,7 +126,7 @@ describe("client.watch", () => {
     expect(await failureOf(client.watch("a").next())).toMatchObject({ reason: "NO_QUORUM" });
   });
 
-  it("is refused plainly where no node has watches, and goes on where one has", async () => {
+  it("uses a node that supports watches, and fails with UNIMPLEMENTED if none does", async () => {
     const [old, fresh] = await nodes(2);
     old.watches.failure = new Refusal(status.UNIMPLEMENTED);
     const client = clientOf([old, fresh]);
@@ -138,7 +138,7 @@ describe("client.watch", () => {
     expect(performance.now() - startedAt).toBeLessThan(2_000);
   });
 
-  it("keeps of what nobody takes the last state of each key", async () => {
+  it("compacts unread events to the latest value of each key", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const all = client.watch({ prefix: "" });
@@ -155,7 +155,7 @@ describe("client.watch", () => {
 });
 
 describe("client.follow", () => {
-  it("is a map that is current, and tells its changes", async () => {
+  it("keeps a map up to date and reports each change to its listeners", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("a/1", "one");
@@ -177,7 +177,7 @@ describe("client.follow", () => {
     expect(await failureOf(early.ready)).toMatchObject({ reason: "CANCELLED" });
   });
 
-  it("says why it is not", async () => {
+  it("rejects ready and resolves closed with the error if the cluster is unreachable", async () => {
     const cache = clientOf([await unusedUrl()], { timeoutMs: 300 }).follow("a");
     expect(await failureOf(cache.ready)).toMatchObject({ reason: "UNREACHABLE" });
     expect(await cache.closed).toMatchObject({ reason: "UNREACHABLE" });

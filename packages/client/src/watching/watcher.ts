@@ -44,7 +44,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   awaitedMark: AwaitedMark | undefined;
   /** The consumer has handled every write that was acknowledged before this time. */
   currentAt: Date | undefined;
-  /** The same for the events received so far, some of which may still be queued. */
+  /** Like `currentAt`, but for the events received so far, some of which may still be queued. */
   private receivedAt: Date | undefined;
   private readonly source: Source;
   private readonly options: WatcherOptions<Event>;

@@ -81,7 +81,9 @@ export async function runChange(
   });
 }
 
-/** Cancelling the call ends only its progress reports. */
+/**
+ * Builds the error for an interrupted command. Cancelling the request stops only the progress reports, not the change.
+ */
 function interrupted(signal: AbortSignal, outcome: string): CommandError {
   const [message, next] =
     outcome === "not-applied"

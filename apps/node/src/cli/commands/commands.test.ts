@@ -43,7 +43,7 @@ describe("get", () => {
     }
   });
 
-  it("says in JSON how the value is encoded", async () => {
+  it("includes the encoding of the value in JSON output", async () => {
     const { stdout } = await quorate(["get", "k", "-w", "json"], { answers: { get: VALUE } });
     expect(JSON.parse(stdout)).toEqual({ key: "k", value: "/wo=", encoding: "base64", revision: "5.a.0", version: 3 });
   });
@@ -56,13 +56,13 @@ describe("put, del and cas", () => {
     expect(calls).toEqual([{ method: "put", args: ["k", new TextEncoder().encode("v")] }]);
   });
 
-  it("put reads - from standard input byte for byte", async () => {
+  it("put reads the value - from standard input byte for byte", async () => {
     const stdin = [new Uint8Array([0xff, 0x00]), new Uint8Array([0x0a])];
     const { calls } = await quorate(["put", "k", "-"], { stdin, answers: { put: WRITTEN } });
     expect(Buffer.from(calls[0]?.args[1] as Uint8Array)).toEqual(Buffer.from([0xff, 0x00, 0x0a]));
   });
 
-  it("put reads no more from standard input than any node takes", async () => {
+  it("put stops reading standard input once it exceeds the maximum value size", async () => {
     const chunk = new Uint8Array(1024 ** 2);
     let read = 0;
     const stdin = (function* () {
@@ -74,7 +74,7 @@ describe("put, del and cas", () => {
     expect(read).toBeLessThan(4);
   });
 
-  it("refuses an argument that was not UTF-8, because another one may look the same", async () => {
+  it("rejects an argument with invalid UTF-8, which could collide with another key", async () => {
     for (const argv of [
       ["put", "men\ufffd", "v"],
       ["get", "men\ufffd"],
@@ -86,7 +86,7 @@ describe("put, del and cas", () => {
     }
   });
 
-  it("put takes a value that begins with a dash after --", async () => {
+  it("put accepts a value that starts with a dash after --", async () => {
     const { code, calls } = await quorate(["put", "k", "--", "--flag"], { answers: { put: WRITTEN } });
     expect([code, Buffer.from(calls[0]?.args[1] as Uint8Array).toString()]).toEqual([0, "--flag"]);
   });
@@ -95,12 +95,12 @@ describe("put, del and cas", () => {
     [["put", "k", "v", "--if-revision", "5.a.0"], { revision: "5.a.0" }],
     [["put", "k", "v", "--if-absent"], { absent: true }],
     [["cas", "k", "5.a.0", "v"], { revision: "5.a.0" }],
-  ])("%j compares with %j", async (argv, expected) => {
+  ])("%j sends a compare-and-set with the precondition %j", async (argv, expected) => {
     const { code, stdout, calls } = await quorate(argv, { answers: { compareAndSet: WRITTEN } });
     expect([code, stdout, calls[0]?.args[1]]).toEqual([0, "OK 7.b.0\n", expected]);
   });
 
-  it("del prints the number deleted, and none is no error", async () => {
+  it("del prints the number of deleted keys, and succeeds if it is 0", async () => {
     const { code, stdout, calls } = await quorate(["del", "k", "--if-revision", "r"], {
       answers: { delete: { deleted: 1 } },
     });
@@ -118,13 +118,13 @@ describe("execute", () => {
     expect(calls[0]?.args).toEqual(["icbm", "l1", "sign", { general: "Lee" }]);
   });
 
-  it("refuses an input that is not JSON with exit code 3 and sends nothing", async () => {
+  it("rejects an input that is not JSON with exit code 3 and sends no request", async () => {
     const { code, stderr, calls } = await quorate(["execute", "icbm", "l1", "sign", "{general"]);
     expect([code, calls]).toEqual([3, []]);
     expect(stderr).toContain("the input is not valid JSON");
   });
 
-  it("names the command that shows why the machine said no", async () => {
+  it("suggests the quorate state command when the state machine rejects the transition", async () => {
     const answers = { execute: failure("REJECTED_BY_TRANSITION", "not-applied", 9) };
     const { code, stderr } = await quorate(["execute", "icbm", "Lee's", "sign"], { answers });
     expect(code).toBe(4);
@@ -135,7 +135,7 @@ describe("execute", () => {
 describe("state", () => {
   const state = { state: { launched: true }, revision: "r", version: 2 };
 
-  it("prints the state as JSON, and what else is known of it where that is asked for", async () => {
+  it("prints the state as JSON, and adds its revision and version with -w json", async () => {
     const { code, stdout, calls } = await quorate(["state", "icbm", "l1"], { answers: { state } });
     expect([code, stdout, calls[0]?.args]).toEqual([0, '{"launched":true}\n', ["icbm", "l1"]]);
     const initial = { state: { launched: false }, revision: undefined, version: 0 };
@@ -143,7 +143,7 @@ describe("state", () => {
     expect(JSON.parse(json.stdout)).toEqual({ ...initial, revision: null });
   });
 
-  it("deletes it, or only a certain revision, and prints how many there were", async () => {
+  it("deletes the state with --delete, optionally at a given revision, and prints the count", async () => {
     const argv = ["state", "icbm", "l1", "--delete", "--if-revision", "r"];
     const { code, stdout, calls } = await quorate(argv, { answers: { deleteState: { deleted: 1 } } });
     expect([code, stdout]).toEqual([0, "1\n"]);
@@ -153,15 +153,15 @@ describe("state", () => {
   });
 });
 
-describe("members", () => {
-  it("lists who leaves and who joins while a change runs", async () => {
+describe("member and reconfig commands", () => {
+  it("member list shows leaving and joining members during a membership change", async () => {
     const { stdout } = await quorate(["member", "list"], { answers: { members: MEMBERS } });
     expect(stdout).toBe(
       "n1, member, http://a:1, s1, 2\nn2, leaving, http://b:2, s2, 2\nn2, joining, http://b:2, s3, 2\n",
     );
   });
 
-  it("says who is catching up, in JSON beside the status", async () => {
+  it("member list marks a member that is catching up, in a separate field in JSON", async () => {
     const stable = { ...MEMBERS, joint: false, joining: [] };
     const answers = { members: stable, status: { standings: [behind("s1", 7)] } };
     expect((await quorate(["member", "list"], { answers })).stdout).toBe(
@@ -173,7 +173,7 @@ describe("members", () => {
     ]);
   });
 
-  it("are a table on a terminal without being asked", async () => {
+  it("member list prints a table by default on a terminal", async () => {
     const { stdout } = await quorate(["member", "list"], { answers: { members: MEMBERS }, isTTY: true });
     expect(stdout).toContain("| NAME | STATUS  |");
     expect(stdout).toMatch(/ EPOCH \|\n/);
@@ -199,26 +199,32 @@ describe("members", () => {
       [[{ name: "n1", peerUrl: "http://a:1" }]],
       "members are n1, epoch 3\n",
     ],
-  ])("%j shows progress apart from the result and has a minute", async (argv, method, args, result) => {
-    const report = (...given: unknown[]) => {
-      const { onProgress } = given.at(-1) as { onProgress: (progress: typeof DONE) => void };
-      onProgress({ ...DONE, phase: "CATCH_UP", keysDone: 4 });
-      return DONE;
-    };
-    const { code, stdout, stderr, calls, connected } = await quorate([...argv, "--dry-run", "--expected-epoch", "2"], {
-      answers: { [method]: report },
-    });
-    expect([code, calls[0]?.args.slice(0, -1), connected[0]?.timeoutMs]).toEqual([0, args, 5_000]);
-    expect(calls[0]?.args.at(-1)).toMatchObject({ dryRun: true, expectedEpoch: 2, timeoutMs: 60_000 });
-    expect(stdout).toContain("dry run: nothing changed");
-    expect(stderr).toContain("CATCH_UP");
-    const real = await quorate(argv, { answers: { [method]: DONE } });
-    expect(real.stdout).toBe(result);
-    const json = await quorate([...argv, "-w", "json"], { answers: { [method]: DONE } });
-    expect(JSON.parse(json.stdout)).toEqual({ ...DONE, silent: [], dryRun: false });
-  });
+  ])(
+    "%j prints progress to stderr and the result to stdout, with a 60 s timeout",
+    async (argv, method, args, result) => {
+      const report = (...given: unknown[]) => {
+        const { onProgress } = given.at(-1) as { onProgress: (progress: typeof DONE) => void };
+        onProgress({ ...DONE, phase: "CATCH_UP", keysDone: 4 });
+        return DONE;
+      };
+      const { code, stdout, stderr, calls, connected } = await quorate(
+        [...argv, "--dry-run", "--expected-epoch", "2"],
+        {
+          answers: { [method]: report },
+        },
+      );
+      expect([code, calls[0]?.args.slice(0, -1), connected[0]?.timeoutMs]).toEqual([0, args, 5_000]);
+      expect(calls[0]?.args.at(-1)).toMatchObject({ dryRun: true, expectedEpoch: 2, timeoutMs: 60_000 });
+      expect(stdout).toContain("dry run: nothing changed");
+      expect(stderr).toContain("CATCH_UP");
+      const real = await quorate(argv, { answers: { [method]: DONE } });
+      expect(real.stdout).toBe(result);
+      const json = await quorate([...argv, "-w", "json"], { answers: { [method]: DONE } });
+      expect(JSON.parse(json.stdout)).toEqual({ ...DONE, silent: [], dryRun: false });
+    },
+  );
 
-  it("change also for the worse where that is allowed, and the result names who has not answered", async () => {
+  it("member add passes --allow-degraded and names the members that have not responded", async () => {
     const answers = { addMember: { ...DONE, silent: ["n4"] } };
     const argv = ["member", "add", "n4", "--peer-urls", "http://d:4", "--allow-degraded"];
     const { stdout, calls } = await quorate(argv, { answers });
@@ -226,7 +232,7 @@ describe("members", () => {
     expect(stdout).toBe("member n4 added, epoch 3; no answer yet from n4\n");
   });
 
-  it("status and abort of a change", async () => {
+  it("reconfig status reports the last result when idle, and reconfig abort lists the members", async () => {
     const idle = await quorate(["reconfig", "status"], { answers: { reconfigurationStatus: { inProgress: false } } });
     expect(idle).toMatchObject({ code: 0, stdout: "no change is running\n", stderr: "" });
     const lastEnd = "aborted: n4 did not answer";
@@ -242,14 +248,14 @@ describe("members", () => {
 });
 
 describe("endpoint health", () => {
-  it("is not given to a member that is behind", async () => {
+  it("exits with 5 for a member that is catching up", async () => {
     const answers = { health: "serving", status: { storeId: "s1", standings: [behind("s1", 7)] } };
     const { code, stdout } = await quorate(["endpoint", "health"], { answers });
     expect(code).toBe(5);
     expect(stdout).toContain("7 keys remaining [CATCHING_UP]");
   });
 
-  it("names each endpoint and exits 5 if any is not healthy", async () => {
+  it("reports each endpoint and exits with 5 if any is unhealthy", async () => {
     const health = (endpoint: string) => {
       if (endpoint === "http://c:3") throw failure("NO_QUORUM", "not-applied", 14);
       return endpoint === "http://b:2" ? "not-serving" : "serving";
@@ -275,7 +281,7 @@ describe("endpoint health", () => {
     ["blank", "has not joined a cluster yet (stage: blank)"],
     ["joining", "has not joined a cluster yet (stage: joining)"],
     ["retired", "was removed"],
-  ])("says of a %s that answers but does not serve that it %s", async (stage, words) => {
+  ])("reports that a responding but non-serving node in stage %s %s", async (stage, words) => {
     const answers = { health: "not-serving", status: { stage, members: 3 } };
     const { code, stdout } = await quorate(["endpoint", "health"], { answers });
     expect(code).toBe(5);

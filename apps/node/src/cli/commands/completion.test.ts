@@ -4,7 +4,7 @@ import { quorate } from "../fake-cluster.test-support.ts";
 
 const scripts = { bash: "", zsh: "", fish: "" };
 
-/** What bash would offer for the last of these words. */
+/** Returns the completions that bash offers for the last of these words. */
 function offered(...words: readonly string[]): readonly string[] {
   const asked = `COMP_WORDS=(quorate "$@"); COMP_CWORD=$#; _quorate 2>/dev/null; printf '%s\\n' "\${COMPREPLY[@]}"`;
   const output = execFileSync("bash", ["-c", `${scripts.bash}\n${asked}`, "bash", ...words], {
@@ -15,7 +15,7 @@ function offered(...words: readonly string[]): readonly string[] {
 }
 
 describe("completion", () => {
-  it("is a script for each shell, and names them where it does not know one", async () => {
+  it("prints a script for bash, zsh and fish, and lists the supported shells for any other", async () => {
     for (const shell of ["bash", "zsh", "fish"] as const) {
       const { code, stdout } = await quorate(["completion", shell]);
       expect(code).toBe(0);
@@ -26,7 +26,7 @@ describe("completion", () => {
     expect([code, stderr]).toEqual([64, expect.stringContaining("bash, zsh, fish")]);
   });
 
-  it("knows subcommands, those below them, flags and the words that some of them take", () => {
+  it("completes commands, subcommands, flags and fixed flag values", () => {
     expect(offered("mem")).toEqual(["member"]);
     expect(offered("member", "re")).toEqual(["remove", "replace"]);
     expect(offered("completion", "")).toEqual(["bash", "zsh", "fish"]);
@@ -34,12 +34,12 @@ describe("completion", () => {
     expect(offered("get", "-w", "")).toEqual(["simple", "json", "table"]);
   });
 
-  it("takes the value of a flag for no command, and offers nothing for one that may be anything", () => {
+  it("does not mistake a flag value for a command, and offers nothing for a free-form value", () => {
     expect(offered("--endpoints", "member", "endp")).toEqual(["endpoint"]);
     expect(offered("member", "--timeout", "")).toEqual([""]);
   });
 
-  it("knows the value of a flag behind =, too, which bash takes for a word", () => {
+  it("completes a flag value after =, which bash splits into a separate word", () => {
     expect(offered("get", "--write-out", "=")).toEqual(["simple", "json", "table"]);
     expect(offered("get", "--write-out", "=", "js")).toEqual(["json"]);
     expect(offered("--token", "=", "member", "endp")).toEqual(["endpoint"]);

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it, vi } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type Given, failure, failureThat, quorate } from "../fake-cluster.test-support.ts";
 
-/** A name server that is asked for this host says nothing. */
+/** DNS lookups of this host never complete. */
 const silentHost = "silent.example";
 vi.mock("node:dns/promises", async (original) => {
   const dns = await original<typeof promises>();
@@ -39,7 +39,7 @@ const answers: Given["answers"] = {
 };
 
 describe("doctor", () => {
-  it("exits with 0 where no action required, with a line for each thing that it looked at", async () => {
+  it("exits with 0 and prints a line per check if no action is required", async () => {
     const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers });
     expect(code).toBe(0);
     expect(stdout).toMatch(/^note {2}cluster spare: .*\n {6}fix: .*three members/);
@@ -47,7 +47,7 @@ describe("doctor", () => {
     expect(stdout).toMatch(/\nno action required\n$/);
   });
 
-  it("exits with 5 where something must, and says the same to programs", async () => {
+  it("exits with 5 and reports the finding in JSON if action is required", async () => {
     const sick = { ...answers, health: "not serving" };
     const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1", "-w", "json"], { answers: sick });
     expect(code).toBe(5);
@@ -56,14 +56,14 @@ describe("doctor", () => {
     expect(findings[0]).toMatchObject({ urgency: "must", about: "n1", check: "quorum", todo: expect.any(String) });
   });
 
-  it("takes silence for a finding", async () => {
+  it("exits with 5 if no member responds", async () => {
     const silent = { examine: failure("UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
     expect(code).toBe(5);
     expect(stdout).toMatch(/^must {2}cluster endpoints: no cluster member responded/);
   });
 
-  it("sends nobody to look for a node that only wants another certificate", async () => {
+  it("suggests quorate cert if a node requires a client certificate", async () => {
     const wants = "https://n1:1 ended the connection in its handshake: it wants a certificate from this end";
     const shut = { examine: failureThat(wants, "UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await quorate(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
@@ -72,7 +72,7 @@ describe("doctor", () => {
   });
 });
 
-it("leaves it to the failure of any command to say that its caller may not ask", async () => {
+it("doctor reports PERMISSION_DENIED as a command error instead of a finding", async () => {
   const refused = { examine: failure("PERMISSION_DENIED", "not-applied", 7) };
   const { stdout, stderr } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: refused });
   expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);
@@ -95,7 +95,7 @@ describe("doctor before the first start", () => {
     "http://127.0.0.1:0",
   ];
 
-  it("looks at the directory, the ports and the address, and asks no node", async () => {
+  it("checks the data directory, ports and disk without contacting a node", async () => {
     const fresh = join(directory, "data");
     const { code, stdout, calls } = await quorate([
       ...flags,
@@ -110,7 +110,7 @@ describe("doctor before the first start", () => {
     expect(stdout).toContain("n1 disk: sync latency");
   });
 
-  it("names a port that is taken, a directory of somebody else's, and flags that `start` refuses", async () => {
+  it("reports a port in use, a data directory with foreign files, and flags that `start` rejects", async () => {
     await once(taken.listen(0, "127.0.0.1"), "listening");
     const { port } = taken.address() as AddressInfo;
     writeFileSync(join(directory, "letter.txt"), "");
@@ -128,7 +128,7 @@ describe("doctor before the first start", () => {
     expect([refused.code, refused.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);
   });
 
-  it("minds how a node is to begin only where it has not begun yet, as `start` does", async () => {
+  it("checks the bootstrap flags only if the data directory is empty", async () => {
     const [fresh, begun] = [join(directory, "data"), join(directory, "begun")];
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
@@ -141,7 +141,7 @@ describe("doctor before the first start", () => {
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);
   });
 
-  it("asks the nodes that it is to join, whose clocks it has to share", async () => {
+  it("reports clock skew against the nodes given by --join", async () => {
     const late = { ...answers, examine: () => ({ ...examine(), wallMs: Date.now() + 60_000 }) };
     const argv = [...flags, "--data-dir", join(directory, "data"), "--join", "http://n1:1", "--name", "n2"];
     const { code, stdout } = await quorate(argv, { answers: late });
@@ -149,7 +149,7 @@ describe("doctor before the first start", () => {
     expect(stdout).toMatch(/must {2}cluster clocks: the clock of n2 is 60 s behind that of n1/);
   });
 
-  it("says what it found here where the others may not be asked, and how they may be", async () => {
+  it("reports local findings and how to authenticate if the cluster rejects the request", async () => {
     const [fresh, begun] = [join(directory, "data"), join(directory, "member")];
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
@@ -158,14 +158,14 @@ describe("doctor before the first start", () => {
     expect([joining.code, joining.stderr]).toEqual([5, ""]);
     expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} does not exist yet`);
     expect(joining.stdout).toMatch(/\nmust {2}cluster access: it went UNAUTHENTICATED\n {6}fix: .*--token-file FILE/);
-    // A member needs no token to go on, only to be told more.
+    // An existing member needs no token to restart, so the rejection is only a note.
     const member = await quorate([...flags, "--data-dir", begun, "--join", "http://127.0.0.1:1"], refused);
     expect([member.code, member.stdout]).toEqual([0, expect.stringContaining("note  cluster access: ")]);
     const both = await quorate([...flags, "--data-dir", fresh, "--endpoints", "http://127.0.0.1:1"], refused);
     expect([both.code, both.stdout]).toEqual([5, expect.stringMatching(/n1 directory: [^]*must {2}cluster access: /)]);
   });
 
-  it("waits for no name server beyond its time", async () => {
+  it("gives up on a DNS lookup after --timeout", async () => {
     const silent = [
       "--insecure",
       "--advertise-url",
@@ -188,7 +188,7 @@ describe("doctor before the first start", () => {
     );
   });
 
-  it("takes all that `start` does, and calls the others with the certificates that the node would show", async () => {
+  it("accepts all flags of `start`, and connects to other nodes with the node's certificates", async () => {
     const data = ["--data-dir", join(directory, "data"), "--log-level", "warn", "--cors", "*"];
     const own = { cert: join(directory, "n.pem"), key: join(directory, "n.key"), ca: join(directory, "ca.pem") };
     const tls = ["--cert-file", own.cert, "--key-file", own.key, "--trusted-ca-file", own.ca, "--client-cert-auth"];

@@ -159,7 +159,10 @@ async function examineNeighbours(
   }
 }
 
-/** The other nodes of an initial cluster may not have been started yet. */
+/**
+ * Downgrades an unreachable-endpoints finding to a note, because the other nodes of an initial cluster may not have
+ * started yet.
+ */
 function allowNotStarted(finding: Finding): Finding {
   return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the other nodes too" } : finding;
 }

@@ -27,7 +27,7 @@ describe("endpoint status", () => {
     expect(stdout).toMatch(/\| ROLE +\| ZONE \| FAILURES TOLERATED \|\n.*\n.*\| witness \| east \| 0 +\|\n/);
   });
 
-  it("keeps the fields of the simple format", async () => {
+  it("omits the role, zone and failures tolerated from the simple format", async () => {
     const { stdout } = await quorate(["endpoint", "status"], { answers: { status } });
     expect(stdout).toMatch(/, s1, -, 4\n$/);
   });
@@ -51,7 +51,7 @@ describe("endpoint health", () => {
     expect([await codeOf(0, full), await codeOf(1, full), await codeOf(0, {})]).toEqual([5, 0, 0]);
   });
 
-  it("does not say that a standby without a voter has yet to join", async () => {
+  it("reports NO_QUORUM, not NOT_READY, for a standby that reaches no voter", async () => {
     const answers = { health: "not serving", status: { ...status, stage: "blank", role: "standby" } };
     expect((await quorate(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);
   });

@@ -38,7 +38,10 @@ const STATUS_COLUMNS = [
 const ROLE_COLUMNS = ["ROLE", "ZONE", "FAILURES TOLERATED"] as const;
 
 const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum, or is shutting down [NO_QUORUM]";
-/** A rolling restart must not go on to the only voter (R31). */
+/**
+ * A degraded cluster is reported as unhealthy, so that a rolling restart does not proceed to the only active voter
+ * (R31).
+ */
 const DEGRADED = "the node is serving, but a voter is suspended, so the data has only one current copy [DEGRADED]";
 
 const DISK_FULL = "the node is serving, but a member's disk is full, so the cluster tolerates no failure [DEGRADED]";

@@ -20,7 +20,7 @@ const register = {
   collection: undefined,
 };
 
-/** The cluster as its nodes tell it; n3 is dead. */
+/** A fake `client.inspect` for a cluster in which n3 is down. */
 function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: boolean }): object {
   const name = names.find((each) => endpoint === `http://${each}:1`);
   if (name === undefined || name === "n3") throw failure("UNREACHABLE", "not-applied", 14);
@@ -37,7 +37,7 @@ function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: b
 }
 
 describe("explain", () => {
-  it("asks every member that one of them names, and says who does not answer", async () => {
+  it("queries every member in the configuration and reports those that do not respond", async () => {
     const { code, stdout, calls } = await quorate([...argv, "k"], { answers: { inspect } });
     expect(code).toBe(0);
     expect(calls.map(({ args: [endpoint] }) => endpoint)).toEqual(["http://n1:1", "http://n2:1", "http://n3:1"]);
@@ -54,7 +54,7 @@ describe("explain", () => {
     ]);
   });
 
-  it("shows values only when it is asked to, in JSON byte for byte", async () => {
+  it("shows values only with --show-values, and losslessly in JSON", async () => {
     const silent = await quorate([...argv, "k", "-w", "json"], { answers: { inspect } });
     expect(silent.stdout).not.toMatch(/"value(Base64)?":/);
     const { stdout } = await quorate([...argv, "k", "-w", "json", "--show-values"], { answers: { inspect } });
@@ -67,7 +67,7 @@ describe("explain", () => {
     ]);
   });
 
-  it("keeps its lines whole whatever a key and its value hold", async () => {
+  it("escapes control characters in keys and values so that table rows stay aligned", async () => {
     const { stdout } = await quorate([...argv, "a\nb\u001b[1m", "--show-values", "-w", "table"], {
       answers: { inspect },
     });
@@ -80,13 +80,13 @@ describe("explain", () => {
     expect(new Set(widths).size).toBe(1);
   });
 
-  it("takes a second word for the instance of a machine", async () => {
+  it("treats two arguments as a state machine name and an instance ID", async () => {
     const { stdout, calls } = await quorate([...argv, "icbm", "launch-1"], { answers: { inspect } });
     expect(calls[0]?.args[1]).toEqual({ machine: "icbm", id: "launch-1" });
     expect(stdout).toMatch(/^machine "icbm", id "launch-1": 3 members/);
   });
 
-  it("fails as other commands do where nobody answers", async () => {
+  it("exits with 2 and UNREACHABLE if no node responds", async () => {
     const { code, stdout, stderr } = await quorate(["--endpoints", "http://n9:1", "explain", "k"], {
       answers: { inspect },
     });

@@ -107,7 +107,9 @@ function resolve(shell: Shell, action: Action, description: string): Command {
     });
 }
 
-/** Lists everything first, because retried work that fails again would otherwise be found and retried without end. */
+/**
+ * Lists all failures before any is retried. Otherwise work that fails again would be listed and retried indefinitely.
+ */
 async function idsByInstance(
   { client }: Session,
   filter: ListFailuresOptions,
@@ -139,7 +141,7 @@ async function resolveAll({ client }: Session, action: Action, groups: readonly 
       for (const failureId of group) {
         if (tally.fatal !== undefined) return;
         try {
-          // A later message must not overtake the one that did not fit.
+          // Once a message is rejected as OVERLOADED, skip the later ones so that they do not overtake it.
           if (full !== undefined) tally.errors.push({ failureId, ...full });
           else if (await client.failures[action](failureId)) tally.done++;
           else tally.missing.push(failureId);

@@ -10,7 +10,7 @@ const entries = [
 const answers = { list: entries, listKeys: entries.map(({ key }) => key) };
 
 describe("get --prefix", () => {
-  it("prints each key and its value, or the keys alone, or how many there are", async () => {
+  it("prints keys with values, only keys with --keys-only, or the count with --count-only", async () => {
     const all = await quorate(["get", "--prefix", "a/"], { answers });
     expect(all.bytes).toEqual(Buffer.concat([Buffer.from("a/1\none\na/2\n"), Buffer.from([0xff, 0x0a])]));
     expect(all.calls[0]?.args).toMatchObject([{ prefix: "a/" }]);
@@ -22,7 +22,7 @@ describe("get --prefix", () => {
     });
   });
 
-  it("prints one document as JSON, and an empty one where nothing is there", async () => {
+  it("prints one JSON document, with an empty array if no key matches", async () => {
     const { stdout } = await quorate(["get", "--prefix", "a/", "-w", "json"], { answers });
     expect(JSON.parse(stdout)).toEqual({
       entries: [
@@ -34,7 +34,7 @@ describe("get --prefix", () => {
     expect(JSON.parse(none.stdout)).toEqual({ entries: [] });
   });
 
-  it("prints values alone on lines of their own, those of several keys too", async () => {
+  it("prints one value per line with --print-value-only, also for several named keys", async () => {
     const listed = await quorate(["get", "--prefix", "a/", "--print-value-only"], { answers });
     expect(listed.bytes).toEqual(Buffer.from([...Buffer.from("one\n"), 0xff, 0x0a]));
     const snapshot = [
@@ -45,7 +45,7 @@ describe("get --prefix", () => {
     expect(some.stdout).toBe("one\ntwo\n\n");
   });
 
-  it("asks for the last key first, or for one instant", async () => {
+  it("passes --order descend and --snapshot to the client", async () => {
     const { calls } = await quorate(["get", "--prefix", "a/", "--order", "DESCEND", "--snapshot"], { answers });
     expect(calls[0]?.args).toMatchObject([{ prefix: "a/", reverse: true, snapshot: true }]);
   });
@@ -67,7 +67,7 @@ describe("get --prefix", () => {
     [["watch", "--prefix", "--machine"], "--prefix=--machine"],
     [["del", "--prefix", ""], "--yes"],
     [["del", "--prefix", "a", "--if-revision", "r"], "--if-revision"],
-  ])("refuses %o, and asks nobody", async (argv, why) => {
+  ])("rejects %o as a usage error without sending a request", async (argv, why) => {
     const { code, stderr, calls } = await quorate(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);
@@ -75,7 +75,7 @@ describe("get --prefix", () => {
 });
 
 describe("a prefix that looks like a flag", () => {
-  it.each([["--prefix=--keys-only"], ["--prefix", "-a"]])("is one where it is written as %s %s", async (...words) => {
+  it.each([["--prefix=--keys-only"], ["--prefix", "-a"]])("is accepted when written as %s %s", async (...words) => {
     const { code, calls } = await quorate(["get", ...words], { answers });
     expect([code, calls[0]?.args]).toMatchObject([0, [{ prefix: expect.stringMatching(/^-/) }]]);
   });
@@ -84,14 +84,14 @@ describe("a prefix that looks like a flag", () => {
 describe("get of several keys", () => {
   const snapshot = [{ value: Buffer.from("one"), ...register }, undefined];
 
-  it("prints those that are there, as they were at one instant, and exits 4 where one is missing", async () => {
+  it("prints the existing keys from one snapshot, and exits with 4 if any is missing", async () => {
     const { stdout, code, calls } = await quorate(["get", "a/1", "a/2"], { answers: { snapshot } });
     expect([stdout, code, calls[0]?.args[0]]).toEqual(["a/1\none\n", 4, ["a/1", "a/2"]]);
     const json = await quorate(["get", "a/1", "a/2", "-w", "json"], { answers: { snapshot } });
     expect(JSON.parse(json.stdout)).toEqual({ entries: [{ key: "a/1", value: "one", ...register }] });
   });
 
-  it("says to ask for fewer where all together are too much", async () => {
+  it("suggests requesting fewer keys if the response is too large", async () => {
     const facts = { reason: "VALUE_TOO_LARGE", outcome: "not-applied", retryable: false, code: 3 } as const;
     const snapshot = new QuorateError("these keys hold more than is answered at once", facts);
     const { code, stderr } = await quorate(["get", "a/1", "a/2"], { answers: { snapshot } });
@@ -100,14 +100,14 @@ describe("get of several keys", () => {
 });
 
 describe("del --prefix", () => {
-  it("prints how many were deleted, without those that were gone meanwhile", async () => {
+  it("prints the number of deleted keys, excluding keys that were deleted concurrently", async () => {
     const gone = (key: string) => ({ deleted: key === "a/1" ? 0 : 1 });
     const { stdout, calls } = await quorate(["del", "--prefix", "a/"], { answers: { ...answers, delete: gone } });
     expect(stdout).toBe("1\n");
     expect(calls.map(({ method }) => method)).toEqual(["listKeys", "delete", "delete"]);
   });
 
-  it("says how many were deleted before it failed, and never that nothing was", async () => {
+  it("reports the number of deleted keys and an unknown outcome if it fails partway", async () => {
     const facts = { reason: "NO_QUORUM", outcome: "not-applied", retryable: true, code: 14 } as const;
     const failing = (key: string) => {
       if (key === "a/1") throw new QuorateError("no quorum answered", facts);
@@ -127,7 +127,7 @@ describe("state without an id", () => {
     { id: "b", state: [2], ...register },
   ];
 
-  it("prints each instance and its state, all in one document as JSON, or how many there are", async () => {
+  it("lists all instances as text, JSON or a table, or counts them with --count-only", async () => {
     const all = await quorate(["state", "tally", "--prefix", "x"], { answers: { list: states } });
     expect(all.stdout).toBe('a\n{"count":1}\nb\n[2]\n');
     expect(all.calls[0]?.args).toMatchObject(["tally", { prefix: "x" }]);
@@ -145,7 +145,7 @@ describe("state without an id", () => {
     [["state", "tally", "a", "--limit", "1"], "with an instance ID"],
     [["state", "tally", "--snapshot", "--limit", "1"], "--limit"],
     [["state"], "machine"],
-  ])("refuses %o, and asks nobody", async (argv, why) => {
+  ])("rejects %o as a usage error without sending a request", async (argv, why) => {
     const { code, stderr, calls } = await quorate(argv, { answers: { list: states } });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);

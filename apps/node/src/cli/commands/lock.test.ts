@@ -2,7 +2,7 @@ import type { Client } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { failure, quorate } from "../fake-cluster.test-support.ts";
 
-/** A lock as the client gives it, and whether it was given back. */
+/** A fake client lock that counts how often it is released. */
 function lockOf(isLost = false) {
   const loss = new AbortController();
   if (isLost) loss.abort();
@@ -11,7 +11,7 @@ function lockOf(isLost = false) {
 }
 
 describe("lock", () => {
-  it("runs a command with the lock's number, and ends as the command does", async () => {
+  it("runs a command with the fencing token and exits with the command's exit code", async () => {
     const lock = lockOf();
     const words = ["lock", "job", "--ttl", "3s", "--", "report", "--fast"];
     const { code, calls } = await quorate(words, { answers: { lock }, ends: () => "3" });
@@ -22,14 +22,14 @@ describe("lock", () => {
     expect([code, lock.released]).toEqual([3, 1]);
   });
 
-  it("without a command prints the number, and holds it until Ctrl-C", async () => {
+  it("prints the fencing token and holds the lock until Ctrl-C if no command is given", async () => {
     const lock = lockOf();
     const ended = quorate(["lock", "job"], { answers: { lock }, interruption: AbortSignal.timeout(50) });
     expect(await ended).toMatchObject({ code: 0, stdout: "17\n" });
     expect(lock.released).toBe(1);
   });
 
-  it("ends as a shell would say when somebody interrupts its waiting", async () => {
+  it("exits with 130 if SIGINT arrives while it waits for the lock", async () => {
     const stop = new AbortController();
     const lock = async () => {
       stop.abort("SIGINT");
@@ -56,7 +56,7 @@ describe("lock", () => {
     });
   });
 
-  it("says that it was lost", async () => {
+  it("exits with 6 and reports it if the lock is lost", async () => {
     for (const words of [
       ["lock", "job"],
       ["lock", "job", "--", "report"],
@@ -67,7 +67,7 @@ describe("lock", () => {
     }
   });
 
-  it("that is taken for too long is no error of the cluster", async () => {
+  it("exits with 4 if the lock is still held when --timeout expires", async () => {
     const { code, stderr } = await quorate(["lock", "job", "--timeout", "1s"], {
       answers: { lock: failure("LOCKED", "not-applied", 10) },
     });
@@ -101,7 +101,7 @@ describe("lease", () => {
   });
 });
 
-it("put writes a key for a time, or as long as a lease", async () => {
+it("put passes --ttl or --lease to the client, and rejects both together", async () => {
   const answers = { put: { revision: "r1", version: 1, created: true } };
   const args = async (...words: string[]) => (await quorate(["put", "a", "b", ...words], { answers })).calls[0]?.args;
   const value = new TextEncoder().encode("b");

@@ -92,7 +92,10 @@ export function electCommand(shell: Shell): Command {
     });
 }
 
-/** The release must not inherit a long --timeout: if it fails, the lease expires. */
+/**
+ * The timeout for releasing a lock. It does not inherit a long --timeout, because the lease expires anyway if the
+ * release fails.
+ */
 const releaseMs = 5_000;
 
 /** Waits for a lock, uses it and releases it. If a signal ends the wait, the exit code is 128 plus the signal number. */

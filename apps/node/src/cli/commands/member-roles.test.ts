@@ -70,7 +70,7 @@ describe("member list", () => {
     ["the only voter is unreachable", ["s-n1"], "serving", false],
     ["no endpoint is serving", [], "not serving", false],
     ["the only voter serves alone", ["s-n2", "s-w1"], "serving", true],
-  ])("reports the quorum if %s", async (_, unreachable, health, hasQuorum) => {
+  ])("reports whether the cluster has a quorum if %s", async (_, unreachable, health, hasQuorum) => {
     const answers = { members: { ...degraded, unreachable }, health };
     const { code, stderr } = await quorate(["member", "list"], { answers });
     expect([code, stderr.includes("tolerates"), stderr.includes("no quorum")]).toEqual([0, hasQuorum, !hasQuorum]);
@@ -102,7 +102,7 @@ describe("member promote", () => {
     ["n1", /already a member \[MEMBER_EXISTS/],
     ["n2", /`quorate member replace n2 n2 --peer-urls http:\/\/n2:1`/],
     ["s9", /not registered \[MEMBER_NOT_FOUND/],
-  ])("rejects %s", async (name, message) => {
+  ])("rejects promoting %s, which is already a member or not a registered standby", async (name, message) => {
     const members = { ...degraded, standbys: [node("n2", "standby")] };
     const { code, stderr, calls } = await quorate(["member", "promote", name], { answers: { members } });
     expect([code, stderr, calls.length]).toEqual([4, expect.stringMatching(message), 1]);
@@ -113,7 +113,7 @@ describe("Ctrl-C during a membership change", () => {
   it.each([
     ["unknown", /the change continues in the cluster[^]*`quorate reconfig abort`/],
     ["not-applied", /nothing was changed/],
-  ] as const)("says what became of a change whose outcome is %s", async (outcome, message) => {
+  ] as const)("reports whether the change continues if its outcome is %s", async (outcome, message) => {
     const interruption = new AbortController();
     const removeMember = (_: string, { signal }: { readonly signal: AbortSignal }) =>
       new Promise((_, reject) => {
@@ -144,7 +144,7 @@ describe("a membership change", () => {
       [...set, "--witness", "w1"],
       [[{ name: "n1" }, { name: "w1", role: "witness" }], {}],
     ],
-  ])("%j passes the role on", async (argv, args) => {
+  ])("%j passes the role to the client", async (argv, args) => {
     expect(await quorate(argv, { answers })).toMatchObject({ code: 0, calls: [{ args }] });
   });
 

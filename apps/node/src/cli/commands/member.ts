@@ -58,7 +58,7 @@ function listCommand(shell: Shell): Command {
         ...(list.diskFull?.includes(row.storeId) === true && { diskFull: true }),
       }));
       const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
-      // The columns stay when the last standby is promoted or stops.
+      // Keep the ROLE and ZONE columns even after the last standby is promoted or stops.
       const isWide = list.usesRoles === true || hasPlacement(all);
       const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated, hasQuorum };
       writeRows(shell.stdout, writeOut, memberTable(all, epoch, isWide), document);

@@ -79,7 +79,10 @@ export function describeTolerance(list: Members, hasQuorum: boolean): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** A node lists the members without a quorum, and reports a tolerance of 0 both at the limit and beyond it. */
+/**
+ * Whether the cluster has a quorum. The member list alone does not show this: a node serves it without a quorum, and
+ * reports a failure tolerance of 0 both with a bare quorum and with none.
+ */
 export async function checkQuorum(
   client: Pick<Client, "health">,
   endpoints: readonly string[],
@@ -88,7 +91,7 @@ export async function checkQuorum(
   if (failuresTolerated > 0) return true;
   const alive = new Set(members.map(({ storeId }) => storeId).filter((storeId) => !unreachable.includes(storeId)));
   const { canServe } = await import("../../diagnostics/recovery-advice.ts");
-  // A health check notices the loss only after a second or two.
+  // Check the reachable members first, because a health check detects a lost quorum only after a second or two.
   if (!canServe({ members, alive })) return false;
   let isDown = false;
   const checks = endpoints.map(async (endpoint) => {

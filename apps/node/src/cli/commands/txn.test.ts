@@ -37,11 +37,11 @@ const other: TxnResponse = {
   results: [{ key: "a", value: Buffer.from([0xff]), revision: "r1", version: 2 }],
 };
 
-/** Standard input in pieces that end anywhere. */
+/** Splits standard input into two chunks, in the middle of a line. */
 const typed = (text: string): Buffer[] => [Buffer.from(text.slice(0, 7)), Buffer.from(text.slice(7))];
 
 describe("txn", () => {
-  it("asks for each part, and prints what was done as etcdctl does", async () => {
+  it("prompts for each part and prints the results in etcdctl's format", async () => {
     const { code, stdout, stderr, calls } = await quorate(["txn"], {
       stdin: typed(`${lines}\nnot for the transaction\n`),
       answers: { txn: done },
@@ -51,7 +51,7 @@ describe("txn", () => {
     expect(stderr.match(/^.*:$/gm)).toHaveLength(3);
   });
 
-  it("takes the same lines from a file or a pipe, and a comparison that fails is a result", async () => {
+  it("reads etcdctl's syntax from standard input, and exits with 0 if a comparison fails", async () => {
     const { code, bytes, stderr, calls } = await quorate(["txn", "-"], {
       stdin: typed(lines),
       answers: { txn: other },
@@ -61,7 +61,7 @@ describe("txn", () => {
     expect(bytes).toEqual(Buffer.concat([Buffer.from("FAILURE\n\na\n"), Buffer.from([0xff, 0x0a])]));
   });
 
-  it("answers a file of JSON with JSON", async () => {
+  it("prints JSON by default if the input file is JSON", async () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-txn-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, "txn.json");
@@ -77,7 +77,7 @@ describe("txn", () => {
     });
   });
 
-  it("ends with 4 when a transition refuses", async () => {
+  it("exits with 4 if a state machine rejects a transition", async () => {
     const refused = failure("REJECTED_BY_TRANSITION", "not-applied", 9);
     await expect(quorate(["txn", "-"], { stdin: typed(lines), answers: { txn: refused } })).resolves.toMatchObject({
       code: 4,
@@ -86,22 +86,22 @@ describe("txn", () => {
   });
 
   it.each([
-    ["nothing", "", "is empty"],
-    ["broken JSON", '{"then":[', "not valid JSON"],
-    ["JSON that says a name twice", '{"then":[],"then":[]}', "twice"],
-    ["a comparison that is none", 'size("a") = "1"\n\n', "invalid comparison"],
-    ["an option of another store", "\nget --prefix a\n", "invalid operation"],
-    ["quotes that are not right", '\nput a "\\x"\n', "quotes"],
-    ["an input that is no JSON", "\nexecute m 1 t {\n", "not valid JSON"],
+    ["nothing", "", "empty input"],
+    ["broken JSON", '{"then":[', "malformed JSON"],
+    ["JSON with a duplicate property name", '{"then":[],"then":[]}', "twice"],
+    ["an unknown comparison", 'size("a") = "1"\n\n', "invalid comparison"],
+    ["an unsupported etcdctl option", "\nget --prefix a\n", "invalid operation"],
+    ["an invalid escape in a quoted string", '\nput a "\\x"\n', "quotes"],
+    ["a transition input that is not JSON", "\nexecute m 1 t {\n", "not valid JSON"],
     ["a fourth part", "\n\n\n\nput a 1\n", "after the end of the transaction"],
-    ["what is not UTF-8", Buffer.from([0x0a, 0xff]), "not valid UTF-8"],
-  ])("refuses %s, and asks nobody", async (_, written, why) => {
+    ["invalid UTF-8", Buffer.from([0x0a, 0xff]), "not valid UTF-8"],
+  ])("rejects %s without sending a request", async (_, written, why) => {
     const { code, stderr, calls } = await quorate(["txn", "-"], { stdin: [Buffer.from(written)] });
     expect({ code, calls }).toEqual({ code: 3, calls: [] });
     expect(stderr).toContain(why);
   });
 
-  it("refuses a file that is not there", async () => {
+  it("exits with 3 if the file does not exist", async () => {
     await expect(quorate(["txn", "/there/is/none"])).resolves.toMatchObject({
       code: 3,
       stderr: expect.stringContaining("ENOENT"),

@@ -9,7 +9,7 @@ const answers = {
 };
 
 describe("watch", () => {
-  it("prints an event as etcdctl does: what happened, the key, its value", async () => {
+  it("prints the event type, key and value in etcdctl's format", async () => {
     const { bytes, calls } = await quorate(["watch", "--prefix", "a/"], { answers });
     expect(bytes).toEqual(
       Buffer.concat([Buffer.from("PUT\na/1\none\nPUT\na/2\n"), Buffer.from([0xff]), Buffer.from("\nDELETE\na/1\n\n")]),
@@ -17,7 +17,7 @@ describe("watch", () => {
     expect(calls).toEqual([{ method: "watch", args: [{ prefix: "a/" }] }]);
   });
 
-  it("prints an event to a line as JSON", async () => {
+  it("prints one JSON event per line with -w json", async () => {
     const { stdout } = await quorate(["watch", "a/1", "-w", "json"], { answers });
     const lines = stdout.trimEnd().split("\n");
     expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
@@ -28,7 +28,7 @@ describe("watch", () => {
     ]);
   });
 
-  it("prints a row for each event of a table", async () => {
+  it("prints one row per event with -w table", async () => {
     const { stdout } = await quorate(["watch", "a/1", "-w", "table"], { answers });
     expect(stdout.split("\n").map((line) => line.split(/ +/))).toEqual([
       ["EVENT", "KEY", "VALUE", "REVISION"],
@@ -39,14 +39,14 @@ describe("watch", () => {
     ]);
   });
 
-  it("prints the states of a machine, of all instances or of one", async () => {
+  it("prints the states of state machine instances with --machine", async () => {
     const state = { type: "put", id: "o1", state: { count: 1 }, ...register };
     const { stdout, calls } = await quorate(["watch", "--machine", "orders", "o1"], { answers: { watch: [state] } });
     expect(stdout).toBe('PUT\no1\n{"count":1}\n');
     expect(calls[0]?.args).toEqual([{ machine: "orders", id: "o1", prefix: undefined }]);
   });
 
-  it("runs a command for each event, with the event around it, and ends with the first that fails", async () => {
+  it("runs a command for each event with the event in its environment, and stops at the first failure", async () => {
     const given = { answers, ends: () => undefined };
     const well = await quorate(["watch", "--prefix", "a/", "--", "./reload", "--now"], given);
     expect(well).toMatchObject({ code: 0, stdout: "" });
@@ -74,7 +74,7 @@ describe("watch", () => {
     [["watch", "--", "true"], "--prefix"],
     [["watch", "a", "true"], "after --"],
     [["watch", "a", "--prefix", "a"], "cannot be used together"],
-  ])("refuses %o, and asks nobody", async (argv, why) => {
+  ])("rejects %o as a usage error without sending a request", async (argv, why) => {
     const { code, stderr, calls } = await quorate(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);

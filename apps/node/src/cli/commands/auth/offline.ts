@@ -2,8 +2,8 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import type { Shell } from "../../shell.ts";
 
 /**
- * Runs `leave`, which writes a pending authentication change to a data directory. This is the recovery path for an
- * operator without a valid token.
+ * Runs `writeRequest`, which writes a pending authentication change to a data directory. This is the recovery path for
+ * an operator without a valid token.
  */
 export async function runOffline(shell: Shell, directory: string, leave: () => Promise<void>): Promise<void> {
   try {

@@ -2,7 +2,7 @@ import type { AuthChange } from "@quorate/client";
 import { expect, it } from "vitest";
 import { failure, quorate } from "../../fake-cluster.test-support.ts";
 
-it("leaves no user behind who could not be given a role, and takes away none who was there", async () => {
+it("user add deletes the new user if granting a role fails, but never deletes an existing user", async () => {
   const users = new Set(["bob"]);
   const change = async (wanted: AuthChange): Promise<object> => {
     if ("giveRole" in wanted) throw failure("NAME_NOT_FOUND", "not-applied", 5);

@@ -37,7 +37,7 @@ const inspect = async (name: string, ...flags: readonly string[]) =>
   await quorate(["backup", "inspect", join(folder, name), "-w", "json", ...flags]);
 
 describe("quorate backup", () => {
-  it("saves a file that says what is in it, readable by its owner, and replaces none unasked", async () => {
+  it("saves a backup readable only by its owner, prints a summary, and replaces a file only with --overwrite", async () => {
     const saved = await save("monday", monday);
     expect([saved.code, saved.stderr]).toEqual([0, ""]);
     expect(saved.stdout).toContain("cluster c1 as of 2026-12-24T08:00:00.000Z");
@@ -62,7 +62,7 @@ describe("quorate backup", () => {
     expect(await readdir(folder)).toEqual(["monday"]);
   });
 
-  it("leaves nothing behind if the cluster fails on the way, and keeps the last good file", async () => {
+  it("keeps the previous file and leaves no temporary file if the cluster fails during the backup", async () => {
     await save("monday", monday);
     const before = await readFile(join(folder, "monday"));
     const entries = async function* () {
@@ -76,7 +76,7 @@ describe("quorate backup", () => {
     expect(await readdir(folder)).toEqual(["monday"]);
   });
 
-  it("writes no more to standard output once it is interrupted", async () => {
+  it("stops writing to standard output when interrupted", async () => {
     const interrupted = new AbortController();
     let [taken, isLeft] = [0, false];
     const entries = async function* () {
@@ -96,7 +96,7 @@ describe("quorate backup", () => {
     expect(taken).toBeLessThan(10);
   });
 
-  it("saves only what differs from an earlier backup of the same cluster, and reads both together", async () => {
+  it("saves a differential backup of the same cluster, and reads it together with the full backup", async () => {
     await save("monday", monday);
     const since = ["--since", join(folder, "monday")];
     expect((await save("tuesday", tuesday, ...since)).code).toBe(0);
@@ -113,7 +113,7 @@ describe("quorate backup", () => {
     expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("FULL,DIFFERENTIAL")]);
   });
 
-  it("goes through standard output and input, encrypted with what a file has", async () => {
+  it("writes to standard output and reads from standard input, encrypted with a passphrase file", async () => {
     const secret = join(folder, "secret");
     await writeFile(secret, "open sesame\n");
     const flags = ["--passphrase-file", secret];
@@ -126,7 +126,7 @@ describe("quorate backup", () => {
     expect(JSON.parse(opened.stdout)).toMatchObject({ encrypted: true, keys: 2 });
   });
 
-  it("puts a key or the state of a machine back as the backup has it", async () => {
+  it("restores a single key or state machine instance from a backup", async () => {
     await save("monday", monday);
     const answers = { put: { revision: "9.9.p.0", version: 3 }, putState: { revision: "9.9.p.1", version: 3 } };
     const put = (...words: readonly string[]) =>
@@ -171,7 +171,7 @@ describe("quorate backup", () => {
     expect([machine.code, machine.calls]).toEqual([64, []]);
   });
 
-  it("says what a file is that is no backup, and how it is to be rescued from directories", async () => {
+  it("rejects a file that is not a backup, and a rescue without --unsafe or without a store", async () => {
     await writeFile(join(folder, "x"), "hello");
     const wrong = await inspect("x");
     expect([wrong.code, JSON.parse(wrong.stderr)]).toEqual([
@@ -181,7 +181,7 @@ describe("quorate backup", () => {
     expect((await inspect("none")).stderr).toContain("no such file");
     const rescue = await quorate(["rescue", folder, "--out", join(folder, "y")]);
     expect([rescue.code, rescue.stderr]).toEqual([64, expect.stringContaining("--unsafe")]);
-    // Of a process with the same id that was killed.
+    // A scratch directory left by a killed process that had the same pid.
     const left = `y.${process.pid}.scratch`;
     await mkdir(join(folder, left));
     const nothing = await quorate(["rescue", folder, "--unsafe", "--out", join(folder, "y")]);

@@ -41,7 +41,7 @@ describe("a backup on standard output", { timeout: 30_000 }, () => {
     ["save - | head -c 10 >out", "EPIPE"],
     ["save - 2>&1 | cat >&2", "remove 2>&1"],
     ["echo old >out; save - >>out", "already holds 4 bytes"],
-  ])("fails if it could not be restored: %s", async (command, cause) => {
+  ])("exits with 3 if the output would not be restorable: %s", async (command, cause) => {
     expect(await shell(command)).toEqual({ code: 3, stderr: expect.stringContaining(cause) });
   });
 
@@ -52,7 +52,7 @@ describe("a backup on standard output", { timeout: 30_000 }, () => {
 });
 
 describe("a backup in a file", () => {
-  it("is written through symbolic links, which stay", async () => {
+  it("is written through symbolic links without replacing them", async () => {
     await mkdir(at("disk"));
     await symlink("disk/link", at("latest"));
     await symlink("monday", at("disk/link"));
@@ -75,14 +75,17 @@ describe("a backup in a file", () => {
     expect(await readFile(at("needed"))).toEqual(before);
   });
 
-  it.each(["\n", "cluster c1 as of 2026-12-24\n"])("names the cause and the fix if %j was appended", async (text) => {
-    await save("out");
-    const { length } = await readFile(at("out"));
-    await appendFile(at("out"), text);
-    expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringContaining(`head -c ${length} `) });
-  });
+  it.each(["\n", "cluster c1 as of 2026-12-24\n"])(
+    "is rejected with the command that repairs it if %j was appended",
+    async (text) => {
+      await save("out");
+      const { length } = await readFile(at("out"));
+      await appendFile(at("out"), text);
+      expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringContaining(`head -c ${length} `) });
+    },
+  );
 
-  it("names the cause if its line ends were converted", async () => {
+  it("is rejected with an explanation if its line endings were converted", async () => {
     await save("out");
     await writeFile(at("out"), (await readFile(at("out"), "latin1")).replaceAll("\n", "\r\n"), "latin1");
     expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringMatching(/line end|CRLF/) });

@@ -87,7 +87,7 @@ export async function writeTo<Result>(
   }
 }
 
-/** Resolves when the system has taken the bytes, and rejects if it refused them. */
+/** Resolves when the operating system has accepted the bytes, and rejects if the write fails. */
 async function written(sink: Sink, bytes: Uint8Array): Promise<void> {
   // Node.js ignores a short write when standard output is a file, for example on a full disk.
   if (statOfSink(sink)?.isFile() === true) return writeFileSync(descriptorOf(sink) as number, bytes);
@@ -110,7 +110,10 @@ function statOf(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }
 
-/** Whether both are one file, pipe or socket. Devices do not count: every stream may go to /dev/null. */
+/**
+ * Whether both refer to the same file, pipe or socket. Devices are excluded, because any number of streams may go to
+ * /dev/null.
+ */
 function isSame(one: Stats | undefined, other: Stats | undefined): boolean {
   if (one === undefined || other === undefined || one.isCharacterDevice()) return false;
   return one.ino !== 0 && one.dev === other.dev && one.ino === other.ino;

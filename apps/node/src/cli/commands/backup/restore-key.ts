@@ -118,7 +118,7 @@ export function putCommand(shell: Shell): Command {
   });
 }
 
-/** The entry only holds the undelivered messages of an instance that was deleted. */
+/** Whether the entry belongs to a deleted instance and remains only to store its undelivered messages. */
 function isDeletedInstance({ key, payload }: Entry): boolean {
   return key.startsWith("machine/") && payload?.length === 0;
 }

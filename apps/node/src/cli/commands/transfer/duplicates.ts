@@ -2,7 +2,10 @@ import { hash } from "node:crypto";
 import { BadRecord, type Position, describePosition } from "./json-records.ts";
 import { type Write, quoted } from "./mapping.ts";
 
-/** Only one duplicate is reported, so a file that repeats more keys than this needs no more memory. */
+/**
+ * The maximum number of repeated digests to keep. Only one duplicate is reported, so this bounds memory without losing
+ * information.
+ */
 const suspectsMax = 10_000;
 
 /** Throws {@link BadRecord} if two writes have the same key. Needs 8 bytes per key, whatever its length. */

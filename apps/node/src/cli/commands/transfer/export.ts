@@ -17,13 +17,16 @@ interface ExportFlags {
   readonly overwrite?: true;
 }
 
-/** The timeout applies to each page, and is long enough for the failure of a node. */
+/** The timeout applies to each page, and is long enough to ride out a node failure. */
 const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000 };
 
 /** Lines are written in batches of about this length. */
 const batchChars = 64 * 1024;
 
-/** The end of every line. A batch leaves its last one to the next, so that the output of a killed export is invalid. */
+/**
+ * The terminator of every line. Each batch defers its last terminator to the next batch, so that the output of a killed
+ * export is invalid JSON instead of silently incomplete.
+ */
 const lineEnd = "}\n";
 
 /** `quorate export [FILE]`. */

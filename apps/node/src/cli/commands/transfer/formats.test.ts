@@ -93,7 +93,7 @@ describe("import formats", () => {
     expect(await read(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);
   });
 
-  it("rejects a response of etcd or Consul that is cut off anywhere", async () => {
+  it("rejects etcd or Consul output that is truncated at any position", async () => {
     for (const format of ["etcd", "consul"] as const) {
       const whole = JSON.stringify(documents[format](Object.entries({ a: "1", b: "2" }))[0], null, 1);
       for (let length = 1; length < whole.length; length++) {

@@ -64,7 +64,8 @@ export class EntryReader {
     if (!isEnvelope) return entryReaders[format](fields, record);
     const kvs = fields["kvs"] ?? [];
     if (!Array.isArray(kvs)) throw wrongType(position, "kvs", "an array", kvs);
-    // The entries of an array that was recognized have been removed from it.
+    // The splitter removes the entries of a `kvs` array that it recognizes. Remaining entries mean that the name was
+    // written with escapes.
     if (kvs.length > 0) throw new BadRecord(position, 'the name "kvs" must be written without escapes');
     this.isPartial = fields["more"] === true;
     return undefined;

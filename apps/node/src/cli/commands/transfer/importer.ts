@@ -45,7 +45,10 @@ class Importer {
   };
   /** Writes that were sent and may or may not have been applied. */
   #uncertain = 0;
-  /** The unchanged keys that have a TTL only in the cluster or only in the input, by the effect of leaving them. */
+  /**
+   * Unchanged keys that have a TTL only in the cluster or only in the input, grouped by whether the existing key will
+   * expire.
+   */
   readonly #expiryMismatches = new Map<"will expire" | "will not expire", { readonly key: string; count: number }>();
   #interruption: AbortSignal | undefined;
 
@@ -154,7 +157,10 @@ class Importer {
     throw new RejectedRecord("KEY_EXISTS", write.position, message, "pass --if-exists overwrite or --if-exists skip");
   }
 
-  /** Writes one key. The client never repeats a write with an unknown outcome, but here a repeat stores the same value. */
+  /**
+   * Writes one key. The client never retries a write with an unknown outcome, but a retry is safe here because it
+   * stores the same value.
+   */
   async #store(write: Write): Promise<keyof Counts> {
     const { shell, timeoutMs } = this.#session;
     const deadline = shell.now() + timeoutMs;
@@ -176,7 +182,10 @@ class Importer {
     }
   }
 
-  /** Whether the key looks as this write would have created it. An earlier write of the same value looks the same. */
+  /**
+   * Whether the key has version 1 and this write's value, as if this write had created it. An earlier write of the same
+   * value is indistinguishable.
+   */
   async #wasCreatedBy({ key, value }: Write): Promise<boolean> {
     const { client, timeoutMs } = this.#session;
     const stored = await client.get(key, { timeoutMs });
@@ -196,7 +205,7 @@ class Importer {
         if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;
       }
       const result = ifExists === "skip" ? "skippedExisting" : await this.#preview(write);
-      // Otherwise the key was deleted or has expired in between.
+      // If the result is "written", the key was deleted or expired since the put, so try again.
       if (result !== "written") return result;
     }
   }

@@ -9,7 +9,10 @@ import { isPipe } from "./pipe.ts";
 
 const chunkBytes = 64 * 1024;
 
-/** Matches bytes as Latin-1, in UTF-8 or in UTF-16 without its zeros. */
+/**
+ * Matches input that has only a byte order mark and line endings. It is applied to the bytes as Latin-1, with the zeros
+ * of UTF-16 removed.
+ */
 const blank = /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\r\n]*$/;
 const blankBytesMax = 16;
 
@@ -18,7 +21,7 @@ export interface Input {
   /** The file name, or "standard input". */
   readonly name: string;
   readonly isPiped: boolean;
-  /** Whether it has nothing but the byte order mark or line end that a shell may add to no output. */
+  /** Whether the input has only a byte order mark or line endings, which a shell may add to empty output. */
   readonly isBlank: boolean;
   chunks(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
@@ -74,7 +77,7 @@ async function spool(stream: AsyncIterable<string | Uint8Array>): Promise<FileHa
   };
   const handle = await open(path, "wx+", 0o600).catch(fail);
   try {
-    // Unlinked at once, so that no copy of the data remains even if the process is killed.
+    // Unlink the file immediately, so that no copy of the data remains even if the process is killed.
     await rm(path).catch(fail);
     for await (const chunk of stream) await handle.appendFile(chunk).catch(fail);
     return handle;

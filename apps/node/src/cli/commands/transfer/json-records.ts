@@ -59,7 +59,8 @@ export async function* jsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGene
     try {
       return decoder.decode(bytes, { stream });
     } catch {
-      // The decoder reports no offset. A lenient one marks the place, and also a character split by the chunk boundary.
+      // The decoder reports no offset. A lenient decoder marks the position with U+FFFD, but also marks a character
+      // that is split by the chunk boundary.
       const lenient = new TextDecoder(decoder.encoding).decode(bytes).replace(/^\ufffd{1,3}/, "");
       const line = splitter.line + lenient.slice(0, Math.max(0, lenient.indexOf("\ufffd"))).split("\n").length - 1;
       const next = "save the file as UTF-8; binary values must be base64";
@@ -195,7 +196,7 @@ class Splitter {
     this.#copyUpTo(at);
     const [element, array] = [this.#element, this.#array];
     if (element !== undefined && array !== undefined) this.#records.push(parsed(array.container, element));
-    // A trailing comma is harmless, but one between two commas suggests a lost entry.
+    // A trailing comma is harmless, but two consecutive commas suggest a lost entry.
     else if (character === ",") throw new BadRecord({ line: this.line }, 'expected a value, got ","');
     this.#element = undefined;
     if (character === "]") this.#array = undefined;

@@ -1,6 +1,6 @@
 import { fstatSync } from "node:fs";
 
-// A pipe hides the exit code of the program that writes to it, so an import must tell from the bytes whether that failed.
+// A pipe hides the exit code of the exporting program, so an import must detect a failed export from the bytes alone.
 
 /** What an export without keys writes to a pipe. JSON parsers ignore it, and it does not count as a line. */
 export const emptyExport = " ";

@@ -77,7 +77,7 @@ describe("quorate export", () => {
     expect(permanent.stdout).toBe(jsonl({ key: "a/timed", value: "x" }));
   });
 
-  it("names the file and the keys, and suggests --prefix for an argument that looks like a prefix", async () => {
+  it("reports the key count and the file, and suggests --prefix for an argument that ends with a slash", async () => {
     await client.put("app/a", "1");
     expect((await run(["export", file])).stdout).toContain(`1 key (all keys) to ${file}`);
     expect((await run(["export", "--prefix", "b/"])).stderr).toContain('0 keys (prefix "b/")');
@@ -103,7 +103,7 @@ describe("quorate export", () => {
     expect([code, imported.code, imported.stderr]).toEqual([5, 3, expect.stringMatching(/line 2: .*incomplete/)]);
   });
 
-  it("pauses only inside a line, so that an import rejects the output of a killed export", async () => {
+  it("ends every partial write in the middle of a line, so that an import rejects the output of a killed export", async () => {
     for (let index = 0; index < 40; index++) await client.put(`k${index}`, "v".repeat(valueBytesMax));
     const writes: Buffer[] = [];
     const { stdout } = await run(["export"], "", { writes });
@@ -117,11 +117,14 @@ describe("quorate export", () => {
 });
 
 describe("quorate import", () => {
-  it.each(["", "\n", "\ufeff\r\n"])("rejects a pipe with only %j, which a failed exporter leaves", async (input) => {
-    const { code, stderr } = await run(["import", "-"], input);
-    expect([code, stderr]).toEqual([3, expect.stringMatching(/standard input is empty.*--format jsonl/s)]);
-    expect(await importJson(input, "--format", "jsonl")).toMatchObject({ written: 0 });
-  });
+  it.each(["", "\n", "\ufeff\r\n"])(
+    "rejects piped input that has only %j, as a failed export leaves it",
+    async (input) => {
+      const { code, stderr } = await run(["import", "-"], input);
+      expect([code, stderr]).toEqual([3, expect.stringMatching(/standard input is empty.*--format jsonl/s)]);
+      expect(await importJson(input, "--format", "jsonl")).toMatchObject({ written: 0 });
+    },
+  );
 
   it("accepts the export of an empty range from every source", async () => {
     for (const input of [(await run(["export"])).stdout, "[]\n", '{"header":{"revision":1}}\n']) {
@@ -191,7 +194,7 @@ describe("quorate import", () => {
     expect((await run(["import", file, "--prefix", "/k"])).stderr).toContain('with prefix "/k"');
   });
 
-  it("needs a decision for etcd leases and for keys that are not UTF-8", async () => {
+  it("rejects etcd leases and non-UTF-8 keys unless a flag says how to handle them", async () => {
     const key = (text: string): string => Buffer.from(text, "latin1").toString("base64");
     const kvs = [
       { key: key("a/%\xc3\xa9\xff"), value: "MQ==" },
@@ -213,7 +216,7 @@ describe("quorate import", () => {
     expect(await stored()).toEqual({ "%25é%FF": "1", "a/leased": "", b: "", leased: " 3h" });
   });
 
-  it("needs a decision for Consul flags, and skips large values on request", async () => {
+  it("rejects Consul flags without --ignore-consul-flags, and skips large values with --skip-invalid", async () => {
     const large = Buffer.alloc(valueBytesMax + 1).toString("base64");
     const input = JSON.stringify([
       { key: "dir/", flags: 0, value: null },

@@ -81,7 +81,10 @@ export async function validate(
   return { format: reader.format, total: count, commonPrefix, warnings, writes };
 }
 
-/** etcdctl and Consul print JSON even for an empty range. An empty file may be the JSON Lines of one. */
+/**
+ * Rejects blank input unless it can be valid. etcdctl and Consul print JSON even for an empty range, but an empty file
+ * may be the JSON Lines export of one.
+ */
 function checkNotBlank({ name, isBlank, isPiped }: Input, format: Format | undefined): void {
   if (!isBlank || format === "jsonl" || (format === undefined && !isPiped)) return;
   const next = "check the command that exports the keys; if it succeeded and there are no keys, pass --format jsonl";
