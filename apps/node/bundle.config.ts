@@ -12,7 +12,7 @@ const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|var
 const externals: Plugin = {
   name: "externals",
   setup(bundler) {
-    // The server locates files relative to its modules, so it must run from them.
+    // The server locates files relative to its own modules, so those modules must not be bundled.
     bundler.onResolve({ filter: /\/run-(node|dev)\.js$/ }, ({ path }) => ({
       path: `./${basename(path)}`,
       external: true,
@@ -42,5 +42,5 @@ await build({
   plugins: [externals],
 });
 
-// The key of the compile cache.
+// The trailing hash is the key of the compile cache.
 appendFileSync(outfile, `// ${createHash("sha256").update(readFileSync(outfile)).digest("hex")}`);

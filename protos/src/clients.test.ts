@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { clients, services } from "./index.ts";
 import type { KVHandlers } from "./gen/messages.ts";
 
-/** A second copy of the library, as another folder of the tree would hold it. */
+/** Loads a second copy of grpc-js, as a nested node_modules directory would provide. */
 function otherCopy(): typeof Grpc {
   const require = createRequire(import.meta.url);
   const kept = { ...require.cache };
@@ -15,8 +15,8 @@ function otherCopy(): typeof Grpc {
   return copy;
 }
 
-describe("the clients", () => {
-  it("take the credentials and the metadata of another copy of grpc-js", async () => {
+describe("the gRPC client classes", () => {
+  it("accept credentials and metadata from another copy of grpc-js", async () => {
     const server = new Server();
     onTestFinished(() => server.forceShutdown());
     const Get: KVHandlers["Get"] = ({ metadata }, reply) => {
@@ -44,7 +44,7 @@ describe("the clients", () => {
     expect(answer).toMatchObject({ revision: "me", value: Buffer.of(0, 255) });
   });
 
-  it("refuse what are no credentials", () => {
+  it("reject an argument that is not a credentials object", () => {
     for (const nothing of [undefined, null, {}]) {
       expect(() => new clients.KV("127.0.0.1:1", nothing as never)).toThrow("credentials");
     }

@@ -13,7 +13,7 @@ const phase = fc.constantFrom("PROBING", "DONE", "ABORTED");
 const progress = fc.record({ phase, keysDone: uint64, keysTotal: uint64, epoch: uint64, bytesDone: uint64 });
 const collection = fc.record({ waiting: uint64, blockedBy: fc.array(text), collected: uint64 }, { requiredKeys: [] });
 
-/** Messages with every kind of field there is: the names of their types, and what may be in them. */
+/** Message types that together cover every kind of field, each with a generator of its contents. */
 const messages: readonly (readonly [string, fc.Arbitrary<object>])[] = [
   ["GetResponse", fc.record({ header, value, revision: text, version: uint64 }, { requiredKeys: [] })],
   ["CompareAndSetRequest", fc.record({ key: text, value, revision: text }, { requiredKeys: [] })],
@@ -49,8 +49,8 @@ const messages: readonly (readonly [string, fc.Arbitrary<object>])[] = [
   ],
 ];
 
-describe("the codec without a library", () => {
-  it.each(messages)("reads and writes %s as the loaded one does", (name, message) => {
+describe("the schema-driven codec", () => {
+  it.each(messages)("encodes and decodes %s as proto-loader does", (name, message) => {
     const mine = codecOf(`quorate.v1.${name}`);
     const theirs = packageDefinition[`quorate.v1.${name}`] as unknown as typeof mine;
     fc.assert(
@@ -62,7 +62,7 @@ describe("the codec without a library", () => {
     );
   });
 
-  it("knows every message of every service that clients call", () => {
+  it("covers every method of every client service", () => {
     for (const [name, service] of Object.entries(services)) {
       const other = loaded[name as keyof typeof services] as unknown as typeof service;
       expect(Object.keys(service)).toEqual(Object.keys(other));
@@ -78,14 +78,14 @@ describe("the codec without a library", () => {
     }
   });
 
-  it("carries uint64 without rounding, and keeps the number of an enum's member that it does not know", () => {
+  it("decodes uint64 without rounding, and returns an unknown enum value as its number", () => {
     const version = codecOf<object, { readonly version: string }>("quorate.v1.GetResponse");
     const largest = Buffer.of(0x20, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01);
     expect(version.deserialize(largest).version).toBe("18446744073709551615");
     expect(codecOf("quorate.v1.ChangeProgress").deserialize(Buffer.of(0x08, 0x63))).toMatchObject({ phase: 99 });
   });
 
-  it("skips the fields of a later version, and throws on what is no message", () => {
+  it("skips unknown fields, and throws on a malformed message", () => {
     const { deserialize } =
       services.KV.Delete.responseDeserialize === undefined ? codecOf("") : codecOf("quorate.v1.GetResponse");
     expect(deserialize(Buffer.of(0x7a, 0x01, 0xff, 0x1a, 0x01, 0x72))).toMatchObject({ revision: "r" });

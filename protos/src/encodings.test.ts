@@ -24,7 +24,7 @@ describe("packed repeated numbers", () => {
   it.each([
     ["Configuration", [0x42, 4, 0, 0, 0, 0, 0, 0, 0, 0], "joined ends beyond its message"],
     ["Observed", [0x0a, 1, 0x80, 0x01], "epochs is an unterminated varint"],
-  ])("of %s must end with their field", (name, bytes, problem) => {
+  ])("in %s are rejected if an element extends beyond the field", (name, bytes, problem) => {
     expect(() => codecOf(`quorate.v1.${name}`).deserialize(Buffer.from(bytes))).toThrow(problem);
   });
 });
@@ -33,7 +33,7 @@ describe("an unknown group", () => {
   const [start, end, key] = [0x7b, 0x7c, [0x0a, 1, 0x6b]];
   const group = [start, 0x0a, 1, end, 0x73, 0x08, 1, 0x74, start, end, end];
 
-  it("is skipped with everything in it", () => {
+  it("is skipped with all its nested fields", () => {
     expect(codecOf("quorate.v1.GetRequest").deserialize(Buffer.of(...key, ...group))).toMatchObject({ key: "k" });
     const reader = new WireReader(Buffer.of(...group, ...key));
     reader.next();

@@ -49,14 +49,14 @@ describe.each([
     expect(decode(bytes)).toMatchObject({ compare: [{ key: "a" }, { key: "b" }], success: [{ key: "c" }] });
   });
 
-  it("starts empty after another member", () => {
+  it("is reset after another member of the oneof occurs", () => {
     const bytes = mergedRequest({ delete: { key: "old" } }, { get: { key: "g" } }, { delete: { ifRevision: "r" } });
     expect(decode(bytes)).toMatchObject({ kind: "delete", key: "", ifRevision: "r" });
   });
 });
 
 // Idempotency records store a hash of these bytes, so a retry after an upgrade must produce the same ones.
-it("encodes a converted transaction as release 0.2.0 does", () => {
+it("txnRequestOf encodes a transaction to the same bytes as release 0.2.0", () => {
   const request = txnRequestOf({
     kind: "txn",
     compare: [{ key: "k", machine: "", id: "", result: "EQUAL", target: { kind: "absent" } }],

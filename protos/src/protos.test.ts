@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 describe("the service definitions", () => {
-  it("are those of quorate.v1, with reflection's view of them", () => {
+  it("list every quorate.v1 service, with the same objects as packageDefinition", () => {
     expect(Object.keys(services).toSorted()).toEqual([
       "Auth",
       "Autopilot",
@@ -46,7 +46,7 @@ describe("the service definitions", () => {
     }
   });
 
-  it("are described with the names that tools expect of the entries of maps", () => {
+  it("have descriptors that name map entry types as protoc does", () => {
     const { fileDescriptorProtos } = services.KV.Get.requestType;
     const set = new WireWriter();
     for (const file of fileDescriptorProtos) set.bytes(1, file);
@@ -62,7 +62,7 @@ describe("the service definitions", () => {
     }
   });
 
-  it("are described in files that say what they import", () => {
+  it("have descriptors that list their imports", () => {
     const textsOf = (file: Buffer, wanted: number): readonly string[] => {
       const texts: string[] = [];
       const reader = new WireReader(file);
@@ -83,17 +83,17 @@ describe("the service definitions", () => {
     expect(Object.keys(imports)).toEqual(expect.arrayContaining(Object.values(imports).flat()));
   });
 
-  it("are described with the field names of the proto files and their JSON names", () => {
+  it("have descriptors with the proto field names and their JSON names", () => {
     expect(services.KV.Get.requestType.fileDescriptorProtos.join()).toMatch(/\bpeer_url\W+R\W+peerUrl/);
   });
 
-  it("tell an empty value from a missing one", () => {
+  it("distinguish an empty value from a missing one", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Get;
     expect(responseDeserialize(responseSerialize({ value: Buffer.of() })).value).toEqual(Buffer.of());
     expect(responseDeserialize(responseSerialize({})).value).toBeUndefined();
   });
 
-  it("tell which member of a oneof was sent, even an empty one", () => {
+  it("report which member of a oneof was sent, even an empty one", () => {
     const { requestSerialize, requestDeserialize } = services.KV.CompareAndSet;
     expect(requestDeserialize(requestSerialize({ revision: "" })).expected).toBe("revision");
     expect(requestDeserialize(requestSerialize({ absent: {} })).expected).toBe("absent");
@@ -101,36 +101,40 @@ describe("the service definitions", () => {
   });
 
   it.each<[string, number[], string]>([
-    ["a text that claims 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01], "key ends beyond"],
-    ["a text that claims 4 GiB and one byte", [0x0a, 0x81, 0x80, 0x80, 0x80, 0x10, 0x01], "key ends beyond"],
-    ["a text that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe], "key is not valid UTF-8"],
-    ["half a surrogate pair", [0x0a, 0x03, 0xed, 0xa0, 0x80], "key is not valid UTF-8"],
-    ["a text as a number", [0x08, 0x01], "key has wire type 0"],
-    ["a field number beyond all", [0x8a, 0x80, 0x80, 0x80, 0x10, 0x01, 0x6b], "field number"],
-    ["an unknown field that does not end", [0x7a, 0x02, 0x00], "field 15 ends beyond"],
-  ])("do not read %s in a request", (_, bytes, problem) => {
+    ["a string with a declared length of 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01], "key ends beyond"],
+    [
+      "a string with a declared length of 4 GiB plus one byte",
+      [0x0a, 0x81, 0x80, 0x80, 0x80, 0x10, 0x01],
+      "key ends beyond",
+    ],
+    ["a string that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe], "key is not valid UTF-8"],
+    ["a lone surrogate", [0x0a, 0x03, 0xed, 0xa0, 0x80], "key is not valid UTF-8"],
+    ["a string field encoded as a varint", [0x08, 0x01], "key has wire type 0"],
+    ["a field number above the maximum", [0x8a, 0x80, 0x80, 0x80, 0x10, 0x01, 0x6b], "field number"],
+    ["a truncated unknown field", [0x7a, 0x02, 0x00], "field 15 ends beyond"],
+  ])("reject a request with %s", (_, bytes, problem) => {
     for (const { requestDeserialize } of [services.KV.Put, services.KV.Get, services.KV.Delete]) {
       expect(() => requestDeserialize(Buffer.from(bytes))).toThrow(problem);
     }
   });
 
-  it("do not read a fault inside a nested message either", () => {
+  it("reject a request with a malformed nested message", () => {
     const { requestSerialize, requestDeserialize } = services.Cluster.Reconfigure;
     const bytes = requestSerialize({ members: [{ name: "n1", peerUrl: "http://a:1" }], options: { dryRun: true } });
     expect(requestDeserialize(bytes).members).toMatchObject([{ name: "n1" }]);
     bytes[bytes.indexOf("n1")] = 0xff;
     expect(() => requestDeserialize(bytes)).toThrow("name is not valid UTF-8");
-    // The nested text claims more than its message has, though not more than the whole.
+    // The nested string is longer than its own message, but fits in the outer one.
     expect(() => requestDeserialize(Buffer.of(0x0a, 0x02, 0x0a, 0x05, 0x6b, 0x6b, 0x6b, 0x6b, 0x6b))).toThrow(
       "name ends beyond",
     );
   });
 
-  it("skip a whole field of a later version", () => {
+  it("skip an unknown field", () => {
     expect(services.KV.Get.requestDeserialize(Buffer.of(0x7a, 0x01, 0xff, 0x0a, 0x01, 0x6b)).key).toBe("k");
   });
 
-  it("carry uint64 without rounding", () => {
+  it("round-trip uint64 without rounding", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Put;
     const version = "18446744073709551615";
     expect(responseDeserialize(responseSerialize({ version })).version).toBe(version);
@@ -152,17 +156,17 @@ describe("safeInteger", () => {
 describe("error details", () => {
   const details = { code: 9, message: "not that one", reason: "REVISION_MISMATCH", metadata: { current: "1.2.x" } };
 
-  it("are read as they were written", () => {
+  it("round-trip through encoding and decoding", () => {
     expect(decodeErrorDetails(encodeErrorDetails(details))).toEqual(details);
   });
 
-  it("keep the reason and stay below 4 KiB whatever the message and the metadata are", () => {
+  it("keep the reason and stay within 4 KiB if the message and metadata are large", () => {
     const bytes = encodeErrorDetails({ ...details, message: "ü".repeat(9_000), metadata: { key: "k".repeat(9_000) } });
     expect(bytes.length).toBeLessThanOrEqual(4_096);
     expect(decodeErrorDetails(bytes)).toMatchObject({ code: 9, reason: "REVISION_MISMATCH", metadata: {} });
   });
 
-  it("of somebody else, or no details at all, are undefined", () => {
+  it("decode as undefined if they are from another domain, missing or malformed", () => {
     const foreign = Buffer.from(errorInfoType.serialize({ reason: "REVISION_MISMATCH", domain: "example.com" }));
     const url = "type.googleapis.com/google.rpc.ErrorInfo";
     expect(decodeErrorDetails(statusType.serialize({ details: [{ type_url: url, value: foreign }] }))).toBeUndefined();
@@ -172,7 +176,7 @@ describe("error details", () => {
 });
 
 describe("a lenient service", () => {
-  it("lets its handlers answer a malformed message, and leaves the others alone", async () => {
+  it("passes a malformed message to its handler, and decodes valid ones normally", async () => {
     const server = new Server();
     cleanups.push(() => server.forceShutdown());
     const Get: KVHandlers["Get"] = ({ request }, reply) => {
@@ -203,9 +207,9 @@ describe("a lenient service", () => {
     expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining("wire type") });
   });
 
-  it("tells its marker from any request, one with a field of that name included", () => {
+  it("marks only undecodable requests as malformed, not objects with a `malformed` property", () => {
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0xff, 0x01)))).toBe(true);
-    // What the decoder alone would take: a text that ends beyond the message, and a known field of no type there is.
+    // These are a string that extends beyond the message, and a known field with an invalid wire type.
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0x0a, 0x7f, 0x6b)))).toBe(true);
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0x0f, 0x01, 0x6b)))).toBe(true);
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of()))).toBe(false);

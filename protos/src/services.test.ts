@@ -97,7 +97,7 @@ describe.each([
     ["2^32", [0x80, 0x80, 0x80, 0x80, 0x10], true],
     ["2^63", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01], true],
     ["a padded zero", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00], false],
-  ])("may have any varint as a bool: %s", (_, varint, snapshot) => {
+  ])("decode a bool from any varint: %s", (_, varint, snapshot) => {
     expect(KV.List.requestDeserialize(Buffer.of(0x30, ...varint))).toMatchObject({ snapshot });
     const followed = Buffer.of(0x30, ...varint, 0x0a, 0x03, ...Buffer.from("abc"));
     expect(KV.List.requestDeserialize(followed)).toMatchObject({ snapshot, prefix: "abc" });
@@ -109,7 +109,7 @@ describe.each([
     expect([request.expected, request.revision, request.absent]).toEqual(["revision", "r", undefined]);
   });
 
-  it.each(Object.entries(requests))("mean the same with varints padded to any length: %s", (name, message) => {
+  it.each(Object.entries(requests))("decode identically with varints padded to any length: %s", (name, message) => {
     const method = KV[name as keyof typeof requests] as unknown as AnyMethod;
     fc.assert(
       fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
@@ -121,8 +121,8 @@ describe.each([
   });
 });
 
-describe("the services without a library", () => {
-  it("are the loaded ones, method by method", () => {
+describe("the schema-driven service definitions", () => {
+  it("have the same methods as those of proto-loader", () => {
     for (const [name, methods] of Object.entries(loaded)) {
       const own = services[name as keyof typeof services] as unknown as Record<string, object>;
       expect(Object.keys(own)).toEqual(Object.keys(methods));
@@ -133,7 +133,7 @@ describe("the services without a library", () => {
   });
 
   it.each(Object.entries(requests))(
-    "read damaged requests of %s as protobufjs does, or reject them",
+    "decode corrupted %s requests as protobufjs does, or reject them",
     (name, message) => {
       const own = services.KV[name as keyof typeof requests] as unknown as AnyMethod;
       const theirs = library[name] as unknown as AnyMethod;
@@ -160,7 +160,7 @@ describe("the services without a library", () => {
     },
   );
 
-  it("carry uint64 without rounding", () => {
+  it("round-trip uint64 without rounding", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Put;
     for (const version of ["18446744073709551615", "9007199254740992", "9007199254740991"]) {
       expect(responseDeserialize(responseSerialize({ version })).version).toBe(version);
@@ -168,7 +168,7 @@ describe("the services without a library", () => {
     }
   });
 
-  it("write a list as the loaded ones do", () => {
+  it("encode a list response as proto-loader does", () => {
     const [own, theirs] = [services.KV.List, loaded.KV.List].map((method) => method as unknown as AnyMethod);
     fc.assert(
       fc.property(fc.record({ header, entries: fc.array(entry), next: text, mark: text }), (sent) => {

@@ -40,7 +40,7 @@ const { NAME: name = "a", PORT: port = "8080", DIR: dir = `orders-${name}`, PEER
 const peers = z.record(z.string(), z.string()).parse(JSON.parse(PEERS));
 const db = await open({ name, dir, peers, machines: [order], logLevel: "warn" });
 
-/** What a request is answered with. */
+/** Handles a request and returns the response body. */
 async function answer(request: IncomingMessage): Promise<unknown> {
   const { method, url = "" } = request;
   const [, id, transition] = /^\/orders\/([\w-]+)(?:\/(\w+))?$/.exec(url) ?? [];
@@ -50,7 +50,7 @@ async function answer(request: IncomingMessage): Promise<unknown> {
   return (await db.machine("order", id).execute(transition ?? "", body === "" ? undefined : JSON.parse(body))).output;
 }
 
-/** The status of an answer that is an error: only 504 means that the order may have changed. */
+/** Maps an error to an HTTP status. Only 504 means that the order may have changed. */
 function statusOf(error: unknown): number {
   if (!(error instanceof QuorateError)) return 400;
   if (error.outcome === "unknown") return 504;
@@ -68,8 +68,8 @@ const server = createServer((request, response) => {
 });
 server.listen(Number(port), "127.0.0.1", () => process.stdout.write(`orders at http://127.0.0.1:${port}\n`));
 
-// Requests that are under way are answered; then nothing is left, and the process ends.
+// Finish the requests in flight, then close the node. The process exits once the event loop is empty.
 process.once("SIGTERM", () => server.close(() => void db.close()));
-// A node that failed answers nothing more: whoever started this process starts it again.
+// A failed node no longer serves requests, so exit and let the supervisor restart the process.
 const { reason } = await db.closed;
 if (reason !== "closed") process.exit(1);

@@ -15,7 +15,8 @@ const hashLength = 64;
 export function loadBundle(bundle: string, command: string): unknown {
   if (!existsSync(bundle)) return undefined;
   const source = readFileSync(bundle);
-  // V8 rejects the code of another version of Node.js, but compares only the length of the source.
+  // V8 rejects cached code from another Node.js version, but compares only the length of the source, so the cache is
+  // keyed by its hash.
   const hash = source.subarray(-hashLength);
   const file = cacheFileOf(command);
   const cachedData = file === undefined ? undefined : readCache(file, hash);

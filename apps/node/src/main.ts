@@ -3,7 +3,8 @@ import type * as Cli from "./cli/main.ts";
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 
-// The same range as `engines`. Node 22.18 brought type stripping, and 23.8 the Zstandard that backups need.
+// This is the same range as `engines`. Node.js 22.18 added type stripping, and 23.8 added Zstandard, which backups
+// need.
 if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
   process.stderr.write(`quorate: Node.js must be 22.18 or later (23.x: 23.8 or later), got ${process.versions.node}\n`);
   process.exitCode = 1;

@@ -9,7 +9,7 @@ function around(...bytes: readonly number[]): Buffer {
 
 const uint64Max = [...Array.from({ length: 9 }, () => 0xff), 0x01];
 
-describe("a malformed request of a session", () => {
+describe("a malformed request in a session message", () => {
   it.each<[string, number | string, number[]]>([
     ["a timeout above 2^53", 2, [0x08, 0x02, 0x10, ...uint64Max]],
     ["an id above 2^53", "18446744073709551615", [0x08, ...uint64Max]],
@@ -25,7 +25,7 @@ describe("a malformed request of a session", () => {
     expect(() => readRequests(around(...bytes))).toThrow(DecodeError);
   });
 
-  it("fails the message if its id cannot be found", () => {
+  it("fails the whole message if its id cannot be read", () => {
     expect(() => readRequests(around(0x1a, 0x7f, 0x08, 0x02), () => {})).toThrow(DecodeError);
   });
 });

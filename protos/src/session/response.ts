@@ -61,7 +61,10 @@ export function writeDraining(writer: WireWriter): void {
   codec.writeSessionResponses(writer, { ...empty, draining: true });
 }
 
-/** Appends a hint at the owner of the written keys to the `SessionResponses` message in `writer`. */
+/**
+ * Appends the URL of the node that owns the written keys, as a routing hint, to the `SessionResponses` message in
+ * `writer`.
+ */
 export function writeOwnerUrl(writer: WireWriter, ownerUrl: string): void {
   codec.writeSessionResponses(writer, { ...empty, ownerUrl });
 }

@@ -166,7 +166,7 @@ function responseBytes(all: readonly { id: number; result: SessionResult }[]): B
   return writer.finish();
 }
 
-/** The same requests as the unary codec shows them. */
+/** Converts requests decoded by the unary codec to the session form. */
 function received({ requests }: SessionRequestsReceived): unknown {
   return requests.map(({ id, timeoutMs, traceparent, operation, ...rest }) => {
     const traced = traceparent !== "" && { traceparent };
@@ -187,7 +187,7 @@ function received({ requests }: SessionRequestsReceived): unknown {
   });
 }
 
-/** Without what the unary codec says of optional fields. */
+/** Removes the synthetic oneof names that the unary codec adds for optional fields. */
 function withoutNames({ _ifRevision, _value, ...rest }: Record<string, unknown>): object {
   return rest;
 }
@@ -206,10 +206,10 @@ function answered({ responses }: SessionResponsesReceived): unknown {
   });
 }
 
-describe("the codec of a session", () => {
+describe("the session codec", () => {
   const generated = services.Session.Operate;
 
-  it("brings requests back, and agrees with the unary codec in both directions", () => {
+  it("round-trips requests, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(requests, (all) => {
         const mine = requestBytes(all);
@@ -221,7 +221,7 @@ describe("the codec of a session", () => {
     );
   });
 
-  it("brings responses back, and agrees with the unary codec in both directions", () => {
+  it("round-trips responses, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(responses, (all) => {
         const mine = responseBytes(all);
@@ -233,7 +233,7 @@ describe("the codec of a session", () => {
     );
   });
 
-  it("has a transaction as a call of its own has it", () => {
+  it("converts a transaction and its result to and from the unary KV.Txn form", () => {
     const { requestSerialize, requestDeserialize, responseSerialize, responseDeserialize } = services.KV.Txn;
     fc.assert(
       fc.property(txn, txnAnswer, (one, answer) => {
@@ -243,14 +243,14 @@ describe("the codec of a session", () => {
     );
   });
 
-  it("refuses a transaction of more parts than a node could want", () => {
+  it("rejects a transaction with more than 4,096 comparisons", () => {
     const part = { key: "", machine: "", id: "", result: "EQUAL", target: undefined } as const;
     const compare = Array.from({ length: 4_097 }, () => part);
     const operation: SessionOperation = { kind: "txn", compare, success: [], failure: [], preview: false };
     expect(() => readRequests(requestBytes([{ id: 1, timeoutMs: 0, operation }]))).toThrow(DecodeError);
   });
 
-  it("carries one header for a message, and whether the node drains", () => {
+  it("round-trips the header and the draining flag of a response message", () => {
     fc.assert(
       fc.property(header, (head) => {
         const writer = new WireWriter();
@@ -268,8 +268,8 @@ describe("the codec of a session", () => {
     );
   });
 
-  it("knows an operation of a later version as none", () => {
-    // Field 100 of the request and field 15 of the response hold it.
+  it("decodes an unknown operation or result as undefined", () => {
+    // The unknown fields are number 100 in the request and number 15 in the response.
     expect(readRequests(Buffer.of(0x0a, 0x06, 0x08, 0x09, 0xa2, 0x06, 0x01, 0xff))).toEqual([
       { id: 9, timeoutMs: 0, operation: undefined },
     ]);
@@ -278,13 +278,13 @@ describe("the codec of a session", () => {
     ]);
   });
 
-  it("has no more requests than a client may have under way", () => {
+  it("rejects a message with more than 65,536 requests", () => {
     const message = (count: number): Buffer => Buffer.alloc(2 * count, Buffer.of(0x0a, 0));
     expect(readRequests(message(65_536))).toHaveLength(65_536);
     expect(() => readRequests(message(65_537))).toThrow(DecodeError);
   });
 
-  it("throws a DecodeError and nothing else on broken messages", () => {
+  it("throws only DecodeError on corrupted messages", () => {
     const broken = fc
       .tuple(fc.oneof(requests.map(requestBytes), responses.map(responseBytes)), fc.nat(), fc.nat(255), fc.nat(3))
       .map(([message, at, byte, cut]) => {
@@ -312,7 +312,7 @@ describe("the codec of a session", () => {
     );
   });
 
-  it("names the method of session.proto", () => {
+  it("defines the bidirectional Operate method of session.proto", () => {
     expect(operateMethod.path).toBe("/quorate.v1.Session/Operate");
     expect(operateMethod).toMatchObject({ requestStream: true, responseStream: true });
   });

@@ -57,7 +57,7 @@ function write(writer: WireWriter, parts: readonly Part[]): void {
   }
 }
 
-/** Reads a message of this shape, and skips every field for which `skips` says so. */
+/** Reads a message of this shape. If `skips` is set, it skips every second field. */
 function read(reader: WireReader, parts: readonly Part[], skips = false): unknown[] {
   const values = parts.map((part, index) => {
     expect(reader.next()).toBe(part.field);
@@ -85,8 +85,8 @@ function written(build: (writer: WireWriter) => void): Buffer {
   return writer.finish();
 }
 
-describe("the wire format", () => {
-  it("prepends fields without changing finished messages", () => {
+describe("WireWriter and WireReader", () => {
+  it("prepend fields without changing finished messages", () => {
     const writer = new WireWriter();
     fc.assert(
       fc.property(message, message, (head, tail) => {
@@ -100,7 +100,7 @@ describe("the wire format", () => {
     );
   });
 
-  it("does not retain a large message's buffer for later messages", () => {
+  it("do not retain a large message's buffer for later messages", () => {
     const writer = new WireWriter();
     writer.bytes(1, new Uint8Array(1_000_000));
     const large = writer.finish();
@@ -108,7 +108,7 @@ describe("the wire format", () => {
     expect(writer.finish().buffer === large.buffer).toBe(false);
   });
 
-  it("brings back what was written, whatever the messages before it were", () => {
+  it("round-trip consecutive messages from one writer", () => {
     const writer = new WireWriter();
     fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), (messages) => {
@@ -119,7 +119,7 @@ describe("the wire format", () => {
           expect(bytes.length).toBe(length);
           return bytes;
         });
-        // Read only after all were written: none may have been overwritten.
+        // Read the messages only after all were written, to detect one that was overwritten.
         all.forEach((bytes, index) => {
           const parts = messages[index] ?? [];
           expect(read(new WireReader(bytes), parts)).toEqual(valuesOf(parts));
@@ -129,7 +129,7 @@ describe("the wire format", () => {
     );
   });
 
-  it("throws a DecodeError and nothing else on bytes at random", () => {
+  it("throw only DecodeError on random bytes", () => {
     const steps = ["varint", "bool", "double", "text", "bytes", "enter", "skip"] as const;
     fc.assert(
       fc.property(
@@ -148,7 +148,7 @@ describe("the wire format", () => {
     );
   });
 
-  it("throws a DecodeError on every message that is cut off inside a field", () => {
+  it("throw DecodeError on a message that is truncated inside a field", () => {
     fc.assert(
       fc.property(message, (parts) => {
         const bytes = written((writer) => {
@@ -166,7 +166,7 @@ describe("the wire format", () => {
     );
   });
 
-  it("reads what the generated codec writes, and is read by it", () => {
+  it("interoperate with the generated codec", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Get;
     const header = fc.record({ clusterId: text, member: text, epoch: whole });
     fc.assert(
@@ -191,20 +191,20 @@ describe("the wire format", () => {
   });
 
   it.each<[string, number[], string]>([
-    ["a text longer than its message", [0x0a, 0x05, 0x6b], "ends beyond its message"],
-    ["a text that claims 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01], "ends beyond its message"],
-    ["a text that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe], "not valid UTF-8"],
-    ["half a surrogate pair", [0x0a, 0x03, 0xed, 0xa0, 0x80], "not valid UTF-8"],
-    ["a number as a text", [0x08, 0x01], "wire type 0, expected 2"],
+    ["a string longer than its message", [0x0a, 0x05, 0x6b], "ends beyond its message"],
+    ["a string with a declared length of 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01], "ends beyond its message"],
+    ["a string that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe], "not valid UTF-8"],
+    ["a lone surrogate", [0x0a, 0x03, 0xed, 0xa0, 0x80], "not valid UTF-8"],
+    ["a varint that is read as a string", [0x08, 0x01], "wire type 0, expected 2"],
     ["the field number 0", [0x02, 0x00], "field number 0"],
-    ["a field number beyond all", [0x8a, 0x80, 0x80, 0x80, 0x10, 0x01, 0x6b], "field number"],
-    ["a tag without an end", [0x8a], "unterminated varint"],
-  ])("is not %s", (_, bytes, problem) => {
+    ["a field number above the maximum", [0x8a, 0x80, 0x80, 0x80, 0x10, 0x01, 0x6b], "field number"],
+    ["an unterminated tag", [0x8a], "unterminated varint"],
+  ])("reject %s", (_, bytes, problem) => {
     const reader = new WireReader(Buffer.from(bytes));
     expect(() => reader.next() !== 0 && reader.text()).toThrow(problem);
   });
 
-  it("refuses a number above 2^53 - 1 instead of rounding it, and skips it", () => {
+  it("reject a number above 2^53 - 1 instead of rounding it, but can skip it", () => {
     const bytes = Buffer.of(0x08, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10);
     const reader = new WireReader(bytes);
     reader.next();
@@ -215,14 +215,17 @@ describe("the wire format", () => {
     expect([other.next(), other.varint()]).toEqual([2, 7]);
   });
 
-  it.each([-1, 1.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])("does not write %d as a whole number", (value) => {
-    const writer = new WireWriter();
-    expect(() => writer.varint(1, value)).toThrow(RangeError);
-    writer.bool(1, true);
-    expect(writer.finish()).toEqual(Buffer.of(0x08, 0x01));
-  });
+  it.each([-1, 1.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])(
+    "throw RangeError when writing %d as a varint",
+    (value) => {
+      const writer = new WireWriter();
+      expect(() => writer.varint(1, value)).toThrow(RangeError);
+      writer.bool(1, true);
+      expect(writer.finish()).toEqual(Buffer.of(0x08, 0x01));
+    },
+  );
 
-  it("forgets what was reset, and keeps what was finished", () => {
+  it("discard an unfinished message on reset, and keep finished ones", () => {
     const writer = new WireWriter();
     writer.text(1, "kept");
     const kept = writer.finish();

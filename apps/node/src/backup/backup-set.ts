@@ -6,7 +6,7 @@ import { BackupError } from "./format/problem.ts";
 import { type OpenBackup, checkBackup, openBackup } from "./format/reader.ts";
 
 /**
- * Verifies the files completely before anything is changed. Standard input can be read only once, so it is skipped.
+ * Verifies the backup files before anything is changed. Standard input is skipped because it can be read only once.
  * Rejects with a BackupError.
  */
 export async function checkFiles({ files, passphraseFile }: BackupFiles): Promise<void> {
@@ -46,7 +46,7 @@ export async function findIn(backup: BackupFiles, key: string): Promise<Entry | 
   return found;
 }
 
-/** The changes in a cluster since an earlier full backup of it. Rejects with a BackupError. */
+/** Returns the changes in a cluster since an earlier full backup of it. Rejects with a BackupError. */
 export async function differencesFrom(
   file: string,
   passphrase: Uint8Array | undefined,
@@ -62,7 +62,9 @@ export async function differencesFrom(
   return { since: { id: about.id, takenAt: about.takenAt }, entries: differences(entries, present) };
 }
 
-/** The indexes of the full backup and the differential one. Throws if they do not belong together. */
+/**
+ * Returns the index of the full backup, then that of the differential backup. Throws if they do not belong together.
+ */
 function orderOf(found: readonly About[], files: readonly string[]): readonly number[] {
   const wholes = found.flatMap(({ since }, index) => (since === undefined ? [index] : []));
   const [whole = -1] = wholes;

@@ -26,7 +26,7 @@ async function all(pages: AsyncIterable<readonly Entry[]>): Promise<readonly Ent
   return found;
 }
 
-it("the differences from an earlier backup, merged into it, are the present, and have nothing that is the same", async () => {
+it("a differential backup omits unchanged entries, and applying it to the full backup yields the current data", async () => {
   await fc.assert(
     fc.asyncProperty(contents, contents, fc.integer({ min: 1, max: 5 }), async (before, now, length) => {
       const changes = await all(differences(pagesOf(before, length), pagesOf(now, 3)));
@@ -38,7 +38,7 @@ it("the differences from an earlier backup, merged into it, are the present, and
 });
 
 it.each(["a", "z"])(
-  "what was added beside %s is merged by pages: a restore writes and syncs each of them",
+  "applying a differential backup yields bounded pages when many keys were added next to the only key %s",
   async (only) => {
     const entryOf = (key: string): Entry => ({ key, payload: Buffer.from("x"), version: 1 });
     const added = Array.from({ length: 100 }, (_, n) => entryOf(`k${n}`));

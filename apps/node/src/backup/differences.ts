@@ -13,7 +13,7 @@ class Cursor {
     this.#pages = pages[Symbol.asyncIterator]();
   }
 
-  /** Undefined at the end of a page. */
+  /** The current entry, or undefined at the end of a page. */
   get entry(): Entry | undefined {
     return this.#page[this.#at];
   }
@@ -22,7 +22,7 @@ class Cursor {
     this.#at++;
   }
 
-  /** The first entry of the next page that has any; undefined at the end. */
+  /** Loads pages until an entry is available and returns it. Returns undefined at the end of the input. */
   async more(): Promise<Entry | undefined> {
     while (this.entry === undefined) {
       const { done, value } = await this.#pages.next();
@@ -69,7 +69,7 @@ export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readon
   for await (const page of changes.rest()) yield page.filter(({ payload }) => payload !== undefined);
 }
 
-/** The changes from `earlier` to `present`; the inverse of {@link merged}. */
+/** Yields the changes from `earlier` to `present`. It is the inverse of {@link applyDifferential}. */
 export async function* differences(earlier: Pages, present: Pages): AsyncGenerator<readonly Entry[], void, void> {
   const before = new Cursor(earlier);
   for await (const page of present) {

@@ -14,7 +14,7 @@ export const standard = "-";
 const chunkBytes = 256 * 1024;
 const secretBytesMax = 64 * 1024;
 
-/** The bytes of a file, or of standard input. */
+/** Streams the bytes of a file, or of standard input. */
 export async function* bytesOf(
   file: string,
   stdin: AsyncIterable<string | Uint8Array> = process.stdin,

@@ -67,7 +67,9 @@ function standardOutput({ write, sync }: TargetOptions["stdout"]): BackupTarget 
   };
 }
 
-/** Where a chain of symbolic links ends, even if no file is there yet. The caller's `stat` has ruled out a loop. */
+/**
+ * Resolves a chain of symbolic links, even if its target does not exist yet. The caller's `stat` has ruled out a loop.
+ */
 async function followLinks(path: string): Promise<string> {
   const next = await readlink(path).catch(() => undefined);
   return next === undefined ? path : await followLinks(resolve(await realpath(dirname(path)), next));
@@ -103,7 +105,7 @@ async function place(path: string, file: string): Promise<void> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EEXIST") throw taken(file);
-    // Some file systems have no links.
+    // Some file systems do not support hard links.
     await rename(path, file);
   }
 }

@@ -4,7 +4,7 @@ import { exitCodeOf } from "./exit-code.ts";
 
 const UNKNOWN = 2;
 
-describe("the exit code of a reason, where the outcome is known", () => {
+describe("exitCodeOf for a reason code with a known outcome", () => {
   it.each([
     ["INVALID_ARGUMENT", 3],
     ["VALUE_TOO_LARGE", 3],
@@ -40,19 +40,19 @@ describe("the exit code of a reason, where the outcome is known", () => {
     ["INTERNAL", 1],
     ["SOMETHING_NEW", 1],
     ["constructor", 1],
-  ])("%s is %d", (reason, expected) => {
+  ])("maps %s to %d", (reason, expected) => {
     expect(exitCodeOf({ reason, outcome: "not-applied", code: UNKNOWN }, "write")).toBe(expected);
   });
 });
 
-it("every reason a node may answer has an exit code of its own, but for mistakes in code", () => {
+it("every reason that a node can return maps to a specific exit code, except TRANSITION_FAILED and INTERNAL", () => {
   const without = Object.keys(wireStatus).filter(
     (reason) => exitCodeOf({ reason, outcome: "not-applied", code: UNKNOWN }, "write") === 1,
   );
   expect(without).toEqual(["TRANSITION_FAILED", "INTERNAL"]);
 });
 
-describe("the exit code of a gRPC status without a reason", () => {
+describe("exitCodeOf for a gRPC status without a reason code", () => {
   it.each([
     ["CANCELLED", 1, 1],
     ["UNKNOWN", 2, 1],
@@ -68,17 +68,20 @@ describe("the exit code of a gRPC status without a reason", () => {
     ["INTERNAL", 13, 1],
     ["UNAVAILABLE", 14, 2],
     ["DATA_LOSS", 15, 1],
-  ])("%s (%d) is %d", (_name, code, expected) => {
+  ])("maps %s (%d) to %d", (_name, code, expected) => {
     expect(exitCodeOf({ reason: "", outcome: "not-applied", code }, "write")).toBe(expected);
   });
 });
 
-describe("an unknown outcome", () => {
-  it.each(["OUTCOME_UNKNOWN", "DEADLINE", "INTERNAL", "NO_QUORUM", ""])("is 6 for a write with reason %j", (reason) => {
-    expect(exitCodeOf({ reason, outcome: "unknown", code: 14 }, "write")).toBe(6);
-  });
+describe("exitCodeOf for an unknown outcome", () => {
+  it.each(["OUTCOME_UNKNOWN", "DEADLINE", "INTERNAL", "NO_QUORUM", ""])(
+    "returns 6 for a write with reason %j",
+    (reason) => {
+      expect(exitCodeOf({ reason, outcome: "unknown", code: 14 }, "write")).toBe(6);
+    },
+  );
 
-  it("says nothing about a read, which changes nothing", () => {
+  it("ignores the outcome of a read", () => {
     expect(exitCodeOf({ reason: "DEADLINE", outcome: "unknown", code: 4 }, "read")).toBe(7);
     expect(exitCodeOf({ reason: "", outcome: "unknown", code: 14 }, "read")).toBe(2);
     expect(exitCodeOf({ reason: "OUTCOME_UNKNOWN", outcome: "not-applied", code: 2 }, "read")).toBe(5);

@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 
-/** Wraps a clock so that errors in its tasks go to `failed` instead of the embedding application. */
+/** Wraps a clock so that errors in its tasks go to `onError` instead of the embedding application. */
 export function guardedClock(clock: Clock, failed: (error: unknown) => void): Clock {
   const guarded = (task: () => void) => (): void => {
     try {

@@ -1,4 +1,4 @@
-// Separate from the logger, so that client subcommands do not load pino.
+// These options are separate from the logger, so that client subcommands do not load pino.
 
 /** The values of `--log-level`. */
 export const logLevels = ["fatal", "error", "warn", "info", "debug", "trace", "silent"] as const;

@@ -11,7 +11,7 @@ vi.mock("node:fs", async (original) => {
   const write = (descriptor: number, bytes: Buffer, done: (error: Error | null, written: number) => void): void => {
     const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
     if (disk.isFull) setImmediate(done, full, 0);
-    // A write may take less than it was given.
+    // Simulate a partial write.
     else real.write(descriptor, bytes, 0, Math.ceil(bytes.length / 2), null, done);
   };
   return { ...real, write };
@@ -31,8 +31,8 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-describe("lines for a log", () => {
-  it("arrive whole and in order", async () => {
+describe("LogWriter", () => {
+  it("writes complete lines in order despite partial writes", async () => {
     const lines = new LogWriter(descriptor, () => undefined);
     const all = Array.from({ length: 100 }, (_, index) => `line ${index} – ✓\n`);
     for (const line of all) lines.write(line);
@@ -40,7 +40,7 @@ describe("lines for a log", () => {
     expect(written()).toBe(all.join(""));
   });
 
-  it("are lost while the disk is full, and counted when there is room again", async () => {
+  it("drops lines while the disk is full and reports their number after the next successful write", async () => {
     const lines = new LogWriter(descriptor, (lost) => lines.write(`${lost} lost\n`));
     disk.isFull = true;
     for (const line of ["a\n", "b\n", "c\n"]) lines.write(line);

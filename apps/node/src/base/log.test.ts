@@ -13,8 +13,8 @@ it("logs a process warning as one JSON record", () => {
   expect(JSON.parse(stderr)).toMatchObject({ level: 40, msg: expect.stringMatching(/^TimeoutNegativeWarning: /) });
 });
 
-describe("a log line for people", () => {
-  it("has time, level, node, message and the facts", () => {
+describe("console log format", () => {
+  it("prints the time, level, node, message and fields", () => {
     const record = { ...base, msg: "adopted a configuration", epoch: 3, joint: false, to: "a b" };
     expect(consoleLine(JSON.stringify(record))).toBe(
       '03:04:05.678 INFO  n1: adopted a configuration epoch=3 joint=false to="a b"\n',

@@ -1,5 +1,5 @@
 const mebibyte = 1024 * 1024;
-/** With this much memory all budgets fit at once, so large values get their full share. */
+/** From this much memory upwards, all budgets fit simultaneously, so large values get their full share. */
 export const plentyBytes: number = 1024 * mebibyte;
 
 /** The baseline of a node: its code, loaded modules and native libraries. */

@@ -12,23 +12,33 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const none = "9223372036854771712";
 
-describe("the memory that a process may use", () => {
+describe("cgroupMemoryLimit", () => {
   it.each<[string, string, Readonly<Record<string, string>>, number]>([
-    ["a container's", "0::/", { "memory.max": "512", "memory.high": "max" }, 512],
-    ["a service's", "0::/system.slice/q.service", { "system.slice/q.service/memory.max": "512" }, 512],
-    ["that of a container around a service", "0::/system.slice/q.service", { "memory.max": "512" }, 512],
-    ["that of a pod around a container", "0::/pod/q", { "pod/memory.max": "512", "pod/q/memory.max": "max" }, 512],
-    ["where the system begins to slow it down", "0::/", { "memory.max": "700", "memory.high": "512" }, 512],
+    ["in a container", "0::/", { "memory.max": "512", "memory.high": "max" }, 512],
+    ["in a systemd service", "0::/system.slice/q.service", { "system.slice/q.service/memory.max": "512" }, 512],
+    ["in an unlimited service inside a limited container", "0::/system.slice/q.service", { "memory.max": "512" }, 512],
     [
-      "that of an older system",
+      "in an unlimited container inside a limited pod",
+      "0::/pod/q",
+      { "pod/memory.max": "512", "pod/q/memory.max": "max" },
+      512,
+    ],
+    ["if memory.high is below memory.max", "0::/", { "memory.max": "700", "memory.high": "512" }, 512],
+    [
+      "under cgroup v1",
       "5:cpu,cpuacct:/q\n4:memory:/docker/q\n0::/",
       { "memory/docker/q/memory.limit_in_bytes": "512", "memory/memory.limit_in_bytes": none },
       512,
     ],
-    ["that of a container there", "4:memory:/docker/q", { "memory/memory.limit_in_bytes": "512" }, 512],
-    ["without a limit", "0::/", { "memory.max": "max" }, Number.POSITIVE_INFINITY],
+    [
+      "in a cgroup v1 container that sees its own cgroup as the root",
+      "4:memory:/docker/q",
+      { "memory/memory.limit_in_bytes": "512" },
+      512,
+    ],
+    ["if the cgroup is unlimited", "0::/", { "memory.max": "max" }, Number.POSITIVE_INFINITY],
     ["elsewhere", "", {}, Number.POSITIVE_INFINITY],
-  ])("is %s", (_, groups, files, expected) => {
+  ])("returns the lowest limit, or Infinity if there is none, %s", (_, groups, files, expected) => {
     write("proc/self/cgroup", `${groups}\n`);
     for (const [file, limit] of Object.entries(files)) write(join("sys/fs/cgroup", file), `${limit}\n`);
     expect(groupLimit(root)).toBe(expected);

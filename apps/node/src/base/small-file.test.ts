@@ -23,7 +23,9 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** What was synced, and how each file was then that the directory had: a loss of power keeps no more than that for sure. */
+/**
+ * Records each fsync and the directory's files at that moment. Only synced state is sure to survive a power failure.
+ */
 async function syncs(): Promise<{ readonly synced: string; readonly files: Readonly<Record<string, string>> }[]> {
   const seen: Awaited<ReturnType<typeof syncs>> = [];
   const handle = await open(directory);
@@ -38,7 +40,7 @@ async function syncs(): Promise<{ readonly synced: string; readonly files: Reado
   return seen;
 }
 
-it("a small file has the old content until the new one is on the disk, and then its directory is synced", async () => {
+it("writeSmallFile syncs a temporary file, renames it over the old file and then syncs the directory", async () => {
   const path = join(directory, "a");
   await writeFile(path, "old");
   const seen = await syncs();
@@ -49,7 +51,7 @@ it("a small file has the old content until the new one is on the disk, and then 
   ]);
 });
 
-it("a small file that cannot be written leaves the old one, and nothing else", async () => {
+it("a failed writeSmallFile keeps the old content and leaves no temporary file", async () => {
   await writeFile(join(directory, "a"), "old");
   const handle = await open(directory);
   const full = Object.assign(new Error("no space left"), { code: "ENOSPC" });
@@ -68,18 +70,18 @@ const writers: readonly (readonly [name: string, write: () => Promise<unknown>])
   ["token", () => keepToken(join(directory, "token"), async () => "secret")],
 ];
 
-it.each(writers)("%s is in its directory for good once it is written", async (name, write) => {
+it.each(writers)("writing %s syncs its directory after the file is complete", async (name, write) => {
   await writeFile(join(directory, "CURRENT"), "");
   const seen = await syncs();
   await write();
   const whole = readFileSync(join(directory, name), "utf8");
   expect(whole).not.toBe("");
   expect(seen.filter(({ synced }) => synced === basename(directory)).at(-1)?.files[name]).toBe(whole);
-  // Nobody finds a part of it under its name, whenever the power fails.
+  // The file is never partially written under its final name, so a power failure cannot truncate it.
   for (const { files } of seen) if (name !== "token") expect([undefined, whole]).toContain(files[name]);
 });
 
-it("what is removed does not come back", async () => {
+it("removing a marker file syncs its directory", async () => {
   await writeFile(join(directory, "CURRENT"), "");
   await leaveNote(directory, { kind: "disable" });
   const seen = await syncs();
@@ -88,7 +90,7 @@ it("what is removed does not come back", async () => {
   expect(seen.map(({ synced }) => synced)).toEqual([basename(directory), basename(directory)]);
 });
 
-it("notes are all there that are left at the same instant, and what a loss of power left of one is no harm", async () => {
+it("concurrent appends to the offline user changes file are all kept, and a torn last record is ignored", async () => {
   await writeFile(join(directory, "CURRENT"), "");
   const users = Array.from({ length: 20 }, (_, at) => `user-${at}`);
   await Promise.all(users.map((user) => leaveNote(directory, { kind: "addUser", user, id: user })));
@@ -100,7 +102,7 @@ it("notes are all there that are left at the same instant, and what a loss of po
   expect([changes.length, changes.at(-1)]).toEqual([users.length + 1, { kind: "disable" }]);
 });
 
-/** A node makes itself known as soon as there are users. */
+/** Makes a node write and register its member token, which it does as soon as the cluster has users. */
 async function introduced(): Promise<void> {
   const replica = new MemoryReplica();
   const node = memoryNode(replica);

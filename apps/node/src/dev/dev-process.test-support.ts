@@ -46,7 +46,7 @@ export class DevProcess {
   #client: Client | undefined;
 
   constructor(cwd: string, words: readonly string[]) {
-    // In its own process group, as in a terminal.
+    // Run it in its own process group, as a terminal does.
     this.#child = spawn(process.execPath, ["--conditions=@quorate/source", main, ...words], { cwd, detached: true });
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
@@ -63,7 +63,7 @@ export class DevProcess {
     return (this.#client ??= connect({ endpoints: [this.printed("gRPC")] }));
   }
 
-  /** A value in the banner. */
+  /** Returns a value from the startup banner. */
   printed(label: "gRPC" | "REST" | "Live" | "Data"): string {
     return new RegExp(`^${label}: +(\\S+)`, "m").exec(this.output)?.[1] ?? "";
   }

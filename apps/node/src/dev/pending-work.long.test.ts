@@ -2,7 +2,10 @@ import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { type DevProcess, Project } from "./dev-process.test-support.ts";
 
-/** A machine whose state lists the transitions that ran. `start` returns `work` with its state. */
+/**
+ * Returns the source of a machine whose state lists the transitions that ran. Its `start` transition also returns
+ * `work`.
+ */
 function machine(name: string, transitions: readonly string[], work = ""): string {
   const recording = transitions.map((each) => `${each}: { apply: (state) => ({ state: [...state, "${each}"] }) }`);
   return `export const ${name} = defineMachine({ name: "${name}", initial: [], transitions: {
@@ -15,7 +18,7 @@ const stateOf = async (dev: DevProcess, instance: string): Promise<unknown> =>
   (await dev.rest(`machines/${instance}`))["state"];
 const failuresOf = async (dev: DevProcess): Promise<unknown> => (await dev.rest("failures"))["failures"];
 const send = 'send: [{ machine: "b", id: "1", transition: "receive" }]';
-/** Work that waits for code is retried every 10 s without a reload. */
+/** A timeout well below the 10 s interval at which work that waits for code is retried without a reload. */
 const promptly = { timeout: 3_000 };
 
 /** Leaves a failed message of a/1 for the machine b, and then removes b. A retry makes the message wait for b. */

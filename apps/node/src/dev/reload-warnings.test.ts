@@ -3,7 +3,7 @@ import { reloadWarnings } from "./reload-warnings.ts";
 
 const machine = (initial: unknown, version = 1) => [{ name: "order", initial, version }];
 
-it("names each added, removed and retyped field of the initial state", () => {
+it("reloadWarnings lists each added, removed and retyped field of the initial state", () => {
   const before = machine({ total: 0, note: "", address: { city: "" } });
   const after = machine({ total: [], address: { city: "", zip: "" } });
   expect(reloadWarnings(before, after)).toEqual([
@@ -13,7 +13,7 @@ it("names each added, removed and retyped field of the initial state", () => {
   ]);
 });
 
-it("does not warn about new values, optional fields, a raised version or an added machine", () => {
+it("reloadWarnings ignores new values, optional fields, a raised version and an added machine", () => {
   expect(reloadWarnings(machine({ a: 1, b: null, c: [] }), machine({ a: 2, b: "x", c: [1] }))).toEqual([]);
   expect(reloadWarnings(machine(0), machine({ total: 0 }, 2))).toEqual([]);
   expect(reloadWarnings([], machine(0))).toEqual([]);

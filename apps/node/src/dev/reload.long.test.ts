@@ -17,7 +17,7 @@ const label = (text: string): string => `export const label: string = "${text}";
 const expectLabel = (dev: DevProcess, text: string) => expect.poll(() => dev.execute("m/1", "label")).toBe(text);
 
 describe("quorate dev", { timeout: 120_000 }, () => {
-  it("prints its URLs, runs at the newest format level, and leaves nothing behind after Ctrl-C", async () => {
+  it("prints its URLs, runs at the newest format level, and removes its data and child processes after Ctrl-C", async () => {
     const dev = await new Project({ "m.ts": labelled('"a"') }).dev("m.ts");
     expect(dev.printed("Live")).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/ui\/#live$/);
     expect(await dev.execute("m/1", "label")).toBe("a");
@@ -44,13 +44,13 @@ describe("quorate dev", { timeout: 120_000 }, () => {
     [["dev", "m.ts", "--listen-url", "http://0.0.0.0:0"], "--listen-url must be a loopback address"],
     [["dev", "m.ts", "--log-level", "loud"], "--log-level: must be one of"],
     [["--timeout", "1s", "dev", "m.ts"], '--timeout has no effect before the word "dev"'],
-  ])("rejects %j", async (words, message) => {
+  ])("exits with 64 for the arguments %j", async (words, message) => {
     const dev = new DevProcess(new Project({ "m.ts": labelled("1") }).directory, words);
     expect(await dev.exitCode).toBe(64);
     expect(dev.output).toContain(message);
   });
 
-  it("reloads however an editor saves an imported file, and stops the processes of replaced code", async () => {
+  it("reloads after an imported file is overwritten, renamed or re-created, and stops the processes of replaced code", async () => {
     const project = new Project({ "m.ts": importing, "lib/label.ts": label("first") });
     const dev = await project.dev("m.ts");
     project.write("lib/label.ts", label("in place"));
@@ -198,7 +198,7 @@ describe("quorate dev", { timeout: 120_000 }, () => {
     expect((await dev.rest("machines/m/1"))["state"]).toEqual({ v6: outputs.length });
   });
 
-  it("explains a changed shape and a lowered version", async () => {
+  it("warns if a reload changes the shape of the state or lowers the version", async () => {
     const machine = (version: number, initial: string): string => `${header}
       export default defineMachine({ name: "m", version: ${version}, initial: ${initial}, migrate: (state) => state,
         transitions: { touch: { apply: (state) => ({ state: { ...state, touched: true } }) } } });`;

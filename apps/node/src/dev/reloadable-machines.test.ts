@@ -16,7 +16,7 @@ it.each([
   [3, { kind: "applied", output: "3" }],
   [4, { kind: "rejected", isOutdated: true }],
 ])(
-  "an operation of version 2 that finds a state of version %i after a reload to version 3 gives %j",
+  "after a reload to version 3, a pending version 2 operation on a state of version %i returns %j",
   (version, output) => {
     const machines = new Map<string, HostedMachine>();
     const change = replaceable(hostedVersion(2), machines).change("1", stepOf("run", undefined, { now: 1, seed: 1 }));

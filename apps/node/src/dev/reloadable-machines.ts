@@ -23,7 +23,7 @@ export class ReloadableMachines {
     this.#options = options;
   }
 
-  /** Always the same map. It is empty until a load succeeds. */
+  /** The loaded machines. The same map is updated on each load, and is empty until a load succeeds. */
   get machines(): Machines {
     return this.#machines;
   }

@@ -14,8 +14,8 @@ async function shownAt(address: string, days = 100) {
   return certificateFacts({ now: { clients: side, peers: side } } as unknown as Certificates, address);
 }
 
-describe("the certificates of a node", () => {
-  it("are told once each, with the host that they should name", async () => {
+describe("certificate diagnostics", () => {
+  it("reports each certificate once, and flags an advertised host that it is not valid for", async () => {
     const [facts, ...others] = await shownAt("https://10.0.0.1:4270");
     expect(others).toEqual([]);
     expect(facts).toMatchObject({ name: "the certificate CN=n1 (n1.pem)", unnamed: "" });
@@ -24,7 +24,7 @@ describe("the certificates of a node", () => {
     expect((await shownAt("http://10.0.0.2:4270"))[0]?.unnamed).toBe("");
   });
 
-  it("are to be renewed two weeks before their end, or after four fifths of a short life", () => {
+  it("requires renewal two weeks before expiry, or after four fifths of a short lifetime", () => {
     const judged = (lastsMs: number, leftMs: number, unnamed = ""): readonly string[] => {
       const certificate = { name: "it", fromMs: day - lastsMs + leftMs, untilMs: day + leftMs, unnamed };
       return certificateFindings("n1", [certificate], day).map(({ urgency, found }) => `${urgency} ${found}`);

@@ -59,7 +59,7 @@ function surveyOf(reports: readonly NodeReport[], silent: Readonly<Record<string
   };
 }
 
-/** What is said besides that all is well. */
+/** Returns the findings whose urgency is not `ok`, as text. */
 const problems = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
   clusterFindings(...given)
     .filter(({ urgency }) => urgency !== "ok")
@@ -69,12 +69,12 @@ const healthy = ["n1", "n2", "n3"].map((name) => report(name));
 const but = (name: string, more: Partial<NodeReport>, status?: Partial<NodeStatus>): readonly NodeReport[] =>
   healthy.map((each) => (each.member === name ? report(name, more, status) : each));
 
-describe("what is said of a cluster", () => {
-  it("is that all is well, only where all is", () => {
+describe("clusterFindings", () => {
+  it("reports no problems for a healthy cluster", () => {
     expect(problems(surveyOf(healthy))).toEqual([]);
   });
 
-  it("names who is dead once, and not as unreached by each of the others", () => {
+  it("reports a dead member once, instead of once for each peer that cannot reach it", () => {
     const unreached = [member("n3").peerUrl];
     const alive = ["n1", "n2"].map((name) => report(name, { unreached }));
     expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
@@ -82,20 +82,20 @@ describe("what is said of a cluster", () => {
     ]);
   });
 
-  it("says that nothing works where too few answer, whatever the last ones say of themselves", () => {
+  it("reports a lost quorum if too few members respond, even if the remaining member claims to be serving", () => {
     const [first] = problems(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
       each.includes("quorum"),
     );
     expect(first).toBe("must cluster quorum: 1 of 3 members responded, but a quorum is 2: reads and writes fail");
   });
 
-  it("names the way back for a majority that is lost for good, which no change of members is", () => {
+  it("advises `quorate rescue` if a majority is lost", () => {
     const found = clusterFindings(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
     const quorum = found.find(({ about, check }) => about === "cluster" && check === "quorum");
     expect(quorum?.todo).toContain("quorate rescue");
   });
 
-  it("advises a replacement only while the other members can decide one", () => {
+  it("advises replacing a member only while the others can still change the membership", () => {
     const todos = (...given: Parameters<typeof surveyOf>) =>
       clusterFindings(surveyOf(...given))
         .map(({ todo }) => todo)
@@ -115,12 +115,12 @@ describe("what is said of a cluster", () => {
     }
   });
 
-  it("tells a development build from the release before it, and from the one that it leads to", () => {
+  it("distinguishes a development build from the previous and the next release", () => {
     const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) => report(`n${index + 1}`, {}, { version }));
     expect(problems(surveyOf(versions))).toEqual(["note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0"]);
   });
 
-  it("tells a member that only this command does not reach from a dead one, and one of an older release", () => {
+  it("does not report a member as dead if its peers reach it or it runs an older release", () => {
     const alive = ["n1", "n2"].map((name) => report(name));
     expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
       expect.stringMatching(/^note cluster members: n3 .*not from here/),
@@ -131,7 +131,7 @@ describe("what is said of a cluster", () => {
   });
 
   it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
-    "misses no quorum where the others are alive all the same: %s",
+    "reports no lost quorum if the other members are running but the request to them fails with %s",
     (reason) => {
       const said = problems(surveyOf([report("n1")], { n2: reason, n3: reason }));
       expect(said).toHaveLength(2);
@@ -143,7 +143,7 @@ describe("what is said of a cluster", () => {
     },
   );
 
-  it("counts those who join as well while the members change, for both majorities decide", () => {
+  it("requires a majority of the new configuration too during a membership change", () => {
     const joining = ["n3", "n4", "n5"].map(member);
     const peers = ["n4", "n5"].map((name) => member(name).peerUrl);
     const changing = healthy.map((each) => ({ ...each, joint: true, joining, unreached: peers }));
@@ -152,13 +152,13 @@ describe("what is said of a cluster", () => {
     );
   });
 
-  it("names the wall between two that are alive", () => {
+  it("reports a network partition between two running members", () => {
     expect(problems(surveyOf(but("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
       "must n2 peers: the node cannot reach n3 at http://10.0.0.3:4270",
     ]);
   });
 
-  it("names the clock that differs from the others', as far as the way there lets it be known", () => {
+  it("reports clock skew from the median only if it exceeds the measurement uncertainty", () => {
     expect(problems(surveyOf(but("n2", { aheadMs: 5_000 })))).toEqual([
       "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
     ]);
@@ -171,7 +171,7 @@ describe("what is said of a cluster", () => {
     expect(problems(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
   });
 
-  it("tells of half-done changes, of members and of formats", () => {
+  it("reports an unfinished membership change and an unfinished format upgrade", () => {
     const joint = { joint: true, joining: [...three, member("n4")] };
     const changing = healthy.map((each) => ({ ...each, ...joint }));
     expect(problems(surveyOf([...changing, report("n4", joint)]))).toEqual([
@@ -185,7 +185,7 @@ describe("what is said of a cluster", () => {
     ]);
   });
 
-  it("tells who is behind, full, without a quorum, other than the rest, or open to everybody", () => {
+  it("reports a node that lags, is full, has no quorum, lacks TLS, or differs in machines, version or cluster ID", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
     expect(problems(surveyOf(but("n1", {}, { standings })))).toEqual([
       expect.stringMatching(/^must n1 behind: .*7 keys/),
@@ -206,7 +206,7 @@ describe("what is said of a cluster", () => {
     );
   });
 
-  it("names an address that leads the others to themselves", () => {
+  it("reports a loopback advertise URL in a cluster that spans hosts", () => {
     const local = { ...member("n1"), peerUrl: "http://127.0.0.1:4270" };
     const members = [local, ...three.slice(1)];
     const all = healthy.map((each) => ({ ...each, members }));
@@ -215,12 +215,12 @@ describe("what is said of a cluster", () => {
   });
 });
 
-describe("the findings about witnesses and standbys", () => {
+describe("clusterFindings with witnesses and standbys", () => {
   const standby: Member = { ...member("n4"), role: "standby" };
   const standbyReport = (more: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
     report("n4", { stage: "blank", ...more }, { role: "standby", ...status });
 
-  it("do not expect state machines on a witness, and show each node's role and zone", () => {
+  it("does not expect state machines on a witness, and shows each node's role and zone", () => {
     const members = three.map((each): Member => ({ ...each, role: each.name === "n3" ? "witness" : "voter" }));
     const survey = surveyOf([
       report("n1", { members }, { role: "voter", zone: "a" }),
@@ -232,7 +232,7 @@ describe("the findings about witnesses and standbys", () => {
     expect(roles.map(({ found }) => found)).toEqual(["voter in zone a", "voter", "witness"]);
   });
 
-  it("require no action for a standby that is down or lacks a state machine", () => {
+  it("requires no action for a standby that is down or lacks a state machine", () => {
     expect(problems({ ...surveyOf([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
     expect(problems({ ...surveyOf(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
       expect.stringMatching(/^note cluster standbys: standby n4 did not respond/),
@@ -242,7 +242,7 @@ describe("the findings about witnesses and standbys", () => {
     ]);
   });
 
-  it("do not take a standby's word that the members are running", () => {
+  it("does not use a standby's report as evidence that the members are running", () => {
     const silent = { n1: "UNREACHABLE", n2: "UNREACHABLE", n3: "UNREACHABLE" };
     expect(problems(surveyOf([standbyReport({ isServing: false })], silent))).toContain(
       "must cluster quorum: 0 of 3 members responded, but a quorum is 2: reads and writes fail",

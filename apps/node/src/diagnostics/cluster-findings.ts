@@ -26,13 +26,13 @@ export interface ClusterReport extends Survey<NodeReport> {
 /** Matches the client's messages for a certificate from an unknown CA or outside its validity period. */
 const badCertificate = /was issued by|has an issuer|expired on|is not valid until/;
 
-/** Clock skew that requires action, and skew that causes a note. */
+/** The clock skew at which a finding requires action, and the lower skew at which it is informational. */
 const aheadMsMax = 1_000;
 const aheadMsNoted = 200;
 
 /**
- * Derives findings from the nodes' reports, most urgent first. Pure. `here` names a node that will be started on this
- * host, so that the local clock is compared too.
+ * Derives findings from the nodes' reports, most urgent first, without side effects. `localNodeName` names a node that
+ * will be started on this host, so that the local clock is compared too.
  */
 export function clusterFindings(survey: ClusterReport, here?: string): readonly Finding[] {
   const reports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
@@ -241,7 +241,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     );
   }
   const { waiting, blockedBy } = status.collection;
-  // The node names a member that has returned until its next attempt.
+  // Until its next garbage collection attempt, the node keeps reporting a member that has since recovered.
   const down = blockedBy.filter((name) => !own.some((each) => each.member === name));
   const suspended = newest.members.find(({ role }) => role === "suspended");
   if (blockedBy.length > 0 && suspended !== undefined) {

@@ -17,7 +17,9 @@ const empty = {
   collection: undefined,
 } as const;
 
-/** What a store says that accepted one ballot and promised another; the process of n1 is p1. */
+/**
+ * Builds the response of a store with the given accepted and promised ballots. The process ID of n1 is p1, and so on.
+ */
 function says(
   name: string,
   accepted?: string,
@@ -47,8 +49,8 @@ const silent = (name: string): MemberResponse => ({ member: member(name), answer
 
 const three = of("n1", "n2", "n3");
 
-describe("what the stores of a cluster come to", () => {
-  it("counts neither a suspended voter nor a witness", () => {
+describe("explainRegister", () => {
+  it("does not count a suspended voter or a witness toward the quorum", () => {
     const members: Member[] = [
       member("n1"),
       { ...member("n2"), role: "suspended" },
@@ -63,7 +65,7 @@ describe("what the stores of a cluster come to", () => {
     expect(standings).toEqual(["chosen", "nonvoting", "nonvoting"]);
   });
 
-  it("names the ballot that a quorum accepted, who lacks it, and whose write is the fastest", () => {
+  it("reports the chosen ballot, the members that lag, and the proposer that can skip the prepare phase", () => {
     const all = [says("n1", "3.7.p1", "3.8.p1"), says("n2", "3.7.p1", "3.8.p1"), says("n3", "3.5.p2", "3.5.p2")];
     expect(explainRegister(three, all)).toMatchObject({
       chosen: { ballot: "3.7.p1", members: ["n1", "n2"] },
@@ -72,14 +74,14 @@ describe("what the stores of a cluster come to", () => {
     });
   });
 
-  it("compares ballots as numbers, and a process that is not known gets no promise", () => {
+  it("compares ballot counters numerically, and predicts two round trips if an unknown process holds the promise", () => {
     const all = [says("n1", "3.10.p9", "3.11.p9"), says("n2", "3.10.p9", "3.11.p9"), says("n3", "3.9.p9")];
     const { standings, next } = explainRegister(three, all);
     expect(standings).toEqual(["chosen", "chosen", "behind"]);
     expect(next).toContain("takes two round trips");
   });
 
-  it("says what settles a ballot that one member accepted alone", () => {
+  it("explains both possible outcomes of a ballot that only one member accepted", () => {
     const all = [says("n1", "3.9.p1"), says("n2", "3.7.p1"), says("n3", "3.7.p1")];
     const { chosen, standings, next } = explainRegister(three, all);
     expect(chosen).toEqual({ ballot: "3.7.p1", members: ["n2", "n3"] });
@@ -87,7 +89,7 @@ describe("what the stores of a cluster come to", () => {
     expect(next).toMatch(/only n1 accepted.*otherwise .*the quorum/);
   });
 
-  it("calls nothing chosen that only a minority shows", () => {
+  it("reports no chosen ballot if only a minority has accepted one", () => {
     const all = [says("n1", "3.9.p1"), silent("n2"), nothing("n3")];
     const { chosen, standings, next } = explainRegister(three, all);
     expect(chosen).toBeUndefined();
@@ -95,12 +97,12 @@ describe("what the stores of a cluster come to", () => {
     expect(next).toContain("only n1 accepted");
   });
 
-  it("says who is missing where no quorum answers", () => {
+  it("predicts NO_QUORUM and lists the required members if too few respond", () => {
     const { next } = explainRegister(three, [says("n1", "3.9.p1"), silent("n2"), silent("n3")]);
     expect(next).toMatch(/2 of n1, n2, n3.*only n1 .*NO_QUORUM/);
   });
 
-  it("does not count a store that took the place of the member's", () => {
+  it("ignores a response from a different store at a member's URL", () => {
     const other = says("n2", "3.9.p1");
     const replaced = { ...other, answer: other.answer && { ...other.answer, storeId: "s-new" } };
     const { standings, next } = explainRegister(three, [says("n1", "3.9.p1"), replaced, silent("n3")]);
@@ -108,7 +110,7 @@ describe("what the stores of a cluster come to", () => {
     expect(next).toContain("NO_QUORUM");
   });
 
-  it("asks both sets while the members change", () => {
+  it("requires a majority of both member sets in a joint configuration", () => {
     const joint = { ...of("n1"), joint: true, joining: ["n2", "n3"].map(member) };
     const all = [says("n1", "3.9.p1"), says("n2", "3.9.p1"), silent("n3")];
     const { chosen, next } = explainRegister(joint, all);
@@ -116,13 +118,13 @@ describe("what the stores of a cluster come to", () => {
     expect(next).toContain("1 of n1, and 2 of n2, n3, but only n1 and n2");
   });
 
-  it("knows that a value from before a membership change is rewritten (R8)", () => {
+  it("predicts that a read rewrites a value accepted before a membership change (R8)", () => {
     const all = ["n1", "n2", "n3"].map((name) => says(name, "2.9.p1"));
     const { next } = explainRegister(three, all);
     expect(next).toContain("returns version 4 after rewriting");
   });
 
-  it("finds nothing where nothing is, nor where the key is deleted", () => {
+  it("predicts that a read finds no value for a missing or deleted key", () => {
     const names = ["n1", "n2", "n3"];
     expect(explainRegister(three, names.map(nothing))).toMatchObject({
       chosen: undefined,
@@ -133,20 +135,20 @@ describe("what the stores of a cluster come to", () => {
     expect(explainRegister(three, deleted).next).toMatch(/^the next read finds no value, and the next write takes two/);
   });
 
-  it("finds no value in a deleted instance that still has undelivered messages", () => {
+  it("predicts that a read finds no value for a deleted instance with undelivered messages", () => {
     const pending = { messages: 1, effects: 0, stateless: true };
     const all = ["n1", "n2", "n3"].map((name) => says(name, "3.4.p1", "3.4.p1", { pending }));
     expect(explainRegister(three, all).next).toMatch(/^the next read finds no value/);
   });
 
-  it("names the transaction that holds it, and the key that decides", () => {
+  it("reports the transaction that has locked the register, and its primary key", () => {
     const hold = { transaction: "t1", home: "kv/a\nb" };
     const all = ["n1", "n2", "n3"].map((name) => says(name, "3.4.p1", "3.4.p1", { hold }));
     expect(explainRegister(three, all).next).toMatch(/transaction t1.*key "a\\nb"/);
   });
 });
 
-it("names registers as their users do", () => {
+it("formatRegisterName formats a register as a key or as a machine instance", () => {
   expect(registerName("kv/a/b")).toBe('key "a/b"');
   expect(registerName("machine/icbm/launch/1")).toBe('machine "icbm", id "launch/1"');
   expect(registerName("time/lock/x")).toBe('"time/lock/x"');

@@ -53,7 +53,7 @@ interface Vote {
   readonly register: StoredRegister | undefined;
 }
 
-/** Analyzes the members' copies of a register under the given configuration. Pure. */
+/** Analyzes the members' copies of a register under the given configuration. It has no side effects. */
 export function explainRegister(
   { epoch, joint, members, joining }: Pick<Inspected, "epoch" | "joint" | "members" | "joining">,
   responses: readonly MemberResponse[],

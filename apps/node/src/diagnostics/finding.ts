@@ -36,7 +36,9 @@ export class Findings {
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
 
-/** Sync latencies that cause a note and a required action. Every write waits for a sync. */
+/**
+ * The sync latencies at which a finding is informational and at which it requires action. Every write waits for a sync.
+ */
 const slowSyncUs = 20_000;
 const lateSyncUs = 100_000;
 

@@ -10,8 +10,8 @@ const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
 const needs = { directory, valueBytesMax: 1024 ** 2, hasMachines: false };
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-describe("the machine of a node", () => {
-  it("is measured, and left as it was", async () => {
+describe("host diagnostics", () => {
+  it("measures disk latency, free space and memory without leaving files behind", async () => {
     const facts = await examineHost(needs);
     expect(facts.problem).toBe("");
     expect(facts.syncUs).toBeGreaterThan(0);
@@ -20,13 +20,13 @@ describe("the machine of a node", () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it("may have a directory that nothing can be written to", async () => {
+  it("reports a data directory that is not writable", async () => {
     const facts = await examineHost({ ...needs, directory: join(directory, "gone") });
     expect(facts).toMatchObject({ syncUs: undefined, problem: expect.stringContaining("ENOENT") });
     expect(hostFindings("n1", facts)).toContainEqual(expect.objectContaining({ urgency: "must", check: "disk" }));
   });
 
-  it("is measured once for all who ask at the same time", async () => {
+  it("shares one measurement between concurrent callers", async () => {
     let runs = 0;
     const ask = onceAtATime(async () => ({ ...hostFacts, filesOpen: ++runs }));
     expect((await Promise.all([ask(), ask()])).map(({ filesOpen }) => filesOpen)).toEqual([1, 1]);
@@ -41,7 +41,7 @@ describe("the machine of a node", () => {
     [{ filesMax: 256 }, "note files"],
     [{ memoryBytesMax: 1e8 }, "must memory"],
     [{ memoryBytes: 2e9 }, "note memory"],
-  ])("is judged: %j", (facts, judgement) => {
+  ])("reports exactly one problem, with advice, for %j", (facts, judgement) => {
     const problems = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
     expect(problems.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([judgement]);
     expect(problems[0]?.todo).toBeTruthy();

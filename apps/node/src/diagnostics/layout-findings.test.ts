@@ -20,31 +20,31 @@ function quorum(members: readonly Member[], alive: string, joining: readonly Mem
 const [a, b, w] = [member("a"), member("b"), member("w", "witness")];
 const degraded = [a, member("b", "suspended"), w];
 
-describe("the quorum findings", () => {
-  it("count the failures that the running members tolerate", () => {
+describe("quorumFindings", () => {
+  it("reports how many more failures the running members tolerate", () => {
     const five = ["a", "b", "c", "d", "e"].map((name) => member(name));
     expect(lines(quorum(five, "abcde"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 2 more failures$/)]);
     expect(lines(quorum(five, "abcd"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 1 more failure$/)]);
   });
 
-  it("accept two voters and a witness, of which any two can serve", () => {
+  it("treats any two of two voters and a witness as a quorum", () => {
     expect(lines(quorum([a, b, w], "abw"))).toEqual([expect.stringMatching(/^ok spare: .*1 more failure$/)]);
     expect(lines(quorum([a, b, w], "aw"))).toEqual([expect.stringMatching(/^ok spare: .*0 more failures$/)]);
     expect(lines(quorum([a, b, w], "a"))).toEqual([expect.stringMatching(/^must quorum/)]);
   });
 
-  it("require action while a voter is suspended, even if it responds", () => {
+  it("requires action while a voter is suspended, even if it responds", () => {
     expect(quorum(degraded, "abw")).toMatchObject([
       { urgency: "must", check: "suspended", todo: expect.stringMatching(/^do not stop a; b returns automatically/) },
     ]);
     expect(quorum(degraded, "aw")).toMatchObject([{ todo: "do not stop a; restart b or replace it" }]);
   });
 
-  it("do not count a suspended voter and a witness as a quorum", () => {
+  it("does not count a suspended voter and a witness as a quorum", () => {
     expect(lines(quorum(degraded, "bw"))).toEqual([expect.stringMatching(/^must quorum: the only voter, a, /)]);
   });
 
-  it("name export and rescue for a sole voter that is alone, and a backup if only the witness is left", () => {
+  it("advises export and rescue if only the sole voter runs, and restoring a backup if only the witness runs", () => {
     for (const members of [degraded, [a, w]]) {
       expect(quorum(members, "a")).toMatchObject([
         { urgency: "must", todo: expect.stringMatching(/quorate export .*quorate rescue /) },
@@ -55,7 +55,7 @@ describe("the quorum findings", () => {
     }
   });
 
-  it("do not count a member with a full disk", () => {
+  it("does not count a member with a full disk toward the quorum", () => {
     const view = { clusterId: "c", epoch: 3, storeId: "a", joint: false, members: [a, b, w], joining: [] };
     expect(lines(quorumFindings(view, new Set("abw"), new Set("w")))).toEqual([
       "ok spare: 3 of 3 members responded, 1 with a full disk; a quorum is 2, so the cluster tolerates 0 more failures",
@@ -65,41 +65,41 @@ describe("the quorum findings", () => {
     ]);
   });
 
-  it("do not count the witness during a membership change", () => {
+  it("does not count the witness during a membership change", () => {
     expect(lines(quorum([a, b, w], "acw", [a, b, member("c")]))).toContain(
       "must quorum: 1 of 2 voters responded, but a quorum is 2: reads and writes fail",
     );
   });
 
-  it("advise a second voter for one voter and a witness", () => {
+  it("advises adding a second voter to a cluster of one voter and a witness", () => {
     expect(quorum([a, w], "aw")).toMatchObject([{ urgency: "note", todo: expect.stringContaining("second voter") }]);
   });
 });
 
-describe("the zone findings", () => {
+describe("zoneFindings", () => {
   const placed = (...zones: readonly string[]): readonly string[] =>
     lines(zoneFindings(zones.map((zone, index) => ({ ...member(`n${index + 1}`), ...(zone !== "" && { zone }) }))));
 
-  it("are absent without zones", () => expect(placed("", "", "")).toEqual([]));
+  it("reports nothing if no member has a zone", () => expect(placed("", "", "")).toEqual([]));
 
-  it("accept a layout that survives the loss of any zone", () => {
+  it("accepts a layout that survives the loss of any zone", () => {
     expect(placed("x", "y", "z")).toEqual([expect.stringMatching(/^ok zones: .*3 zones/)]);
     expect(placed("x", "x", "y", "y", "z")).toEqual([expect.stringMatching(/^ok zones/)]);
   });
 
-  it("name each zone whose loss leaves no majority", () => {
+  it("reports each zone whose loss leaves no majority", () => {
     expect(placed("x", "x", "x")).toEqual([expect.stringMatching(/^note zones: all members .* zone x/)]);
     expect(placed("x", "y", "x")).toEqual([expect.stringMatching(/^note zones: 2 of 3 members \(n1, n3\) .* zone x/)]);
     expect(placed("x", "x", "y", "z")).toEqual([expect.stringMatching(/^note zones: 2 of 4 members/)]);
   });
 
-  it("do not vouch for members without a zone", () => {
+  it("reports members that have no zone", () => {
     expect(placed("x", "y", "")).toEqual(["note zones: no zone is set for n3"]);
   });
 });
 
-describe("the standby findings", () => {
-  it("require no action for a standby that is down", () => {
+describe("standbyFindings", () => {
+  it("requires no action for a standby that is down", () => {
     expect(lines(standbyFindings([member("s", "standby"), member("t", "standby")], new Set("s")))).toEqual([
       "note standbys: standby t did not respond at http://t",
       "ok standbys: 1 standby responded: s",
@@ -107,17 +107,17 @@ describe("the standby findings", () => {
   });
 });
 
-describe("the autopilot findings", () => {
+describe("autopilotFindings", () => {
   const standby = { name: "s", role: "standby", health: "reachable", silentMs: 0 } as const;
   const idle: AutopilotStatus = { state: "idle", reason: "healthy", explanation: "why", nodes: [standby], history: [] };
   const findingsOf = (changes: Partial<AutopilotStatus>) => autopilotFindings({ ...idle, ...changes });
 
-  it("are absent while autopilot is off, and ok while it has a standby", () => {
+  it("reports nothing while autopilot is off, and ok while it has a standby", () => {
     expect(findingsOf({ state: "off", nodes: [] })).toEqual([]);
     expect(lines(findingsOf({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
   });
 
-  it("give the next step for a paused or blocked autopilot", () => {
+  it("advises a next step if autopilot is paused or blocked", () => {
     expect(findingsOf({ state: "paused" })).toMatchObject([
       { urgency: "note", todo: expect.stringContaining("resume") },
     ]);
@@ -130,13 +130,13 @@ describe("the autopilot findings", () => {
     ]);
   });
 
-  it("warn before a failure that no standby can be promoted, and say why", () => {
+  it("warns, with the reason, if no standby could be promoted", () => {
     expect(lines(findingsOf({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
     expect(lines(findingsOf({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(/; s: lacks a machine$/);
     expect(findingsOf({ nodes: [{ ...standby, health: "unknown", note: "not probed yet" }] })).toHaveLength(1);
   });
 
-  it("report a failed change with its coordinator", () => {
+  it("reports a failed membership change and its coordinator", () => {
     const history = [
       { action: { cause: "dead" }, outcome: "failed", coordinator: "a", startedMs: 0, error: "full" },
     ] as const;

@@ -1,7 +1,8 @@
 import type { Member } from "@quorate/client";
 import { majority } from "@quorate/synod";
 
-// The next steps for members that are down. Each depends on what the remaining members can still do.
+// This module gives recovery advice for members that are down. The advice depends on what the remaining members can
+// still do.
 
 /** The state of a cluster's members, by store ID. */
 export interface Condition {
@@ -29,7 +30,9 @@ export function canServe(condition: Omit<Condition, "full">): boolean {
   return running.length >= majority(voters.length) || canReconfigure(condition);
 }
 
-/** The advice for a member that is down. `isEmpty` says that a node with another store responds at its URL. */
+/**
+ * Returns the advice for a member that is down. `isEmpty` means that a node with a different store responds at its URL.
+ */
 export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, condition: Condition): string {
   const restart = isEmpty ? "restart it on its own data directory" : "restart it";
   if (!canReconfigure(condition)) {

@@ -23,7 +23,7 @@ function finding(urgent: boolean, found: RegExp): unknown {
   return expect.objectContaining({ urgent, found: expect.stringMatching(found) });
 }
 
-it("warns of a CA that clients and peers share, unless the nodes' names are listed", async () => {
+it("diagnostics warn about a CA shared by clients and peers, unless the allowed peer names are listed", async () => {
   const { issue } = testPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const below = await issue("below", { subject: "CN=below", isCa: true, issuer: ca });
@@ -37,7 +37,7 @@ it("warns of a CA that clients and peers share, unless the nodes' names are list
   expect(factsOf(n1, ca.certFile).security).toEqual([]);
 });
 
-it("reports a certificate from another CA of the same name, whether or not its own node trusts that CA", async () => {
+it("diagnostics report a certificate from a different CA with the same name, whether or not its node trusts that CA", async () => {
   const { issue } = testPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const namesake = await issue("namesake", { subject: "CN=ca", isCa: true });
@@ -54,7 +54,7 @@ it("reports a certificate from another CA of the same name, whether or not its o
   expect(mutualTrustFindings(two, [two, { ...two, member: "n3" }])).toEqual([]);
 });
 
-it("reports a CA in use that expires within the hour, and not one that was rotated out", async () => {
+it("diagnostics report a CA in use that expires within an hour, but not one that was rotated out", async () => {
   const { issue, folder } = testPki();
   const root = await issue("root", { subject: "CN=root", isCa: true });
   const old = await issue("old", { subject: "CN=old", isCa: true, issuer: root, lifetimeMs: hourMs });
@@ -68,7 +68,7 @@ it("reports a CA in use that expires within the hour, and not one that was rotat
   expect(factsOf(ofRoot, both).security).toEqual([]);
 });
 
-it("fails a running cluster in which one certificate was renewed by an untrusted CA", async () => {
+it("diagnostics require action if a running node's certificate was renewed by an untrusted CA", async () => {
   const { issue } = testPki();
   const { start, logOf } = testNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });

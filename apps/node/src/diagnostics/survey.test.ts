@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { failureThat } from "../cli/fake-cluster.test-support.ts";
 import { survey } from "./survey.ts";
 
-it("tells of the node that wants another certificate, rather than of those that are down", async () => {
+it("surveyCluster rejects with a TLS error in preference to connection errors if no endpoint responds", async () => {
   const wants = "c ended the connection in its handshake: it wants a certificate from this end";
   const ask = (endpoint: string): Promise<never> => {
     const message = endpoint === "c" ? wants : `${endpoint} accepts no connection`;

@@ -26,7 +26,7 @@ export interface Survey<Answer extends ConfigurationView> {
   readonly newest: Answer;
 }
 
-/** More than any cluster has. It bounds the work that a faulty response can cause. */
+/** This limit exceeds the size of any cluster. It bounds the work that a faulty response can cause. */
 const endpointsMax = 128;
 
 /**

@@ -15,7 +15,7 @@ export interface TestNodes {
   readonly logOf: (name: string) => string;
 }
 
-/** Real nodes in this process, closed and removed after the test. */
+/** Returns a factory for real nodes in this process, which are closed and removed after the test. */
 export function testNodes(): TestNodes {
   const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-"));
   const urls = new Map<string, string>();

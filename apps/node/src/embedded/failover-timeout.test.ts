@@ -5,11 +5,11 @@ import { readOpenOptions } from "./options.ts";
 const limitsOf = (failoverTimeoutMs?: number) =>
   replicaLimits(readOpenOptions({ name: "a", failoverTimeoutMs }).wanted);
 
-it("passes the failover timeout to the replica, without changing the round timeout", () => {
+it("open() passes failoverTimeoutMs to the replica without changing the round timeout", () => {
   expect(limitsOf(5_000)).toMatchObject({ roundMs: 1_000, failover: { timeoutMs: 5_000, returnAfterMs: 10_000 } });
   expect(limitsOf().failover).toBeUndefined();
 });
 
-it.each([99, 60_001])("rejects a failover timeout of %i ms", (ms) => {
+it.each([99, 60_001])("open() rejects a failover timeout of %i ms", (ms) => {
   expect(() => limitsOf(ms)).toThrow("failoverTimeoutMs: must be between 100ms and 1m");
 });

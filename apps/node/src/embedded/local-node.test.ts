@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { localNode } from "./local-node.ts";
 
-/** As many as run at a time. */
+/** The maximum number of concurrent operations. */
 const operationsMax = 4_096;
 
-describe("a node in a program that has all the operations it runs at a time", () => {
-  it("lets another wait for no longer than its own limit, and then goes on in their order", async () => {
+describe("an embedded node at its concurrency limit", () => {
+  it("fails a queued operation with OVERLOADED at its timeout, and runs one with a longer timeout once a slot is free", async () => {
     let answer = (): void => undefined;
     const held = new Promise<void>((resolve) => {
       answer = resolve;

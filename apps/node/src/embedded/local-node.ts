@@ -18,7 +18,7 @@ const isClosed = (): boolean => false;
 export function localNode(context: RequestContext, url: string): LocalNode & WatchableNode {
   const { clock, requestTimeoutMs } = context;
   const pipeline = new Pipeline(context);
-  // Used as a semaphore, with one unit per operation. The client bounds the number of waiters.
+  // The budget serves as a semaphore with one unit per operation. The client bounds the number of waiters.
   const slots = new ByteBudget(clock, { bytesMax: operationsMax, waitingMax: Number.POSITIVE_INFINITY });
   return {
     url,

@@ -17,8 +17,8 @@ function open() {
   return { replica, node, ...connectLocally(localNode(node, "http://127.0.0.1:1"), 1_000) };
 }
 
-describe("a program that watches its own node", () => {
-  it("is told of keys and of typed machines, without a connection", async () => {
+describe("a watch on an embedded node", () => {
+  it("delivers key and typed machine events without a connection", async () => {
     const { client, node } = open();
     await client.put("a", "one");
     const keys = client.watch({ prefix: "" });
@@ -39,7 +39,7 @@ describe("a program that watches its own node", () => {
     expect(node.watchers.watches).toBe(0);
   });
 
-  it("goes on after a failure that passes, without hearing anything twice", async () => {
+  it("resumes after a transient failure without duplicate events", async () => {
     const { client, replica } = open();
     await client.put("a", "one");
     const watch = replica.watch.bind(replica);
@@ -62,7 +62,7 @@ describe("a program that watches its own node", () => {
     expect(calls).toBe(2);
   });
 
-  it("hears the end of the node as that of the watch, and of a failure why", async () => {
+  it("ends when the node closes, and rejects with the cause if the node fails", async () => {
     const [own, other] = [open(), open()];
     const one = own.client.watch("a");
     await one.next();

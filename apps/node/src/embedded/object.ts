@@ -5,7 +5,7 @@ export function isObject(value: unknown): value is object {
   return prototype === null || Object.getPrototypeOf(prototype) === null || Object.keys(value).length > 0;
 }
 
-/** The type of a value for an error message. The value itself may be a secret. */
+/** Returns the type of a value for an error message, which must not show the value because it may be a secret. */
 export function typeOf(value: unknown): string {
   return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
 }

@@ -42,7 +42,7 @@ async function openIn(name: string, options: OpenOptions = {}): Promise<OpenNode
   return node;
 }
 
-/** What there is to see of an error. */
+/** Returns the public fields of the error with which the task rejects. */
 async function errorOf(task: Promise<unknown>): Promise<object> {
   const error: unknown = await task.then(
     () => new Error("it was done"),
@@ -66,8 +66,8 @@ const lottery = defineMachine({
   },
 });
 
-describe("a node in a program", () => {
-  it("does in a transaction what its function saw, by the same time and random numbers", async () => {
+describe("an embedded node", () => {
+  it("commits a transaction with the same time and random numbers that its callback observed", async () => {
     const node = await openIn("a", { machines: [lottery] });
     const seen = await node.transaction(async (tx) => {
       const drawn = tx.machine(lottery, "a");
@@ -79,7 +79,7 @@ describe("a node in a program", () => {
     expect((await node.machine(lottery, "a").get()).state).toEqual(seen);
   });
 
-  it("answers its program as it answers a client", async () => {
+  it("returns the same results and errors to local calls as to a remote client", async () => {
     const node = await openIn("a", { timeoutMs: 5_000, http: listen });
     const client = connect({ endpoints: [node.url], timeoutMs: 5_000 });
     const { revision } = await node.put("greeting", "hello");
@@ -111,14 +111,14 @@ describe("a node in a program", () => {
     client.close();
   });
 
-  it("takes more operations at once than it runs", async () => {
+  it("queues operations beyond its concurrency limit and completes them all", async () => {
     const node = await openIn("a", { timeoutMs: 60_000 });
     const keys = Array.from({ length: 9_000 }, (_, index) => `key-${index}`);
     await Promise.all(keys.map((key) => node.put(key, key)));
     expect((await node.status()).registers).toBeGreaterThanOrEqual(keys.length);
   });
 
-  it("goes on with what is in its directory, and leaves its program as it was", async () => {
+  it("completes running operations on close, keeps its data across a reopen, and leaves no process listeners", async () => {
     const listeners = (): unknown => process.eventNames().map((name) => [name, process.listenerCount(name)]);
     const before = listeners();
     const node = await openIn("a");
@@ -126,7 +126,7 @@ describe("a node in a program", () => {
     writes.push(node.put("greeting", "hello"), node.put("large", Buffer.alloc(1024 ** 2)));
     const questions = Promise.all([node.get("nothing"), node.members()]);
     await Promise.all([node.close(), node.close()]);
-    // What was begun is answered, also where it had not reached the store yet.
+    // Operations that started before the close complete, even if they had not reached the store yet.
     expect((await Promise.all(writes)).every(({ created }) => created)).toBe(true);
     expect(await questions).toMatchObject([undefined, { members: [{ name: "a" }] }]);
     expect(await node.closed).toEqual({ reason: "closed" });
@@ -138,7 +138,7 @@ describe("a node in a program", () => {
     expect(listeners()).toEqual(before);
   });
 
-  it("is refused with a reason, and leaves nothing behind", async () => {
+  it("rejects a used port, a locked directory and invalid options, and releases its resources", async () => {
     const node = await openIn("a");
     await expect(openIn("b", { listen: node.url })).rejects.toMatchObject({
       name: "QuorateError",
@@ -161,7 +161,7 @@ describe("a node in a program", () => {
     expect((await openIn("b", { listen: url })).url).toBe(url);
   });
 
-  it("waits for its peers no longer than its signal allows", async () => {
+  it("stops waiting for its peers when the signal aborts", async () => {
     const entries: LogEntry[] = [];
     const reason = new Error("it took too long");
     const deadlines = new AbortController();
@@ -174,11 +174,11 @@ describe("a node in a program", () => {
     expect(entries).toContainEqual(
       expect.objectContaining({ level: "info", node: "a", message: expect.stringContaining("waiting for b") }),
     );
-    // Neither its directory nor anything else of it is in use.
+    // The aborted call released the data directory and all other resources.
     await openIn("a");
   });
 
-  it("joins a cluster, and hears when it is removed", async () => {
+  it("joins a cluster, and resolves `closed` with the reason `removed` when it is removed", async () => {
     const node = await openIn("a");
     const other = await openIn("b", { join: [node.url] });
     await other.put("greeting", "hello");
@@ -188,14 +188,14 @@ describe("a node in a program", () => {
     expect(await node.get("greeting")).toMatchObject({ version: 1 });
   });
 
-  it("waits to be added", async () => {
+  it("waits to be added to a cluster if `standby` is set", async () => {
     const node = await openIn("a");
     const before = await openIn("before");
     await before.close();
     const adding = Promise.withResolvers<unknown>();
     let isAsked = false;
     const log = ({ message }: LogEntry): void => {
-      // It listens, and belongs to no cluster; it says so until it does.
+      // This message shows that the node is listening but is not a member yet.
       if (isAsked || message !== "readiness check failed") return;
       isAsked = true;
       adding.resolve(node.addMember("b", before.url));
@@ -205,7 +205,7 @@ describe("a node in a program", () => {
     expect((await other.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
   });
 
-  it("acknowledges nothing more when its store fails, and its program goes on", async () => {
+  it("rejects all operations after its store fails, without exiting the process", async () => {
     const node = await openIn("a");
     await node.put("greeting", "hello");
     rmSync(join(folder, "a"), { recursive: true });
@@ -221,7 +221,7 @@ describe("a node in a program", () => {
     await expect(fetch(node.url)).rejects.toThrow("fetch failed");
   });
 
-  it("has a damaged store replaced when it is opened again", async () => {
+  it("replaces a damaged store when it is reopened", async () => {
     const node = await openIn("a");
     await openIn("b", { join: [node.url] });
     const damaged = await openIn("c", { join: [node.url] });

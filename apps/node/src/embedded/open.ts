@@ -23,8 +23,8 @@ export type End = { readonly reason: "closed" | "removed" } | { readonly reason:
 /** The options of {@link OpenNode.close}. */
 export interface CloseOptions {
   /**
-   * The node will not return, so a voter first hands its vote to a standby. That requires autopilot, and may take up to a
-   * minute. `closed` then reports `removed`; if it reports `closed`, a voter is still a member.
+   * Set this if the node will not return. A voter then first transfers its vote to a standby, which requires autopilot
+   * and may take up to a minute. `closed` then reports `removed`; if it reports `closed`, a voter is still a member.
    */
   readonly leave?: boolean | undefined;
 }

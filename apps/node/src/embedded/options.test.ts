@@ -13,24 +13,24 @@ it.each([
   [{ tls: null }, anObject],
   [{ tls: [] }, anObject],
   [{ tls: "a.pem" }, anObject],
-  // A program that forgets to await would have a node without TLS.
+  // Accepting a promise would start a node without TLS if the caller forgot an `await`.
   [{ tls: Promise.resolve({ autoTls: true }) }, anObject],
   [{ token: 5 }, /^token .*printable ASCII/],
   [{ token: "secret\n" }, /^token [a-z -]*ASCII characters without spaces$/],
   [{ name: 5n }, /^name: must be a string, got "5"$/],
   [{ tls: { certFile: "/no/a.pem", keyFile: "/no/a.key" } }, /^tls\.certFile \/no\/a\.pem cannot be read/],
   [{ tls: { peerTrustedCaFile: "/no/ca.pem" } }, /^tls\.peerTrustedCaFile \/no\/ca\.pem cannot be read/],
-])("%o is a TypeError that speaks of options", async (options, message) => {
+])("open(%o) rejects with a TypeError that names the option", async (options, message) => {
   const opening = open({ name: "a", dir, ...options } as OpenOptions);
   await expect(opening).rejects.toThrow(TypeError);
   await expect(opening).rejects.toThrow(message);
 });
 
-it.each([[null], [true], [5], ["a"], [[]], [new Map()]])("%o is no object of options", async (options) => {
+it.each([[null], [true], [5], ["a"], [[]], [new Map()]])("open() rejects %o as its options object", async (options) => {
   await expect(open(options as OpenOptions)).rejects.toThrow(/^options must be an object/);
 });
 
-it("has no word of a command line in what it says of options", () => {
+it("replaceFlagsWithOptions rewrites command-line flags in a message as options of open()", () => {
   const told = inOptions(
     "make a new cluster in an empty --data-dir with --form, or name another --listen-url or --machines",
   );

@@ -170,7 +170,7 @@ function machinesIn({ machines = [] }: OpenOptions): readonly AnyMachine[] {
 const optionOf: ReadonlyMap<string, string> = new Map([
   ...Object.entries(flagOf).map(([option, flag]) => [flag, option] as const),
   ["machines", "machines"],
-  // This flag has no option: it is implied by the absence of the other three.
+  // This flag has no option: it is implied if `peers`, `join` and `standby` are all absent.
   ["form", "neither peers, join nor standby"],
 ]);
 

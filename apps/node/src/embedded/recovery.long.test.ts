@@ -22,7 +22,7 @@ const logged = (log: () => string, pattern: RegExp): Promise<string[]> =>
     return pattern.exec(log())?.slice(1) ?? [];
   }, patiently);
 
-it("restarts a voter that left as a standby, with the same options, even before the members", async () => {
+it("a voter that left restarts as a standby with the same options, even if it starts before the members", async () => {
   const { start, logOf } = testNodes();
   const a = await start("a");
   const b = await start("b", { join: [a.url] });
@@ -39,7 +39,7 @@ it("restarts a voter that left as a standby, with the same options, even before 
   expect(await text(again, "k")).toBe("1");
 });
 
-it("tells a reimaged host that the initial cluster runs without it, and the command adds it", async () => {
+it("a reimaged initial member logs the `member add` command, and joins after that command is run", async () => {
   const { start, directoryOf, logOf } = testNodes();
   const peers = { a: `http://127.0.0.1:${await freePort()}`, b: `http://127.0.0.1:${await freePort()}` };
   const startPeer = (name: "a" | "b") => start(name, { peers, listen: peers[name] });
@@ -59,7 +59,7 @@ it("tells a reimaged host that the initial cluster runs without it, and the comm
   expect(await text(await starting, "k")).toBe("1");
 });
 
-it("replaces the store of a promoted standby that starts from a copy taken before its promotion", async () => {
+it("a promoted standby replaces its store if it starts from a copy taken before its promotion", async () => {
   const { start, directoryOf, logOf } = testNodes();
   const a = await start("a");
   await start("b", { join: [a.url] });
@@ -84,7 +84,7 @@ it("replaces the store of a promoted standby that starts from a copy taken befor
   expect(await text(replaced, "k")).toBe("1");
 });
 
-it("refuses a copy of a running standby, which joins with an empty directory", async () => {
+it("a copy of a running standby's directory is rejected, and the node joins with an empty directory", async () => {
   const { start, directoryOf } = testNodes();
   const a = await start("a");
   const options = { join: [a.url], role: "standby" } as const;
@@ -99,7 +99,7 @@ it("refuses a copy of a running standby, which joins with an empty directory", a
 });
 
 it.each([false, true])(
-  "tells the witness of a former cluster how to join the new one (authentication: %s)",
+  "a witness of a former cluster logs how to join the new cluster (authentication: %s)",
   async (isSecured) => {
     const { start, directoryOf, logOf } = testNodes();
     const old = await start("a");
@@ -129,13 +129,14 @@ it.each([false, true])(
   },
 );
 
-it("promotes a standby with neverPromote only after a restart without the option", async () => {
+it("a standby with neverPromote is promoted only after a restart without the option", async () => {
   const { start } = testNodes();
   const a = await start("a");
   const options = { join: [a.url], role: "standby" } as const;
   const s = await start("s", { ...options, neverPromote: true });
   await expect(a.addMember("s", s.url)).rejects.toThrow("restart it without that option");
-  // The directory does not know this URL, just as release 0.3.0 does not know the option.
+  // The standby directory does not list this URL, so it cannot enforce the option. This simulates release 0.3.0, which
+  // does not know the option.
   await expect(a.addMember("s", s.url.replace("127.0.0.1", "localhost"))).rejects.toThrow("must have a blank");
   await a.autopilot.set({ voters: 2 });
   const nodes = [{ name: "a" }, { name: "s", health: "reachable", note: "started with --never-promote" }];

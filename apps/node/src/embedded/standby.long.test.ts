@@ -26,7 +26,7 @@ const untilRole = (node: OpenNode, role: string): Promise<void> =>
     patiently,
   );
 
-it("serves keys, watches and locks through a voter, and runs transitions there", async () => {
+it("a standby proxies keys, watches, locks and transitions to a voter", async () => {
   const { start } = testNodes();
   const machineOn = (node: string) =>
     defineMachine({
@@ -83,7 +83,7 @@ it("serves keys, watches and locks through a voter, and runs transitions there",
   expect(await standbysOf(voter)).toEqual([]);
 });
 
-it("is promoted in place, and restarts with the same options after the node in `join` is gone", async () => {
+it("a standby is promoted in place, and restarts with the same options after the node in `join` is gone", async () => {
   const { start, directoryOf } = testNodes();
   const first = await start("a");
   const token = await addAdministrator(first);
@@ -103,7 +103,7 @@ it("is promoted in place, and restarts with the same options after the node in `
   await other.close();
   await promoted.close();
 
-  // Neither needs the administrator's token again.
+  // Neither node needs the administrator's token to restart.
   const [voter, standby] = await Promise.all([start("b", options), start("c", options)]);
   expect(await text(standby, "k")).toBe("2");
   expect(await voter.members()).toMatchObject({ members: [{ name: "b", zone: "z" }], standbys: [{ name: "c" }] });
@@ -111,7 +111,7 @@ it("is promoted in place, and restarts with the same options after the node in `
   await expect(clientOf(standby).status(standby.url)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
 });
 
-it("becomes a standby with a new store when it is removed, if it was started as one", async () => {
+it("a node started as a standby becomes a standby with a new store when it is removed from the members", async () => {
   const { start, directoryOf } = testNodes();
   const voter = await start("a");
   const node = await start("s", { join: [voter.url], role: "standby" });
@@ -130,7 +130,7 @@ it("becomes a standby with a new store when it is removed, if it was started as 
   expect(existsSync(join(directoryOf("s"), "quorate-removed.json"))).toBe(false);
 });
 
-it("relays through a witness, also if authentication is enabled after it has joined", async () => {
+it("a witness proxies requests, even if authentication is enabled after it has joined", async () => {
   const { start } = testNodes();
   const a = await start("a");
   const b = await start("b", { join: [a.url] });
@@ -149,7 +149,7 @@ it("relays through a witness, also if authentication is enabled after it has joi
   );
 });
 
-it("rejects the name of a member", async () => {
+it("a standby with the name of a member is rejected with MEMBER_EXISTS", async () => {
   const { start, directoryOf } = testNodes();
   const voter = await start("a");
   await expect(
@@ -159,7 +159,7 @@ it("rejects the name of a member", async () => {
   });
 });
 
-it("returns as a standby after autopilot has replaced it, and hands over its vote when it leaves", async () => {
+it("a voter returns as a standby after autopilot has replaced it, and a leaving voter transfers its vote", async () => {
   const { start } = testNodes();
   const a = await start("a");
   const token = await addAdministrator(a);
@@ -173,7 +173,7 @@ it("returns as a standby after autopilot has replaced it, and hands over its vot
   await a.close();
   await untilRole(spare, "voter");
 
-  // Its options would form a new cluster, and it has no administrator's token.
+  // The node's options would form a new cluster, and it has no administrator's token.
   const returned = await start("a");
   await untilRole(returned, "standby");
   await returned.close();

@@ -7,7 +7,7 @@ import type { Parts } from "../start/compose.ts";
 export function embeddedTransport({ node, certificates, grpc }: Parts, ownUrls: readonly string[]): Transport {
   const network = http2Transport(encryptionOf(certificates, node));
   const server = new RpcServer(node);
-  // The member token identifies the node in the audit log, and is valid locally at once.
+  // The member token identifies the node in the audit log, and is valid on this node immediately.
   const authorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;
   return {
     connect(url) {

@@ -14,7 +14,7 @@ import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node
 import { systemRandom } from "@quorate/transport-grpc/system";
 import { open } from "./open.ts";
 
-it("lets the program around a node do everything, whoever else has to say who he is", async () => {
+it("the embedding program has full access while remote clients must authenticate", async () => {
   const directory = await mkdtemp(join(tmpdir(), "quorate-users-"));
   const db = await open({ name: "a", dir: join(directory, "a"), listen: "http://127.0.0.1:0" });
   const stranger = connect({ endpoints: [db.url] });
@@ -26,7 +26,7 @@ it("lets the program around a node do everything, whoever else has to say who he
     await db.auth.change({ enabled: true });
     await expect(stranger.get("a")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
     await db.put("a", "x");
-    // Some of it goes over a connection.
+    // These calls use the RPC connection instead of the direct path.
     await (await db.lock("job")).release();
     expect((await db.members()).members).toHaveLength(1);
     await db.auth.change({ enabled: false });
@@ -38,7 +38,7 @@ it("lets the program around a node do everything, whoever else has to say who he
   }
 });
 
-it("does all that notes in its directory ask for, and says so if it cannot read them", async () => {
+it("a node applies all offline user changes in its directory, and logs an error if it cannot read them", async () => {
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
   const said: string[] = [];
   const start = () =>
@@ -66,7 +66,7 @@ it("does all that notes in its directory ask for, and says so if it cannot read 
   }
 });
 
-it("does what a note asks for that is left while an earlier one waits for a majority", async () => {
+it("a node applies an offline user change that is queued while an earlier one waits for a quorum", async () => {
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
   const replica = new MemoryReplica();
   const node = memoryNode(replica);
@@ -91,14 +91,17 @@ it("does what a note asks for that is left while an earlier one waits for a majo
   }
 });
 
-it.runIf(process.getuid?.() === 0)("gets notes that root leaves as its own", async () => {
-  const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
-  try {
-    await writeFile(join(dir, "CURRENT"), "");
-    await chown(join(dir, "CURRENT"), 12_345, 12_346);
-    await leaveNote(dir, { kind: "disable" });
-    expect(await stat(join(dir, "quorate-users.json"))).toMatchObject({ uid: 12_345, gid: 12_346 });
-  } finally {
-    await rm(dir, { recursive: true, force: true });
-  }
-});
+it.runIf(process.getuid?.() === 0)(
+  "an offline user changes file written by root belongs to the owner of the store",
+  async () => {
+    const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
+    try {
+      await writeFile(join(dir, "CURRENT"), "");
+      await chown(join(dir, "CURRENT"), 12_345, 12_346);
+      await leaveNote(dir, { kind: "disable" });
+      expect(await stat(join(dir, "quorate-users.json"))).toMatchObject({ uid: 12_345, gid: 12_346 });
+    } finally {
+      await rm(dir, { recursive: true, force: true });
+    }
+  },
+);

@@ -1,6 +1,6 @@
 import { type OpenNode, open } from "./open.ts";
 
-// A worker of `node:cluster`: opens a node, and says where it is reached or why it was refused.
+// This `node:cluster` worker opens a node and sends its URLs, or the reason why it could not start, to the primary.
 
 const { NAME: name, DIR: dir, URL: listen = "" } = process.env;
 const answer = await open({ name, dir, listen, http: "http://127.0.0.1:0" }).then(

@@ -27,7 +27,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A node in a worker of its own. */
+/** Opens a node in a new worker process. */
 async function openIn(name: string, url: string): Promise<Answer> {
   const worker = cluster.fork({ NAME: name, DIR: join(folder, name), URL: url });
   workers.push(worker);
@@ -35,7 +35,7 @@ async function openIn(name: string, url: string): Promise<Answer> {
   return answer;
 }
 
-it("workers of a cluster that share their ports otherwise have nodes with ports of their own", async () => {
+it("nodes in node:cluster workers bind their ports exclusively instead of sharing them", async () => {
   const exec = fileURLToPath(new URL("worker.test-support.ts", import.meta.url));
   cluster.setupPrimary({ exec, execArgv: ["--conditions=@quorate/source"] });
   const anywhere = "http://127.0.0.1:0";

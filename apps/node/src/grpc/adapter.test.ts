@@ -38,7 +38,7 @@ afterEach(() => {
 
 type Call = (message: object, options?: { readonly deadlineMs?: number }) => Promise<Record<string, unknown>>;
 
-/** A server with real sockets around the node, and its unary methods as promises. */
+/** Starts a real gRPC server for the node, and returns its unary methods as promise-returning functions. */
 async function serve(node: RequestContext) {
   const server = new Server();
   addMethods(server, new RpcServer(node));
@@ -92,7 +92,7 @@ function trailersOf({ metadata }: GrpcError): { reason: unknown; outcome: unknow
   return { reason: metadata.get("quorate-reason")[0], outcome: metadata.get("quorate-outcome")[0] };
 }
 
-/** Conventions 3.2, row by row: what we answer. */
+/** The expected gRPC and HTTP status of each reason code. */
 const rows: readonly (readonly [ErrorReason, status, number])[] = [
   ["NO_QUORUM", status.UNAVAILABLE, 503],
   ["NOT_READY", status.UNAVAILABLE, 503],
@@ -134,16 +134,16 @@ const rows: readonly (readonly [ErrorReason, status, number])[] = [
   ["INTERNAL", status.INTERNAL, 500],
 ];
 
-describe("the table of errors", () => {
-  it("has every reason exactly once", () => {
+describe("the mapping of reason codes to statuses", () => {
+  it("covers every reason exactly once", () => {
     expect(rows.map(([reason]) => reason).toSorted()).toEqual(Object.keys(wireStatus).toSorted());
   });
 
-  it.each(rows)("%s is gRPC %d and HTTP %d", (reason, code, http) => {
+  it.each(rows)("maps %s to gRPC status %d and HTTP status %d", (reason, code, http) => {
     expect(wireStatus[reason]).toMatchObject({ code, http });
   });
 
-  it("UNAVAILABLE, which meshes retry blindly, is only said where nothing was applied", () => {
+  it("uses UNAVAILABLE, which service meshes retry automatically, only if nothing was applied", () => {
     for (const [reason, code] of rows) {
       if (code === status.UNAVAILABLE)
         expect(["NO_QUORUM", "NOT_READY", "DRAINING", "MACHINE_OUTDATED"]).toContain(reason);
@@ -151,8 +151,8 @@ describe("the table of errors", () => {
   });
 });
 
-describe("a failed call", () => {
-  it("carries reason and outcome as trailers and in the details", async () => {
+describe("gRPC error responses", () => {
+  it("carry the reason and outcome in trailers and in the error details", async () => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError("NOT_A_MEMBER", "not-applied", "gone", { members: "http://a:1,http://b:2" });
     const { put } = await serve(memoryNode(replica));
@@ -172,14 +172,14 @@ describe("a failed call", () => {
     ["NO_QUORUM", "not-applied"],
     ["OUTCOME_UNKNOWN", "unknown"],
     ["RECONFIG_ABORTED", "not-applied"],
-  ])("keeps the outcome of %s", async (reason, outcome) => {
+  ])("preserve the outcome of a %s error", async (reason, outcome) => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError(reason, outcome, "no");
     const { put } = await serve(memoryNode(replica));
     expect(trailersOf(await failureOf(put({ key: "k" })))).toEqual({ reason, outcome });
   });
 
-  it("of an unexpected kind is INTERNAL with an unknown outcome, and its id leads to the log", async () => {
+  it("report an unexpected exception as INTERNAL with an unknown outcome and the error ID that was logged", async () => {
     const replica = new MemoryReplica();
     replica.failure = new TypeError("secret detail");
     const node = memoryNode(replica);
@@ -197,10 +197,10 @@ describe("a failed call", () => {
   });
 
   it.each([
-    ["ends within a length", [0x0a, 0xff, 0xff, 0xff, 0xff]],
-    ["has a key that claims 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01]],
+    ["ends in the middle of a length prefix", [0x0a, 0xff, 0xff, 0xff, 0xff]],
+    ["declares a key length of 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01]],
     ["has a key that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe]],
-  ])("whose message %s is INVALID_ARGUMENT and changes nothing, and the connection lives", async (_, bytes) => {
+  ])("report INVALID_ARGUMENT, without writing or closing the connection, for a message that %s", async (_, bytes) => {
     const replica = new MemoryReplica();
     const { kv, get } = await serve(memoryNode(replica));
     const malformed = new Promise((resolve, reject) => {
@@ -228,7 +228,7 @@ describe("a failed call", () => {
     ["a key of 1025 bytes", { key: "k".repeat(1_025) }, "INVALID_ARGUMENT"],
     ["a key of 342 three-byte letters", { key: "€".repeat(342) }, "INVALID_ARGUMENT"],
     ["a value above the limit", { key: "k", value: Buffer.alloc(1_025) }, "VALUE_TOO_LARGE"],
-  ])("%s is refused before anything is sent", async (_, message, reason) => {
+  ])("reject %s before calling the replica", async (_, message, reason) => {
     const replica = new MemoryReplica();
     const { put } = await serve(memoryNode(replica));
     const error = await failureOf(put(message));
@@ -237,7 +237,7 @@ describe("a failed call", () => {
     expect(replica.deadlines).toEqual([]);
   });
 
-  it("for the members of a node that belongs to no cluster yet is NOT_READY", async () => {
+  it("report NOT_READY for a member list if the node has not joined a cluster", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = undefined;
     const { list } = await serve(memoryNode(replica));
@@ -246,7 +246,7 @@ describe("a failed call", () => {
     expect(trailersOf(error)).toEqual({ reason: "NOT_READY", outcome: "not-applied" });
   });
 
-  it("before the store is open is NOT_READY", async () => {
+  it("report NOT_READY before the store is open", async () => {
     const replica = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
@@ -257,8 +257,8 @@ describe("a failed call", () => {
   });
 });
 
-describe("the time a call may take", () => {
-  it("is the caller's, less a margin to answer in", async () => {
+describe("the deadline of a gRPC call", () => {
+  it("is the client's deadline minus a margin for sending the response", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
     const { put } = await serve(node);
@@ -268,7 +268,7 @@ describe("the time a call may take", () => {
     expect((replica.deadlines[0] ?? 0) - before).toBeGreaterThan(500);
   });
 
-  it("is at most the node's own", async () => {
+  it("is capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica, { requestTimeoutMs: 300 });
     const { put } = await serve(node);
@@ -278,7 +278,7 @@ describe("the time a call may take", () => {
     expect((replica.deadlines[0] ?? 0) - before).toBeGreaterThanOrEqual(300);
   });
 
-  it("ends even for an operation that never does: the outcome is unknown then", async () => {
+  it("fails an operation that never completes with OUTCOME_UNKNOWN", async () => {
     const replica = new MemoryReplica();
     replica.change = () => new Promise(() => {});
     const { put } = await serve(memoryNode(replica, { requestTimeoutMs: 100 }));
@@ -288,7 +288,7 @@ describe("the time a call may take", () => {
   });
 });
 
-describe("a change of members over a stream", () => {
+describe("a streamed membership change", () => {
   function follow(stream: ClientReadableStream<ChangeProgressReceived>): Promise<readonly unknown[]> {
     const phases: unknown[] = [];
     return new Promise((resolve, reject) => {
@@ -298,7 +298,7 @@ describe("a change of members over a stream", () => {
     });
   }
 
-  it("tells its progress and ends with exactly one DONE", async () => {
+  it("reports its progress and ends with exactly one DONE", async () => {
     const replica = new MemoryReplica();
     stubReconfigure(replica);
     const { cluster } = await serve(memoryNode(replica));
@@ -309,14 +309,14 @@ describe("a change of members over a stream", () => {
     ]);
   });
 
-  it("ends with an error that names the reason", async () => {
+  it("ends with the reason code if the change is rejected", async () => {
     const { cluster } = await serve(memoryNode(new MemoryReplica()));
     const error = await failureOf(follow(cluster.memberRemove({ name: "n1" })));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(trailersOf(error)).toEqual({ reason: "LAST_MEMBER", outcome: "not-applied" });
   });
 
-  it("goes on when its caller goes away", async () => {
+  it("continues after the client cancels the call", async () => {
     const replica = new MemoryReplica();
     const reconfigure = stubReconfigure(replica);
     const started = Promise.withResolvers<void>();
@@ -340,7 +340,7 @@ describe("a change of members over a stream", () => {
     await expect(list({})).resolves.toMatchObject({ members: [{ name: "n1" }, { name: "n2" }] });
   });
 
-  it("is told by its caller's deadline what became of it, and by its own where the caller has none", async () => {
+  it("uses the client's deadline, or one day if the client sets none", async () => {
     const replica = new MemoryReplica();
     const deadlines: number[] = [];
     replica.reconfigure = (_request, _onProgress, deadline) => {
@@ -362,7 +362,7 @@ describe("a change of members over a stream", () => {
     expect(deadlines[1]).toBeLessThanOrEqual(after + dayMs);
   });
 
-  it("refuses an epoch that no number can hold", async () => {
+  it("rejects an expected epoch that exceeds the safe integer range", async () => {
     const { cluster } = await serve(memoryNode(new MemoryReplica()));
     const options = { expectedEpoch: "18446744073709551615" };
     const error = await failureOf(follow(cluster.memberRemove({ name: "n1", options })));
@@ -370,8 +370,8 @@ describe("a change of members over a stream", () => {
   });
 });
 
-describe("an abort", () => {
-  it("is answered with the epoch and the members after it, though the node itself is still joint", async () => {
+describe("aborting a membership change", () => {
+  it("returns the resulting epoch and members, even if the node's own configuration is still joint", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = enterJoint(stableOf(["n1"], 3), [memberNamed("n2")], "c2" as Configuration["id"]);
     const ballot = { epoch: 4, counter: 1, proposer: "p" } as Link["ballot"];
@@ -382,14 +382,14 @@ describe("an abort", () => {
 });
 
 describe("compare-and-set", () => {
-  it("needs to be told what to expect", async () => {
+  it("rejects a request without an expected revision or `absent`", async () => {
     const { cas } = await serve(memoryNode(new MemoryReplica()));
     for (const message of [{ key: "k" }, { key: "k", revision: "" }]) {
       expect(trailersOf(await failureOf(cas(message))).reason).toBe("INVALID_ARGUMENT");
     }
   });
 
-  it("writes what holds the expected revision, and names the current one otherwise", async () => {
+  it("writes if the revision matches, and otherwise returns the current revision in the error", async () => {
     const { cas, get } = await serve(memoryNode(new MemoryReplica()));
     const { revision } = await cas({ key: "k", absent: {}, value: Buffer.from("1") });
     await expect(get({ key: "k" })).resolves.toMatchObject({ revision });

@@ -19,10 +19,14 @@ import {
 import { nameOnce } from "../net/tls/certified-name.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
-/** The most general call of grpc-js. The other kinds lack the members for the direction that they do not stream. */
+/**
+ * The most general call type of grpc-js. The other types lack the members for the direction that they do not stream.
+ */
 type LibraryCall = ServerDuplexStream<unknown, unknown> & { readonly request?: unknown };
 
-/** Registers all client RPCs. `peer` is what TLS verified on the connections of this server, if only peers reach it. */
+/**
+ * Registers all client RPCs. If only peers can reach this server, `peer` states what TLS verified on its connections.
+ */
 export function addMethods(server: Pick<Server, "addService">, rpc: RpcServer, peer?: RpcCall["peer"]): void {
   for (const method of rpc.methods.values()) {
     const handle = method.responseStream ? streamHandler(rpc, method, peer) : unaryHandler(rpc, method, peer);
@@ -45,7 +49,7 @@ function streamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
     if (method.requestStream) limitReadAhead(rpc.services, call);
     const end = (error?: ServerErrorResponse): void => {
       if (!stream.isClosed()) void (error === undefined ? call.end() : call.emit("error", error));
-      // A stream without a reader never notices its end.
+      // A stream emits its end only if it is being read.
       if (method.requestStream) call.resume();
     };
     rpc.stream(method, call.request, stream).then(
@@ -83,8 +87,8 @@ function openStream({ log }: Services, call: LibraryCall, peer: RpcCall["peer"])
 }
 
 /**
- * A paused object stream reads 16 messages ahead, and each may have a megabyte. grpc-js does not pass on the option that
- * limits this.
+ * Limits read-ahead to one message. A paused object stream reads 16 messages ahead, each of up to a megabyte, and
+ * grpc-js does not expose the option that controls this.
  */
 function limitReadAhead(services: Services, call: LibraryCall): void {
   const { _readableState: state } = call as unknown as { readonly _readableState?: { highWaterMark: number } };

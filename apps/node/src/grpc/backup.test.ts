@@ -27,7 +27,7 @@ beforeEach(async () => {
   });
 });
 
-/** What a store has of these contents. */
+/** Returns the entries of a store that was restored from these contents. */
 async function stored(contents: readonly Kept[]): Promise<readonly CutEntry[]> {
   const disk = createMemoryDisk();
   let drawn = 0;
@@ -58,7 +58,7 @@ function cutOf(pages: () => AsyncIterable<readonly CutEntry[]>): { readonly cut:
   return { cut, closed: () => closed };
 }
 
-it("a backup comes with all that is in it, and with when and of whom it is", async () => {
+it("a backup stream delivers all entries, with the time, epoch and members of the snapshot", async () => {
   const contents = ["a", "b", "c"].map((key): Kept => {
     return { key: `kv/${key}`, payload: Buffer.from(key), version: 7, tag: key === "b" ? "lease" : undefined };
   });
@@ -79,7 +79,7 @@ it("a backup comes with all that is in it, and with when and of whom it is", asy
   await expect.poll(closed).toBe(1);
 });
 
-it("a node lets go of the cut when its caller wants nothing of it", async () => {
+it("the node releases the backup snapshot if the client closes the stream without reading", async () => {
   const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
   const { cut, closed } = cutOf(async function* () {
     for (let sent = 0; sent < 1_000; sent++) yield entry === undefined ? [] : [entry];
@@ -90,7 +90,7 @@ it("a node lets go of the cut when its caller wants nothing of it", async () => 
   await expect.poll(closed, { timeout: 5_000 }).toBe(1);
 });
 
-it("a node sends no more than its caller takes, and lets go of the cut when that is gone", async () => {
+it("a backup stream applies backpressure, and releases the snapshot when the client closes it", async () => {
   const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
   let sent = 0;
   const { cut, closed } = cutOf(async function* () {
@@ -100,14 +100,14 @@ it("a node sends no more than its caller takes, and lets go of the cut when that
   const backup = await client.backup();
   await backup.entries.next();
   const counts: number[] = [];
-  // It goes on until all buffers between the two are full.
+  // The node keeps sending until all buffers between it and the client are full.
   await expect.poll(() => counts.push(sent) > 3 && counts.at(-1) === counts.at(-4), { timeout: 5_000 }).toBe(true);
   expect(sent).toBeLessThan(200);
   await backup.entries.return?.();
   await expect.poll(closed, { timeout: 5_000 }).toBe(1);
 });
 
-it("a backup ends with its signal, whatever has come by then, and the node lets go of the cut", async () => {
+it("aborting a backup's signal rejects it with CANCELLED and releases the snapshot, before or after entries were read", async () => {
   const [entry] = await stored([{ key: "kv/a", payload: Buffer.from("a"), version: 1 }]);
   for (const taken of [0, 3]) {
     const goOn = Promise.withResolvers<void>();
@@ -130,7 +130,7 @@ it("a backup ends with its signal, whatever has come by then, and the node lets 
   }
 }, 10_000);
 
-it("a backup ends with its signal while the node waits for a member that is down", async () => {
+it("aborting a backup's signal rejects it while the node is still waiting to take the snapshot", async () => {
   const [asked, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { cut, closed } = cutOf(async function* () {});
   replica.cut = async () => {
@@ -141,7 +141,7 @@ it("a backup ends with its signal while the node waits for a member that is down
   const stop = new AbortController();
   const backup = client.backup({ signal: stop.signal });
   await asked.promise;
-  // What is answered later comes later, so the first word of the backup has come.
+  // Responses arrive in order, so after this round trip the backup's first message has arrived.
   await client.get("a");
   stop.abort();
   await expect(backup).rejects.toMatchObject({ reason: "CANCELLED" });
@@ -150,7 +150,7 @@ it("a backup ends with its signal while the node waits for a member that is down
 }, 10_000);
 
 it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
-  "a backup is repeated if its snapshot fails with %s",
+  "the client retries a backup if its snapshot fails with %s",
   async (reason) => {
     const { cut } = cutOf(async function* () {});
     replica.cut = () => {
@@ -163,7 +163,7 @@ it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
   },
 );
 
-it("what ends a cut early ends the backup with its reason, at the beginning and later", async () => {
+it("a backup rejects with the snapshot's error, whether it occurs at the start or during streaming", async () => {
   replica.cut = () => Promise.reject(new OperationError("NOT_READY", "not-applied", "this node is stopping"));
   await expect(client.backup({ timeoutMs: 1_000 })).rejects.toMatchObject({
     reason: "NOT_READY",
@@ -178,7 +178,7 @@ it("what ends a cut early ends the backup with its reason, at the beginning and 
   await expect(entries.next()).rejects.toMatchObject({ reason: "NO_QUORUM" });
 });
 
-it("a machine gets a state back, if it has the revision that is expected", async () => {
+it("putState restores an instance's state only if the expected revision matches and the state is valid JSON", async () => {
   const entry = { key: "machine/bell/a/b", value: Buffer.from('{"n":1}'), tag: '{"version":2}' };
   const { revision, version } = await client.putState(entry, { expected: { absent: true } });
   expect(version).toBe(1);

@@ -25,7 +25,8 @@ function setUp() {
   let runs = 0;
   const read = async (tx: Transaction, second = "b"): Promise<readonly number[]> => {
     const first = await tx.get("a");
-    // The writes end, so that a starved function fails the test by its result and not by a timeout.
+    // The competing writes stop after three runs, so that starvation fails the test with a wrong result instead of a
+    // timeout.
     if (++runs <= 3) await other.transaction((rival) => Promise.all(["a", "b", "c"].map((key) => rival.put(key, "v"))));
     return [first?.version ?? 0, (await tx.get(second))?.version ?? 0];
   };
@@ -64,7 +65,7 @@ describe("a transaction function whose keys change during every run", () => {
   });
 });
 
-it("does not report a rejection by a state that is newer than the function's other reads", async () => {
+it("a transaction retries instead of reporting a rejection by a state that is newer than its other reads", async () => {
   const { client, other } = setUp();
   let runs = 0;
   await client.transaction(async (tx) => {

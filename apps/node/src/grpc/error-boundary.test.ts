@@ -4,7 +4,7 @@ import { services } from "@quorate/protos/contract";
 import { describe, expect, it } from "vitest";
 import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
 
-/** What a caller hears of an error with these details, sent by a handler that takes no care. */
+/** Returns the error that a client receives when a handler sends these details without sanitizing them. */
 async function heard(details: string): Promise<ServiceError | null> {
   const server = new Server({ interceptors: [sanitizeStatus] });
   server.addService(
@@ -29,18 +29,18 @@ async function heard(details: string): Promise<ServiceError | null> {
   }
 }
 
-describe("the status of a call", () => {
-  it("arrives although its text holds half a character", async () => {
+describe("sanitizeStatus", () => {
+  it("replaces a lone surrogate in the status text", async () => {
     await expect(heard("half \ud83d")).resolves.toMatchObject({ code: 9, details: "half \ufffd" });
   });
 
-  it("arrives although its text is long, and none of it is ASCII", async () => {
+  it("truncates a long non-ASCII status text", async () => {
     const error = await heard("漢".repeat(10_000));
     expect(error).toMatchObject({ code: 9, details: expect.stringMatching(/^漢{200,}…$/) });
   });
 });
 
-describe("an error that nobody caught", () => {
+describe("affectsOneRequest", () => {
   const thrown = (...frames: string[]): Error => {
     const error = new Error("unexpected");
     error.stack = ["Error: unexpected", ...frames.map((frame) => `    at ${frame}`)].join("\n");
@@ -48,7 +48,7 @@ describe("an error that nobody caught", () => {
   };
   const library = "Call.sendStatus (/app/node_modules/@grpc/grpc-js/build/src/server-interceptors.js:745:100)";
 
-  it("is of one answer where a response was written or a request read", () => {
+  it("is true for an uncaught error thrown while reading a request or writing a response", () => {
     expect(affectsOneRequest(thrown("encodeURI (<anonymous>)", library))).toBe(true);
     expect(
       affectsOneRequest(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)")),
@@ -60,7 +60,7 @@ describe("an error that nobody caught", () => {
     expect(affectsOneRequest(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
   });
 
-  it("is more where the engine was at work, or where nothing tells", () => {
+  it("is false if consensus or storage code is on the stack, or the origin is unknown", () => {
     expect(affectsOneRequest(thrown("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
     expect(affectsOneRequest(thrown(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)"))).toBe(
       false,

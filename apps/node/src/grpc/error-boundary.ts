@@ -17,7 +17,7 @@ export const sanitizeStatus: ServerInterceptor = (_, call) => {
     const details = statusText(answer.details);
     send(details === answer.details ? answer : { ...answer, details });
   };
-  // Not wrapped, because a wrapper would add work to every message of the peer streams.
+  // The call is not wrapped, because a wrapper would add work to every message of the peer streams.
   return call as ServerInterceptingCall;
 };
 

@@ -6,7 +6,7 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 const serving = Buffer.of(0x08, 1);
 const notServing = Buffer.of(0x08, 2);
 const unknown = Buffer.of(0x08, 3);
-/** A HealthCheckRequest: one text, field 1. */
+/** Encodes a HealthCheckRequest, whose field 1 is the service name. */
 const asking = (service: string) => Buffer.concat([Buffer.of(0x0a, service.length), Buffer.from(service)]);
 
 async function serve(): Promise<{ health: Health; server: Server; client: Client }> {
@@ -32,7 +32,7 @@ function call(client: Client, method: string, request: Buffer): Promise<Buffer |
   });
 }
 
-it("says how each service is, and that there is no other", async () => {
+it("the health service returns the status of each service, and NOT_FOUND for an unknown one", async () => {
   const { health, client } = await serve();
   health.setStatus("", "SERVING");
   health.setStatus("a", "NOT_SERVING");
@@ -40,7 +40,7 @@ it("says how each service is, and that there is no other", async () => {
   expect(await call(client, "Check", asking("a"))).toEqual(notServing);
   await expect(call(client, "Check", asking("b"))).rejects.toMatchObject({ code: status.NOT_FOUND });
   await expect(call(client, "Check", Buffer.of(0x0a, 9))).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
-  // A name of 100,000 bytes: more than headers hold.
+  // A name of 100,000 bytes would exceed the header size limit if the error quoted it in full.
   const long = Buffer.concat([Buffer.of(0x0a, 0xa0, 0x8d, 0x06), Buffer.alloc(100_000, "x")]);
   await expect(call(client, "Check", long)).rejects.toMatchObject({ code: status.NOT_FOUND });
   const all = [
@@ -53,7 +53,7 @@ it("says how each service is, and that there is no other", async () => {
   expect(await call(client, "List", Buffer.alloc(0))).toEqual(Buffer.concat([...all, notServing]));
 });
 
-it("tells who watches a service of each change, and holds up no server that stops", async () => {
+it("a health watch streams each status change and does not block a graceful shutdown", async () => {
   const { health, server, client } = await serve();
   const watching = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", asIs, asIs, asking("a"));
   const broken = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", asIs, asIs, Buffer.of(0x0a, 9));

@@ -8,7 +8,10 @@ import {
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
 import { shown } from "@quorate/services/internal";
 
-/** The enum of health.proto. Its messages are coded by hand, because its library would load two more at startup. */
+/**
+ * The enum of health.proto. Its messages are encoded by hand, because the health library would load two more packages
+ * at startup.
+ */
 const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
 
 export type ServingStatus = Exclude<keyof typeof numbers, "SERVICE_UNKNOWN">;

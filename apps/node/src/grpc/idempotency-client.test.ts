@@ -41,7 +41,7 @@ describe("the client's idempotencyKey", () => {
     expect([await txn(), await txn()]).toEqual([first, first]);
   });
 
-  it("does not delete a key or an instance that was written since", async () => {
+  it("does not delete a key or an instance again on a retry after it was rewritten", async () => {
     const { ada } = await setUp();
     const instance = ada.machine(counter, "a");
     const [key, state] = [await ada.put("k", "1"), await instance.execute("add")];
@@ -55,7 +55,7 @@ describe("the client's idempotencyKey", () => {
     await expect(stale).rejects.toMatchObject({ reason: "REVISION_MISMATCH", outcome: "not-applied" });
   });
 
-  it("writes a key with a TTL once, over gRPC and HTTP alike, and does not restart the TTL", async () => {
+  it("writes a key with a TTL once across gRPC and HTTP retries, and does not restart the TTL", async () => {
     const { ada, http, replica } = await setUp();
     const put = (ttlMs: number) => ada.put("k", "v", { ...once, ttlMs });
     expect(await put(60_000)).toEqual({ revision: "", version: 1, created: true });
@@ -78,7 +78,7 @@ describe("the client's idempotencyKey", () => {
     await expect(put("b")).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND", metadata: { recorded: "true" } });
   });
 
-  it("is rejected as gRPC metadata of a write, which a retry would apply again", async () => {
+  it("is rejected as gRPC metadata of a write, where it would not prevent a duplicate", async () => {
     const { port, replica } = await setUp();
     const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => kv.close());
@@ -111,7 +111,7 @@ describe("the client's idempotencyKey", () => {
     expect([await first, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
   });
 
-  it("keeps the result of a compare-and-set", async () => {
+  it("replays the recorded result of a compare-and-set", async () => {
     const { ada } = await setUp();
     const create = (idempotencyKey: string) => ada.compareAndSet("k", { absent: true }, "v", { idempotencyKey });
     expect(await create("a")).toEqual(await create("a"));
@@ -155,12 +155,12 @@ describe("idempotency keys with authentication", () => {
     return all;
   }
 
-  it("still count for the second user after the first user's record has expired", async () => {
+  it("still deduplicate for the second user after the first user's record has expired", async () => {
     const { ada, bob } = await afterFirstExpiry();
     expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
   });
 
-  it("still count for the second user after a request without a user has taken the key", async () => {
+  it("still deduplicate for the second user after an unauthenticated request has used the same key", async () => {
     const { bob, change, enable, node } = await afterFirstExpiry();
     await change({ kind: "disable" });
     await node.access.ask(node.clock.now() + 50_000);
@@ -169,7 +169,7 @@ describe("idempotency keys with authentication", () => {
     expect(await add(bob)).toBe(2);
   });
 
-  it("have a scope of their own in programs that embed a node", async () => {
+  it("have a separate scope for programs that embed a node", async () => {
     const { ada, enable, node } = await setUp();
     await enable();
     const embedded = localNode(withCaller(node, system), "");
@@ -179,14 +179,14 @@ describe("idempotency keys with authentication", () => {
     expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
   });
 
-  it("count for every user if they were recorded without a user, as release 0.2.0 does", async () => {
+  it("apply to every user if they were recorded without a user, as release 0.2.0 does", async () => {
     const { ada, enable } = await setUp();
     await add(ada);
     await enable();
     expect(await add(ada)).toBe(1);
   });
 
-  it("keep the record that a 0.2.0 member reads alive as long as any user's", async () => {
+  it("refresh the shared record that a 0.2.0 member reads whenever another user's record is written", async () => {
     const { ada, bob, enable, replica, records } = await setUp();
     replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await enable();

@@ -47,7 +47,7 @@ async function idsOf(ids: AsyncIterable<string>): Promise<string[]> {
 }
 
 describe("a lease", () => {
-  it("is granted, renewed, shown, listed and ended, each of them safe to repeat", async () => {
+  it("can be granted, renewed, inspected, listed and revoked, and revoking it twice is harmless", async () => {
     const { id } = await client.leases.grant(5_000);
     expect(await client.leases.keepAlive(id)).toBe(5_000);
     const shown = { ttlMs: 5_000, keys: [] };
@@ -60,7 +60,7 @@ describe("a lease", () => {
     await expect(client.leases.status(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
   });
 
-  it("deletes its keys, except those overwritten without the lease", async () => {
+  it("deletes its keys when revoked, except those overwritten without the lease", async () => {
     const { id } = await client.leases.grant(5_000);
     for (const key of ["a", "b", "c"]) expect((await client.put(key, key, { lease: id })).created).toBe(true);
     await client.put("b", "kept");
@@ -74,7 +74,7 @@ describe("a lease", () => {
     expect(await client.get("d")).toBeUndefined();
   });
 
-  it("of a key's own lasts from its last writing", async () => {
+  it("implied by a key's TTL is replaced on each write and is not listed", async () => {
     const first = await client.put("a", "1", { ttlMs: 1_500 });
     const second = await client.put("a", "2", { ttlMs: 60_000 });
     expect([first.version, second.version]).toEqual([1, 2]);
@@ -95,21 +95,21 @@ describe("a lease", () => {
   });
 
   it.each([
-    ["a time to live below a second", () => client.leases.grant(999)],
-    ["one above a day", () => client.put("a", "", { ttlMs: 86_400_001 })],
-    ["no number", () => client.leases.grant(Number.NaN)],
-    ["an id of another form", () => client.leases.keepAlive("a/b")],
-    ["the own lease of a key", () => client.leases.revoke("~x")],
-    ["a name without letters", () => client.lock("")],
-  ])("refuses %s", async (_, call) => {
+    ["a TTL below one second", () => client.leases.grant(999)],
+    ["a TTL above one day", () => client.put("a", "", { ttlMs: 86_400_001 })],
+    ["a TTL that is not a number", () => client.leases.grant(Number.NaN)],
+    ["a malformed lease ID", () => client.leases.keepAlive("a/b")],
+    ["the ID of a key's internal TTL lease", () => client.leases.revoke("~x")],
+    ["an empty lock name", () => client.lock("")],
+  ])("request is rejected with INVALID_ARGUMENT for %s", async (_, call) => {
     await expect(call()).rejects.toEqual(refusal("INVALID_ARGUMENT"));
   });
 
-  it("takes many keys at once in few transactions, each in the order of its writing, and says which had no room", async () => {
+  it("batches concurrent puts into few transactions, preserves their order, and rejects those beyond its key limit", async () => {
     const { id } = await client.leases.grant(60_000);
     const replica = node.replica();
     const transact: typeof replica.transact = replica.transact.bind(replica);
-    // The latency of a network: other puts arrive in the meantime.
+    // Simulate network latency, so that other puts arrive in the meantime.
     const slow = vi.spyOn(replica, "transact").mockImplementation(async (...asked) => {
       await new Promise((resolve) => setTimeout(resolve, 10));
       return transact(...asked);
@@ -128,7 +128,7 @@ describe("a lease", () => {
     expect([entry?.revision, entry && Buffer.from(entry.value).toString()]).toEqual([again[2]?.revision, "4"]);
   });
 
-  it("has room for a thousand keys", async () => {
+  it("holds at most 1,000 keys", async () => {
     const { id } = await client.leases.grant(60_000);
     await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "", { lease: id })));
     await client.put("k999", "again", { lease: id });
@@ -137,7 +137,7 @@ describe("a lease", () => {
       retryable: false,
       metadata: { limit: "1000" },
     });
-    // Those that are gone, or another's, take no room.
+    // Keys that were deleted or overwritten without the lease do not count toward the limit.
     await client.delete("k0");
     await client.put("k1", "kept");
     await client.put("one more", "", { lease: id });
@@ -148,7 +148,7 @@ describe("a lease", () => {
 });
 
 describe("a lock", () => {
-  it("is had by one after the other, in arrival order, with increasing fencing tokens", async () => {
+  it("is granted to one client at a time, in arrival order, with increasing fencing tokens", async () => {
     const order: number[] = [];
     const first = await client.lock("job");
     const rest = [1, 2, 3].map(async (turn) => {
@@ -165,7 +165,7 @@ describe("a lock", () => {
     expect(last.fence).toBe(5);
   });
 
-  it("that is not free in time leaves no place behind", async () => {
+  it("removes a waiter from its queue when the wait times out or is cancelled", async () => {
     await using held = await client.lock("job");
     await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(refusal("LOCKED"));
     const stop = new AbortController();
@@ -176,7 +176,7 @@ describe("a lock", () => {
     expect((await other.lock("job", { timeoutMs: 1_000 })).fence).toBeGreaterThan(held.fence);
   });
 
-  it("tells its holder when its lease was ended, and lets the next one have it", async () => {
+  it("notifies its holder when the lease is revoked, and passes to the next waiter", async () => {
     const lock = await client.lock("job", { ttlMs: 1_000 });
     const [lease] = await idsOf(client.leases.list());
     const next = other.lock("job");
@@ -186,7 +186,7 @@ describe("a lock", () => {
     expect(lock.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
   });
 
-  it("is not kept from anybody by those who died in its row", async () => {
+  it("skips queued waiters whose leases have ended", async () => {
     await using _held = await client.lock("job");
     const ids = await Promise.all(Array.from({ length: 100 }, async () => (await client.leases.grant(60_000)).id));
     const join = (index: number) => {
@@ -203,11 +203,11 @@ describe("a lock", () => {
     const before = (await node.replica().read("time/lock/job", 1e9))?.version ?? 0;
     await _held.release();
     expect((await next).fence).toBe(1_002);
-    // One release, and the dead in one or two steps.
+    // The release takes one write, and removing the dead waiters takes one or two more.
     expect((await node.replica().read("time/lock/job", 1e9))?.version).toBeLessThanOrEqual(before + 3);
   });
 
-  it("is lost by whoever closes its client", async () => {
+  it("aborts its signal when the holder's client is closed", async () => {
     const lock = await client.lock("job");
     expect(lock.signal.aborted).toBe(false);
     client.close();
@@ -215,7 +215,7 @@ describe("a lock", () => {
   });
 });
 
-it("an election is a lock whose holder has something to say", async () => {
+it("an election is a lock whose holder publishes a value to observers", async () => {
   const election = other.election("scheduler");
   expect(await election.leader()).toBeUndefined();
   const stop = new AbortController();

@@ -18,7 +18,7 @@ import { writeCertificates } from "../net/tls/issuing.ts";
 
 const log = pino({ level: "silent" });
 
-/** How a call that only nodes make ends on this connection. */
+/** Makes a peer RPC over this connection and returns its status code. */
 function exchange(address: string, encrypt: Encrypt): Promise<status> {
   const client = new Client(targetOf(address), new PeerCredentials(placeOf(address), encrypt));
   onTestFinished(() => client.close());
@@ -46,7 +46,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("a client's certificate does not speak as a node, whatever its connection is called", async () => {
+it("a client certificate cannot make peer RPCs, even on a connection that claims to be a peer's", async () => {
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
@@ -62,7 +62,7 @@ it("a client's certificate does not speak as a node, whatever its connection is 
   expect(await exchange(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
 });
 
-it("a node's certificate needs no user for what administrators may do, and is named in the log for it", async () => {
+it("a node certificate authorizes admin calls without a user, and appears in the audit log", async () => {
   const { node, replica, port, enable } = await edgesOf({}, {}, certificatesOf("n1"));
   stubReconfigure(replica);
   await enable();

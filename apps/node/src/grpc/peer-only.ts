@@ -1,6 +1,6 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 
-/** Rejects peer RPCs. For the server that handles connections without a peer certificate. */
+/** Rejects peer RPCs. It is used by the server that handles connections without a peer certificate. */
 export function rejectPeerCalls(paths: readonly string[]): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) {

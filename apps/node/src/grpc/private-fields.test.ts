@@ -72,7 +72,7 @@ describe("memory limits that depend on private fields", () => {
     expect(unsent.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);
   });
 
-  it("let a session read only one message ahead", async () => {
+  it("limit the read-ahead of a session to one message", async () => {
     const server = new Server();
     onTestFinished(() => server.forceShutdown());
     const readAhead = Promise.withResolvers<number>();

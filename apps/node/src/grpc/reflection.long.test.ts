@@ -54,7 +54,7 @@ describe("grpcurl, using reflection", { timeout: 60_000 }, () => {
     expect((await grpcurl(context, target, "list")).trim().split("\n")).toEqual(names.toSorted());
   });
 
-  it("receives the descriptors that it compiles from the proto files", async (context) => {
+  it("receives the same descriptors that it compiles from the proto files", async (context) => {
     const [reflected, compiled] = [join(folder, "reflected"), join(folder, "compiled")];
     const sources = globSync("{quorate,grpc}/**/*.proto", { cwd: protos });
     await grpcurl(context, "-protoset-out", reflected, target, "describe");

@@ -3,7 +3,7 @@ import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { ServiceError, type Services } from "@quorate/services/internal";
 import { errorResponse } from "./adapter.ts";
 
-/** Rejects all calls except those in `paths` with OVERLOADED. For the connections beyond the client limit. */
+/** Rejects all calls except those in `paths` with OVERLOADED. It is used for connections beyond the client limit. */
 export function rejectAllExcept(
   paths: readonly string[],
   node: Services,

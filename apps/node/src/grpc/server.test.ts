@@ -21,7 +21,10 @@ afterEach(async () => {
   await server.stop(1_000);
 });
 
-/** A server of this many connections, and two more; its peers are greeted by an end. */
+/**
+ * Starts a server that accepts this many client connections and two spare ones. Its peer service ends every stream
+ * immediately.
+ */
 async function serve(clientsMax: number): Promise<string> {
   const peer = {
     definition: { Exchange: exchangeMethod },
@@ -33,7 +36,7 @@ async function serve(clientsMax: number): Promise<string> {
   return `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
 }
 
-/** How a call over a connection of its own ends. */
+/** Makes a status call over a new connection, and returns its code and reason. */
 function ask(target: string): Promise<{ readonly code: number; readonly reason: unknown }> {
   const client = new clients.Maintenance(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
   channels.push(client);
@@ -63,8 +66,8 @@ describe("the flow control window of a session", () => {
   });
 });
 
-describe("a node with all the clients it takes", () => {
-  it("tells the next one, serves another node, and takes clients again when one has left", async () => {
+describe("a node at its client connection limit", () => {
+  it("rejects further clients with OVERLOADED, still serves peers, and accepts clients again after one disconnects", async () => {
     const warn = vi.spyOn(log, "warn");
     const target = await serve(1);
     expect(await ask(target)).toMatchObject({ code: status.OK });
@@ -84,21 +87,21 @@ describe("a node with all the clients it takes", () => {
   });
 });
 
-it("lets go at once of a caller whose process has ended", async () => {
+it("the gRPC server releases a watch stream promptly when the client's connection closes", async () => {
   const session = connect(`http://${await serve(1)}`);
   const headers = { ":method": "POST", ":path": services.Watch.Watch.path, "content-type": "application/grpc" };
   const stream = session.request({ ...headers, te: "trailers" });
   await once(stream, "response");
   expect(node.watchers.streams).toBe(1);
-  // All that the node hears of it is the end of the connection.
+  // The node sees only the end of the connection.
   session.destroy();
   await expect.poll(() => node.watchers.streams, { timeout: 2_000 }).toBe(0);
 });
 
-describe("a node that is asked for its services", () => {
+describe("gRPC reflection", () => {
   const list = Buffer.of(0x3a, 0x01, 0x2a);
 
-  it.each(["v1", "v1alpha"])("tells them by reflection %s, again and again", async (version) => {
+  it.each(["v1", "v1alpha"])("lists the services over %s, for repeated requests and calls", async (version) => {
     const channel = new Client(await serve(2), credentials.createInsecure());
     channels.push(channel);
     const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;

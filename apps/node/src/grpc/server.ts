@@ -138,7 +138,7 @@ function injectorOf(server: Server): ReturnType<Server["createConnectionInjector
   return server.createConnectionInjector(ServerCredentials.createInsecure());
 }
 
-/** The timeout keeps an open stream from blocking the shutdown. */
+/** Shuts a server down gracefully. The timeout keeps an open stream from blocking the shutdown. */
 function stop(server: Server, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {

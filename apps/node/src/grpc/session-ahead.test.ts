@@ -9,13 +9,13 @@ import { RpcServer } from "@quorate/services/api/rpc/server";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { addMethods } from "./adapter.ts";
 
-it("a session whose value waits for memory leaves the next ones with their sender", async () => {
+it("a session stops reading requests while a large value waits for memory", async () => {
   const bytesMax = 100_000;
   const arriving = new ByteBudget(systemClock, { bytesMax, waitingMax: 10 });
   void arriving.take(bytesMax, 0);
   const node = memoryNode(new MemoryReplica(), { arriving, valueBytesMax: bytesMax });
   let taken = 0;
-  /** A caller that always has one more value, as gRPC makes its streams. */
+  /** A client that always has another value to send, as an object stream like those of grpc-js. */
   const call = new Duplex({
     objectMode: true,
     read(): void {

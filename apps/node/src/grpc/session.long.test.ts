@@ -28,7 +28,7 @@ afterEach(() => {
   for (const cleanup of cleanups.splice(0)) cleanup();
 });
 
-/** A caller as any gRPC library would write it: with the generated codec. */
+/** A session client that uses the generated codec, as any gRPC library would. */
 class Caller {
   readonly stream: ClientDuplexStream<SessionRequests, SessionResponsesReceived>;
   readonly messages: SessionResponsesReceived[] = [];
@@ -51,7 +51,7 @@ class Caller {
     return this.messages.flatMap(({ responses }) => responses);
   }
 
-  /** Waits for so many responses in all. */
+  /** Waits until `count` responses have arrived in total. */
   async answers(count: number): Promise<Map<string, SessionResponseReceived>> {
     await vi.waitFor(() => expect(this.responses.length).toBe(count));
     return new Map(this.responses.map((response) => [response.id, response]));
@@ -72,7 +72,7 @@ async function serve(node: RequestContext) {
     client.close();
     server.forceShutdown();
   });
-  /** Something that the node does meanwhile. */
+  /** Completes a request on another session, which gives the node time to process pending work. */
   const roundTrip = async (): Promise<void> => {
     const other = new Caller(client.operate());
     other.send({ id: 0, get: { key: "other" } });
@@ -86,7 +86,7 @@ function put(id: number, key = `k${id}`): SessionRequest {
   return { id, put: { key, value: Buffer.from(`v${id}`) } };
 }
 
-/** Lets the operations of a replica wait until they are let go. */
+/** Blocks the replica's operations until `go` is called. */
 function holding(replica: MemoryReplica): { started: number; go(): void } {
   let go = (): void => {};
   const gate = new Promise<void>((resolve) => (go = resolve));
@@ -114,7 +114,7 @@ const counter = defineMachine({
 });
 
 describe("a session", () => {
-  it("answers every kind of operation under its id, and names the node once", async () => {
+  it("responds to every kind of operation with its request ID, and identifies the node in the first header", async () => {
     const { caller } = await serve(memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }));
     caller.send(put(1, "a"));
     const revision = (await caller.answers(1)).get("1")?.put?.revision ?? "";
@@ -144,7 +144,7 @@ describe("a session", () => {
     expect(answers.get("9")?.deleteState).toMatchObject({ deleted: "0" });
   });
 
-  it("says of a failed operation what the call would have said, and goes on", async () => {
+  it("returns the same error for a failed operation as a unary call would, and stays open", async () => {
     const replica = new MemoryReplica();
     const { caller } = await serve(memoryNode(replica, { machines: new Map([["counter", counter]]) }));
     const add = { machine: "counter", id: "c", transition: "add" };
@@ -205,7 +205,7 @@ describe("a session", () => {
     for (const id of ["1", "5", "6"]) expect(answers.get(id)).toMatchObject({ put: { created: true } });
   });
 
-  it("answers what came before a malformed message, runs nothing of it, and refuses it with a reason", async () => {
+  it("completes earlier requests, then fails with INVALID_ARGUMENT without running any part of a malformed message", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const { client } = await serve(memoryNode(replica));
@@ -219,7 +219,7 @@ describe("a session", () => {
     const ended = new Promise<GrpcError>((resolve) => stream.on("error", resolve));
     const whole = Buffer.from([0x0a, 0x07, 0x08, 0x01, 0x22, 0x03, 0x0a, 0x01, 0x61]);
     stream.write(whole);
-    // The second message begins with a request that is whole.
+    // The second message begins with a valid request.
     stream.write(Buffer.concat([whole, Buffer.of(0x0a, 0x7f)]));
     await vi.waitFor(() => expect(held.started).toBe(1));
     held.go();
@@ -230,13 +230,13 @@ describe("a session", () => {
     expect(held.started).toBe(1);
   });
 
-  it("refuses a message above the limit of the transport", async () => {
+  it("rejects a message above the transport's size limit", async () => {
     const { caller } = await serve(memoryNode(new MemoryReplica()));
     caller.send({ id: 1, put: { key: "a", value: Buffer.alloc(5 * 1024 * 1024) } });
     expect(await caller.ended).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
   });
 
-  it("runs 4096 operations at a time and no more, and answers 10 000", async () => {
+  it("runs at most 4,096 operations concurrently and completes all of 10,000", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const { caller, roundTrip } = await serve(memoryNode(replica));
@@ -253,14 +253,14 @@ describe("a session", () => {
     expect(caller.messages.length).toBeLessThan(1_000);
   });
 
-  it("stops reading for a caller that does not take its answers, and goes on when it does", async () => {
+  it("stops reading requests while the client does not read responses, and resumes when it does", async () => {
     const replica = new MemoryReplica();
     await replica.write("kv/large", Buffer.alloc(1024 * 1024));
     const { caller, roundTrip } = await serve(memoryNode(replica));
     const before = replica.deadlines.length;
     caller.stream.pause();
     for (let id = 0; id < 100; id++) caller.send({ id, get: { key: "large" } });
-    // As many as fill the limit of 4 MiB, and those that were under way.
+    // The node runs enough reads to fill the 4 MiB limit, plus those that were already in flight.
     await vi.waitFor(() => expect(replica.deadlines.length - before).toBeGreaterThan(3));
     await roundTrip();
     expect(replica.deadlines.length - before).toBeLessThan(64);
@@ -269,7 +269,7 @@ describe("a session", () => {
     expect([...answers.values()].every(({ result }) => result === "get")).toBe(true);
   });
 
-  it("holds no more than 64 MiB of answers for such a caller", async () => {
+  it("buffers at most 64 MiB of responses for a client that does not read, and fails the rest with OVERLOADED", async () => {
     const replica = new MemoryReplica();
     await replica.write("kv/large", Buffer.alloc(1024 * 1024));
     const { caller } = await serve(memoryNode(replica));
@@ -284,7 +284,7 @@ describe("a session", () => {
     expect(refused[0]?.error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
   });
 
-  it("gives an operation the caller's time, but no more than the node's", async () => {
+  it("uses the client's timeout for an operation, capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica, { requestTimeoutMs: 2_000 });
     const { caller } = await serve(node);
@@ -303,7 +303,7 @@ describe("a session", () => {
     }
   });
 
-  it("says that the outcome is unknown if the replica never answers, and ignores what it says later", async () => {
+  it("returns OUTCOME_UNKNOWN if the replica misses the deadline, and ignores its late result", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const real = memoryNode(replica).clock;
@@ -327,7 +327,7 @@ describe("a session", () => {
     await caller.answers(2);
   });
 
-  it("answers everything after the caller ended its side, then ends the stream", async () => {
+  it("responds to all pending requests after the client half-closes, then ends the stream", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const { caller } = await serve(memoryNode(replica));
@@ -339,7 +339,7 @@ describe("a session", () => {
     expect(caller.responses).toHaveLength(2);
   });
 
-  it("says when the node drains, still answers what was sent, and ends once the caller does", async () => {
+  it("announces draining, keeps responding to requests, and ends when the client half-closes", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const node = memoryNode(replica);
@@ -357,14 +357,14 @@ describe("a session", () => {
     await vi.waitFor(() => expect(idle).toBe(true));
     caller.stream.end();
     expect(await caller.ended).toBeUndefined();
-    // Who comes later hears it too.
+    // A session that opens later is also notified.
     const late = new Caller(client.operate());
     await vi.waitFor(() => expect(late.messages[0]?.draining).toBe(true));
     sessions.close();
     expect(await late.ended).toBeUndefined();
   });
 
-  it("that is closed says of everything it started what became of it, and starts nothing more", async () => {
+  it("reports an unknown outcome for running operations when the server closes, and starts no more", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const node = memoryNode(replica);
@@ -384,7 +384,7 @@ describe("a session", () => {
     expect(held.started).toBe(4_096);
   });
 
-  it("lets go of a caller that went away, and still counts what runs for it", async () => {
+  it("keeps counting the running operations of a cancelled client as in flight", async () => {
     const replica = new MemoryReplica();
     const held = holding(replica);
     const node = memoryNode(replica);
@@ -403,7 +403,7 @@ describe("a session", () => {
     await counted;
   });
 
-  it("answers without a header while the node is starting", async () => {
+  it("responds with NOT_READY and no header while the node is starting", async () => {
     const replica = (): never => {
       throw new ServiceError("NOT_READY", "starting");
     };

@@ -31,7 +31,7 @@ function setUp() {
   return { replica, client, other };
 }
 
-describe("a function that fails after reading one thing", () => {
+describe("a transaction function that fails after a single read", () => {
   it("runs again if a transition rejected it because the instance has changed", async () => {
     const { client, other } = setUp();
     const seen: number[] = [];
@@ -53,7 +53,7 @@ describe("a function that fails after reading one thing", () => {
     expect(found).toBe(true);
   });
 
-  it("runs again in an update, too", async () => {
+  it("runs again if it is the callback of update() and the key has changed", async () => {
     const { client, other } = setUp();
     const { value } = await client.update<number>("k", async (old) => {
       if (old !== undefined) return old + 1;
@@ -73,7 +73,7 @@ describe("a function that fails after reading one thing", () => {
     await expect(client.update("k", fail)).rejects.toThrow("run 2");
   });
 
-  it("fails with the outage if its read cannot be verified", async () => {
+  it("fails with NO_QUORUM instead of its own error if its read cannot be verified", async () => {
     const { client, replica } = setUp();
     const failing = client.transaction(
       async (tx) => {

@@ -50,16 +50,16 @@ function local(replica: MemoryReplica): { readonly client: Client } {
 const text = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();
 
 describe.each([
-  ["over a connection", served],
-  ["in the process of its node", local],
-])("a transaction of a client %s", (_, open) => {
+  ["over gRPC", served],
+  ["in an embedded node", local],
+])("a client transaction %s", (_, open) => {
   const setUp = async () => {
     const replica = new MemoryReplica();
     const { client } = await open(replica);
     return { replica, client, value: async (key: string) => text((await client.get(key))?.value) };
   };
 
-  it("changes keys and machines together when its function returns, and sees before what it will have done", async () => {
+  it("commits keys and machines atomically when its function returns, and reads its own writes", async () => {
     const { client, replica, value } = await setUp();
     await client.put("note", "old");
     const seen = await client.transaction(async (tx) => {
@@ -86,7 +86,7 @@ describe.each([
     expect((await client.machine(article, "mug").get()).state).toEqual({ stock: 1 });
   });
 
-  it("runs again when something that it read has changed, whether it only read it or was answered by it", async () => {
+  it("retries if a key that it read or an instance whose output it used has changed", async () => {
     const { client, value } = await setUp();
     let runs = 0;
     const stock = await client.transaction(async (tx) => {
@@ -101,7 +101,7 @@ describe.each([
     expect((await client.machine(article, "mug").get()).state).toEqual({ stock: 1 });
   });
 
-  it("changes nothing when a transition refuses, even if that is caught", async () => {
+  it("writes nothing if a transition rejects, even if the function catches the error", async () => {
     const { client, value } = await setUp();
     for (let taken = 0; taken < 3; taken++) await client.machine(article, "mug").execute("take");
     const refused = client.transaction(async (tx) => {
@@ -119,7 +119,7 @@ describe.each([
     expect(await value("order")).toBeUndefined();
   });
 
-  it("hears of what it did not wait for, and does it in the order in which it was asked for", async () => {
+  it("runs concurrent operations in call order, and reports the failure of one that was not awaited", async () => {
     const { client } = await setUp();
     const took = client.transaction((tx) => {
       const mug = tx.machine(article, "mug");
@@ -130,7 +130,7 @@ describe.each([
     await expect(refused).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
   });
 
-  it("ends with what its function throws, unless that saw what never was there at one time", async () => {
+  it("rejects with its function's error, but retries if the function saw inconsistent reads", async () => {
     const { client, value } = await setUp();
     await client.txn({ then: [{ put: { key: "a", value: "1" } }, { put: { key: "b", value: "1" } }] });
     const mistake = new Error("a is not b");
@@ -151,7 +151,7 @@ describe.each([
     expect(await value("c")).toBeUndefined();
   });
 
-  it("never runs again after an unknown outcome", async () => {
+  it("is not retried after an unknown outcome", async () => {
     const { client, replica } = await setUp();
     let runs = 0;
     replica.transact = () => Promise.reject(new OperationError("OUTCOME_UNKNOWN", "unknown", "no quorum"));
@@ -164,7 +164,7 @@ describe.each([
     expect(runs).toBe(1);
   });
 
-  it("refuses what is done within it but not by it, and what comes after its end", async () => {
+  it("rejects nested transactions, nested updates and operations after it has ended", async () => {
     const { client, value } = await setUp();
     await expect(client.transaction(() => client.transaction(() => undefined))).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
@@ -179,7 +179,7 @@ describe.each([
     await expect(client.transaction(() => "another may begin then")).resolves.toBeTypeOf("string");
   });
 
-  it("gets its turn beside others that begin again at once", async () => {
+  it("is not starved by a competitor that commits continuously", async () => {
     const { client, value } = await setUp();
     const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
     const increment = (): Promise<void> =>
@@ -203,7 +203,7 @@ describe.each([
     expect(await value("count")).toBe(String(20 + others));
   });
 
-  it("ends in its time, however long its function takes or others are faster", async () => {
+  it("honours its timeout and signal if its function hangs or it keeps conflicting", async () => {
     const { client } = await setUp();
     const endless = client.transaction(() => new Promise(() => undefined), { timeoutMs: 50 });
     await expect(endless).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
@@ -227,7 +227,7 @@ describe.each([
 });
 
 describe("update", () => {
-  it("changes the JSON of a key, and runs again when somebody was faster", async () => {
+  it("updates a JSON value, and retries after a concurrent write", async () => {
     const { client } = local(new MemoryReplica());
     await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({
       value: { beta: true },
@@ -244,7 +244,7 @@ describe("update", () => {
     expect(text((await client.get("count"))?.value)).toBe("20");
   });
 
-  it("refuses a key that holds something else, and a function that returns nothing", async () => {
+  it("rejects a value that is not JSON, and a function that returns undefined", async () => {
     const { client } = local(new MemoryReplica());
     await client.put("a", "plain text");
     await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
@@ -254,7 +254,7 @@ describe("update", () => {
 });
 
 describe("KV.Txn", () => {
-  it("answers a call of its own, with any library", async () => {
+  it("serves a unary call from a generic gRPC client, and rejects invalid requests", async () => {
     const { target } = await served(new MemoryReplica());
     const kv = new clients.KV(target, credentials.createInsecure());
     onTestFinished(() => kv.close());

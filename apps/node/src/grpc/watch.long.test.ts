@@ -18,7 +18,7 @@ const counter = defineMachine({
   transitions: { add: { apply: ({ count }) => ({ state: { count: count + 1 } }) } },
 });
 
-/** Somebody who watches as any gRPC library would. */
+/** A watch client that uses the generated codec, as any gRPC library would. */
 class Caller {
   readonly stream: ClientDuplexStream<WatchRequest, WatchResponseReceived>;
   readonly messages: WatchResponseReceived[] = [];
@@ -35,7 +35,7 @@ class Caller {
     this.stream.write({ create });
   }
 
-  /** What was told of a watch: "PUT a=1", "SYNCED". */
+  /** Returns the events of one watch as text, such as "PUT a=1" or "SYNCED". */
   told(id: number): readonly string[] {
     const events = this.messages.flatMap(({ watches }) => watches.filter((one) => one.id === id));
     return events.flatMap(({ events, error }) => [
@@ -61,8 +61,8 @@ async function serve(node: RequestContext): Promise<() => Caller> {
   return () => new Caller(client.watch());
 }
 
-describe("a stream of watches", () => {
-  it("tells each watch what there is, then what changes, of keys and of machines", async () => {
+describe("a gRPC watch stream", () => {
+  it("sends each key or machine watch the current state and then the changes", async () => {
     const node = memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) });
     await putKey(node, "a/1", Buffer.from("one"), soon);
     await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, soon);
@@ -84,7 +84,7 @@ describe("a stream of watches", () => {
     expect([node.watchers.streams, node.watchers.watches]).toEqual([1, 4]);
   });
 
-  it("ends one watch and not the others: when it is cancelled, and when it cannot be", async () => {
+  it("ends a cancelled or invalid watch without affecting the others", async () => {
     const node = memoryNode(new MemoryReplica());
     const caller = (await serve(node))();
     caller.watch({ id: 1, prefix: "" });
@@ -106,7 +106,7 @@ describe("a stream of watches", () => {
     expect(node.watchers.watches).toBe(1);
   });
 
-  it("says that it is there at once, and every second in which nothing happens", async () => {
+  it("sends a heartbeat immediately and then every second while idle", async () => {
     const caller = (await serve(memoryNode(new MemoryReplica())))();
     const startedAt = performance.now();
     await vi.waitFor(() => expect(caller.messages.length).toBe(1), 900);
@@ -115,7 +115,7 @@ describe("a stream of watches", () => {
     expect(caller.messages.every(({ watches }) => watches.length === 0)).toBe(true);
   });
 
-  it("goes on for those who have said all, and ends with the last watch", async () => {
+  it("stays open after the client half-closes, and ends with its last watch", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
     const caller = (await serve(node))();
@@ -136,7 +136,7 @@ describe("a stream of watches", () => {
     expect(other.told(1)).toEqual(["NOT_A_MEMBER"]);
   });
 
-  it("ends well when the node drains, having said why, and lets go of everything when the caller leaves", async () => {
+  it("ends with OK and a draining flag when the node drains, and releases the watches of a client that cancels", async () => {
     const node = memoryNode(new MemoryReplica());
     const call = await serve(node);
     const [one, other] = [call(), call()];
@@ -151,7 +151,7 @@ describe("a stream of watches", () => {
     expect(await call().ended).toMatchObject({ code: status.OK });
   });
 
-  it("sends its callers elsewhere while the node is cut off", async () => {
+  it("is drained, and new streams fail with UNAVAILABLE, while the node cannot reach a quorum", async () => {
     const node = memoryNode(new MemoryReplica());
     const call = await serve(node);
     const caller = call();
@@ -162,7 +162,7 @@ describe("a stream of watches", () => {
     expect(await call().ended).toMatchObject({ code: status.UNAVAILABLE });
   });
 
-  it("takes no more from a watch than its caller reads", async () => {
+  it("applies backpressure when the client stops reading", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
     const watch = replica.watch.bind(replica);
@@ -176,7 +176,7 @@ describe("a stream of watches", () => {
     caller.stream.pause();
     caller.watch({ id: 1, prefix: "" });
     await vi.waitFor(() => expect(taken).toBeGreaterThan(4));
-    // As long as it takes to send as much again.
+    // Wait until the node stops pulling events.
     let before = -1;
     await vi.waitFor(() => {
       const isStill = before === taken;

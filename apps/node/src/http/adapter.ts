@@ -66,7 +66,8 @@ async function serve(
   const isWrite = route.method !== "GET";
   if (isWrite) await connectionOf(raw.socket).checkEnd(raw);
   const decoded = decode(route, request);
-  // Identified after the body: an upload can take an hour, during which authentication may be enabled.
+  // The caller is identified after the body is read: an upload can take an hour, during which authentication may be
+  // enabled.
   const context = contextOf(request);
   // The key is accepted with and without quotes.
   const idempotencyKey = isWrite
@@ -94,7 +95,7 @@ async function serve(
   return await reply.type("application/json").send(JSON.stringify(body));
 }
 
-/** Reports the parameters that validation lets pass although they have no effect. */
+/** Warns about query parameters that pass validation but have no effect. */
 function warnOfIgnoredQuery(pipeline: Pipeline, route: Route, request: FastifyRequest): void {
   const query = request.query as Readonly<Record<string, unknown>>;
   for (const name in query) {

@@ -80,7 +80,7 @@ function collect(
       settle();
       resolve(Buffer.concat(chunks, bytes));
     };
-    // No client receives this error.
+    // The client has disconnected, so it never receives this error.
     const onClose = (): void =>
       refuse(new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete"));
     const settle = (): void => {

@@ -13,8 +13,8 @@ afterEach(async () => {
   await server.stop(1_000);
 });
 
-describe("a node with all the connections it takes", () => {
-  it("refuses a request over one more, but says whether it lives", async () => {
+describe("an HTTP server at its connection limit", () => {
+  it("rejects a request on a further connection with 429, but still serves /livez", async () => {
     const { node, options } = rest();
     server = createHttpServer(node, { ...options, limiter: new ConnectionLimiter({ clients: 1, spare: 2 }, node.log) });
     const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
@@ -30,7 +30,7 @@ describe("a node with all the connections it takes", () => {
   });
 });
 
-it("a stop waits for nobody who never began to speak TLS, and keeps nobody who has left", {
+it("an HTTPS server stops without waiting for a client that never starts the handshake, and closes half-closed connections", {
   timeout: 9_000,
 }, async () => {
   const { node, options } = rest();

@@ -21,15 +21,15 @@ interface Latest {
 }
 
 /**
- * Tracks the unanswered requests of one connection to prevent two faults (R28): storing a truncated body because
+ * Tracks the pending requests of one connection to prevent two faults (R28): storing a truncated body because
  * Content-Length was too small, and reordering pipelined requests for the same resource.
  */
 export class Connection {
   /** Called if the parser fails while a body is being read. */
   onBroken: ((error: HttpError) => void) | undefined;
-  /** In request order, which is also response order. */
+  /** The pending exchanges in request order, which is also response order. */
   #open: Exchange[] = [];
-  /** Indexes the first {@link #sorted} open requests by resource. Unused without pipelining. */
+  /** Indexes the first {@link #indexed} open requests by resource. It is unused without pipelining. */
   readonly #latest = new Map<string, Latest>();
   #sorted = 0;
   #broken: HttpError | undefined;

@@ -10,17 +10,20 @@ const headersFor = (body: string) => [
   { "repr-digest": `sha-256=:${digestOf("sha256", body)}:` },
 ];
 
-it.each(headersFor("value"))("a body that has the digest %o is taken", async (headers) => {
+it.each(headersFor("value"))("a PUT whose body matches the digest header %o is accepted", async (headers) => {
   const { ask } = rest();
   expect((await ask("PUT", "/v1/kv/k", { payload: "value", headers })).status).toBe(201);
 });
 
-it.each(headersFor("other"))("a body that has not the digest %o is refused, an empty one too", async (headers) => {
-  const { ask, replica } = rest();
-  for (const payload of ["value", ""]) {
-    const answer = await ask("PUT", "/v1/kv/k", { payload, headers });
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain(`${payload.length} bytes`);
-  }
-  expect(replica.registers.size).toBe(0);
-});
+it.each(headersFor("other"))(
+  "a PUT whose body does not match the digest header %o is rejected, even if the body is empty",
+  async (headers) => {
+    const { ask, replica } = rest();
+    for (const payload of ["value", ""]) {
+      const answer = await ask("PUT", "/v1/kv/k", { payload, headers });
+      expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+      expect(answer.problem?.["detail"]).toContain(`${payload.length} bytes`);
+    }
+    expect(replica.registers.size).toBe(0);
+  },
+);

@@ -6,7 +6,7 @@ import { openCertificates } from "../net/tls/open.ts";
 import { rest } from "./rest.test-support.ts";
 import { type HttpServer, createHttpServer } from "./server.ts";
 
-/** A stop that waits for one of the connections fails by the deadline of its test. */
+/** This exceeds the test timeout, so a test fails if the shutdown waits for one of the connections. */
 const stopMs = 60_000;
 const inTime = { timeout: 9_000 };
 
@@ -15,7 +15,7 @@ afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
 });
 
-/** A connection that has said this, and what it hears. */
+/** Opens a connection, sends the text and records what it receives. */
 async function saying(port: number, text: string | Buffer): Promise<{ readonly socket: Socket; heard: string }> {
   const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
   sockets.push(socket);
@@ -32,37 +32,45 @@ async function listening(server: HttpServer): Promise<number> {
   return await server.listenAt({ host: "127.0.0.1", port: 0 });
 }
 
-it("a stop waits for a request under way, and for nobody else", inTime, async () => {
-  const { node, options } = rest();
-  const server = createHttpServer(node, options);
-  const port = await listening(server);
-  const head = "HTTP/1.1\r\nhost: localhost\r\n";
-  const idle = await saying(port, `GET /livez ${head}\r\n`);
-  await expect.poll(() => idle.heard).toContain("200 OK");
-  idle.socket.write("GET /li");
-  const others = [await saying(port, ""), await saying(port, `GET /livez ${head}`), idle];
-  const upload = await saying(port, `PUT /v1/kv/k ${head}expect: 100-continue\r\ncontent-length: 5\r\n\r\n`);
-  await expect.poll(() => upload.heard).toContain("100 Continue");
-  const gone = others.map(({ socket }) => once(socket, "end"));
-  const stopped = server.stop(stopMs);
-  await Promise.all(gone);
-  upload.socket.write("value");
-  await Promise.all([stopped, once(upload.socket, "end")]);
-  expect(upload.heard).toContain("201 Created");
-});
+it(
+  "HTTP shutdown waits for a request in progress, and closes idle connections and those with incomplete headers",
+  inTime,
+  async () => {
+    const { node, options } = rest();
+    const server = createHttpServer(node, options);
+    const port = await listening(server);
+    const head = "HTTP/1.1\r\nhost: localhost\r\n";
+    const idle = await saying(port, `GET /livez ${head}\r\n`);
+    await expect.poll(() => idle.heard).toContain("200 OK");
+    idle.socket.write("GET /li");
+    const others = [await saying(port, ""), await saying(port, `GET /livez ${head}`), idle];
+    const upload = await saying(port, `PUT /v1/kv/k ${head}expect: 100-continue\r\ncontent-length: 5\r\n\r\n`);
+    await expect.poll(() => upload.heard).toContain("100 Continue");
+    const gone = others.map(({ socket }) => once(socket, "end"));
+    const stopped = server.stop(stopMs);
+    await Promise.all(gone);
+    upload.socket.write("value");
+    await Promise.all([stopped, once(upload.socket, "end")]);
+    expect(upload.heard).toContain("201 Created");
+  },
+);
 
-it("nor for who has not begun to speak, or only to speak TLS", inTime, async () => {
-  const { node, options } = rest();
-  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
-  const peers = { ...none, allowedNames: undefined };
-  const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
-  const certificates = await openCertificates({ name: "n1", tls }, node.log);
-  const server = createHttpServer(node, { ...options, certificates });
-  const port = await listening(server);
-  await saying(port, "");
-  await saying(port, Buffer.from([22, 3, 1]));
-  const ready = connectSecurely({ port, host: "127.0.0.1", rejectUnauthorized: false });
-  sockets.push(ready);
-  await once(ready, "secureConnect");
-  await server.stop(stopMs);
-});
+it(
+  "HTTPS shutdown does not wait for connections that are before, during or just after the TLS handshake",
+  inTime,
+  async () => {
+    const { node, options } = rest();
+    const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+    const peers = { ...none, allowedNames: undefined };
+    const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
+    const certificates = await openCertificates({ name: "n1", tls }, node.log);
+    const server = createHttpServer(node, { ...options, certificates });
+    const port = await listening(server);
+    await saying(port, "");
+    await saying(port, Buffer.from([22, 3, 1]));
+    const ready = connectSecurely({ port, host: "127.0.0.1", rejectUnauthorized: false });
+    sockets.push(ready);
+    await once(ready, "secureConnect");
+    await server.stop(stopMs);
+  },
+);

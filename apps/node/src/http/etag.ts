@@ -30,7 +30,7 @@ export function conditionOf(headers: ConditionalHeaders): Precondition | undefin
   };
 }
 
-/** The precondition of a delete. Deleting something that is missing answers 404, whatever the precondition. */
+/** Parses the precondition of a delete. Deleting a missing resource returns 404 regardless of the precondition. */
 export function deleteConditionOf(headers: ConditionalHeaders): Precondition | undefined {
   const condition = conditionOf(headers);
   return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };

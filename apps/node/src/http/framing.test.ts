@@ -9,13 +9,13 @@ const put = (key: string, value: string, length = Buffer.byteLength(value)) =>
 const ask = (method: string, key: string, headers = "") =>
   `${method} /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\n${headers}\r\n`;
 
-describe("a request that is not what it announces", () => {
+describe("HTTP request framing", () => {
   it.each([
-    ["a length in characters", put("k", "café", 4)],
-    ["the same, where the rest could be a request", put("k", "Müller GmbH", 11)],
-    ["no length", `${ask("PUT", "k")}HELLO`],
-    ["bytes after the last request", ask("PUT", "k", "connection: close\r\ncontent-length: 4\r\n") + "hello"],
-  ])("by %s stores nothing, and says so", async (_, request) => {
+    ["a Content-Length that counts characters instead of bytes", put("k", "café", 4)],
+    ["a short Content-Length whose excess bytes could start another request", put("k", "Müller GmbH", 11)],
+    ["a body but no Content-Length", `${ask("PUT", "k")}HELLO`],
+    ["excess bytes and Connection: close", ask("PUT", "k", "connection: close\r\ncontent-length: 4\r\n") + "hello"],
+  ])("rejects a PUT with %s, and stores nothing", async (_, request) => {
     const node = rest();
     const [answer, ...more] = await talk(node, [request], 1);
     expect(answer).toMatch(/^400 /);
@@ -25,14 +25,14 @@ describe("a request that is not what it announces", () => {
     expect(node.replica.registers.size).toBe(0);
   });
 
-  it("deletes nothing either", async () => {
+  it("rejects a DELETE that is followed by excess bytes, and keeps the key", async () => {
     const node = rest();
     const [created, refused] = await talk(node, [put("k", "v"), `${ask("DELETE", "k")}é`], 2);
     expect([created?.slice(0, 3), refused?.slice(0, 3)]).toEqual(["201", "400"]);
     expect(node.replica.registers.get("kv/k")?.payload).toEqual(new Uint8Array(Buffer.from("v")));
   });
 
-  it("is answered truly if it was under way when that showed", async () => {
+  it("returns the real response of a write that had already started when excess bytes arrived", async () => {
     const node = rest();
     const change = node.replica.change.bind(node.replica);
     const begun = Promise.withResolvers<string>();
@@ -48,12 +48,16 @@ describe("a request that is not what it announces", () => {
   });
 
   it.each([
-    ["HTTP/1.0 without a length", "PUT /v1/kv/k HTTP/1.0\r\n\r\nhello", 411],
-    ["chunks that are none", `${ask("PUT", "k", "transfer-encoding: chunked\r\n")}5\r\nhello\r\nzz\r\n`, 400],
-    ["another coding", `${ask("PUT", "k", "transfer-encoding: gzip, chunked\r\n")}1\r\nx\r\n0\r\n\r\n`, 501],
-    ["two hosts", ask("PUT", "k", "host: b\r\ncontent-length: 0\r\n"), 400],
-    ["an unknown expectation", `${ask("PUT", "k", "expect: more\r\ncontent-length: 1\r\n")}x`, 417],
-  ])("with %s is refused", async (_, request, status) => {
+    ["HTTP/1.0 and no Content-Length", "PUT /v1/kv/k HTTP/1.0\r\n\r\nhello", 411],
+    ["a malformed chunk size", `${ask("PUT", "k", "transfer-encoding: chunked\r\n")}5\r\nhello\r\nzz\r\n`, 400],
+    [
+      "an unsupported Transfer-Encoding",
+      `${ask("PUT", "k", "transfer-encoding: gzip, chunked\r\n")}1\r\nx\r\n0\r\n\r\n`,
+      501,
+    ],
+    ["two Host headers", ask("PUT", "k", "host: b\r\ncontent-length: 0\r\n"), 400],
+    ["an unknown Expect header", `${ask("PUT", "k", "expect: more\r\ncontent-length: 1\r\n")}x`, 417],
+  ])("rejects a PUT with %s as not applied", async (_, request, status) => {
     const node = rest();
     const [answer] = await talk(node, [request], 1);
     expect(answer?.slice(0, 3)).toBe(String(status));
@@ -62,11 +66,11 @@ describe("a request that is not what it announces", () => {
   });
 });
 
-describe("requests that do not wait for each other's answers", () => {
-  it("have their effects in their order", async () => {
+describe("pipelined requests", () => {
+  it("take effect in order for the same key", async () => {
     const node = rest();
     const change = node.replica.change.bind(node.replica);
-    // Each change is slower than the read behind it.
+    // Make each write slower than the read that follows it.
     node.replica.change = async (...operation) => {
       await new Promise((resolve) => setTimeout(resolve, 30));
       return change(...operation) as never;
@@ -86,7 +90,7 @@ describe("requests that do not wait for each other's answers", () => {
     expect(brief).toEqual(["201 ", "200 one", "204 ", "200 two", "204 ", "404 "]);
   });
 
-  it("may be thousands, each looked at once", () => {
+  it("are indexed in linear time", () => {
     const connection = new Connection(new Socket());
     let looks = 0;
     const enter = (method: string, key: number) => {
@@ -105,22 +109,22 @@ describe("requests that do not wait for each other's answers", () => {
     expect(looks).toBeLessThan(3_000);
   });
 
-  it("may come in pieces", async () => {
+  it("may be split across TCP segments", async () => {
     const node = rest();
     const answers = await talk(node, [`${put("k", "one")}GE`, ask("GET", "k").slice(2)], 2);
     expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["201", "200"]);
   });
 });
 
-it("answers a client that has closed its side behind the last request, as nc does", async () => {
+it("the HTTP server responds to a client that half-closes after its last request, as nc does", async () => {
   const answers = await talk(rest(), [put("k", "v") + ask("GET", "k")], 2, "end");
   expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["201", "200"]);
   const [cut] = await talk(rest(), [put("k", "v", 2)], 1, "end");
   expect(cut).toMatch(/^400 /);
 });
 
-describe("a value above the limit", () => {
-  it("is refused before it travels, where the client asks", async () => {
+describe("a value above the size limit", () => {
+  it("is rejected before it is sent if the client uses Expect: 100-continue", async () => {
     const head = ask("PUT", "k", "expect: 100-continue\r\ncontent-length: 2000\r\n");
     expect((await talk(rest(), [head], 1))[0]).toMatch(/^413 /);
     const small = [ask("PUT", "k", "expect: 100-continue\r\ncontent-length: 2\r\n"), "ab"];
@@ -133,7 +137,7 @@ describe("a value above the limit", () => {
     expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["100", "200"]);
   });
 
-  it("is told so although it is still being sent, and the connection serves on", async () => {
+  it("is rejected with 413 while it is still being sent, and the connection stays usable", async () => {
     const large = put("k", "v".repeat(3_000_000));
     const answers = await talk(rest(), [large.slice(0, 1_000), large.slice(1_000), put("k", "v")], 2);
     expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["413", "201"]);

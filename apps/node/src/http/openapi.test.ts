@@ -75,7 +75,7 @@ describe("the OpenAPI document", () => {
     expect(responses?.["201"]?.headers).toHaveProperty("ETag");
   });
 
-  it("describes the real response of every route, to its example and to a request that fails", async () => {
+  it("matches the actual response of every route, for its example request and for a failing one", async () => {
     const { ask, options, operations, replica } = await setUp();
     const routes = new Map(allRoutes(options).map((route) => [route.id, route]));
     await ask("PUT", "/v1/kv/a", { payload: "1" });
@@ -87,7 +87,8 @@ describe("the OpenAPI document", () => {
     const cause = { reason: "UNKNOWN_TRANSITION", message: "" };
     const failure = encodeFailure({ work: { kind: "message", message }, cause, at: 0, count: 1, nonce: "0" });
     for (const slot of ["post", "delete"]) await replica.write(`failure/icbm/a/message-${slot}`, failure);
-    // A watch never ends. Deletes come last, so that the other routes find their subject.
+    // The watch route is skipped because it never ends. Deletes come last, so that the other routes find their
+    // resources.
     const finite = operations.filter(({ operationId }) => operationId !== "watch");
     const ordered = finite.toSorted(
       (one, other) => Number(one.method === "DELETE") - Number(other.method === "DELETE"),

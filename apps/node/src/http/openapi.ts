@@ -72,7 +72,7 @@ function operationOf(route: Route, path: string): object {
   };
 }
 
-/** Asks the parser itself, so that the document cannot disagree with it. */
+/** Calls the route's own parser, so that the document cannot disagree with it. */
 function acceptsEmpty(body: Body<unknown>): boolean {
   try {
     body.read(new Uint8Array());

@@ -4,14 +4,14 @@ import { exact, rest } from "./rest.test-support.ts";
 const execute = { payload: '{"transition":"sign"}' };
 const path = "/v1/machines/icbm/a/execute";
 
-describe("a web page elsewhere", () => {
+describe("cross-origin protection", () => {
   it.each([
     { origin: "http://evil.example", "content-type": "text/plain" },
     { origin: "null" },
     { origin: "http://localhost:3000" },
     { "sec-fetch-site": "cross-site", "sec-fetch-mode": "no-cors" },
     { "sec-fetch-site": "same-site", "sec-fetch-mode": "navigate" },
-  ])("that says %o runs no transition", async (headers) => {
+  ])("rejects a POST with the headers %o and runs no transition", async (headers) => {
     const { ask, replica } = rest();
     const answer = await ask("POST", path, { ...execute, headers });
     expect(answer).toMatchObject(exact(403, "ORIGIN_NOT_ALLOWED"));
@@ -19,7 +19,7 @@ describe("a web page elsewhere", () => {
     expect(replica.registers.size).toBe(0);
   });
 
-  it("may link here, and the node's own page and programs go on", async () => {
+  it("allows links from other sites, same-origin requests and non-browser clients", async () => {
     const { ask } = rest();
     const linked = { "sec-fetch-site": "cross-site", "sec-fetch-mode": "navigate" };
     expect((await ask("GET", "/v1/status", { headers: linked })).status).toBe(200);
@@ -28,7 +28,7 @@ describe("a web page elsewhere", () => {
     expect((await ask("POST", path, execute)).status).toBe(200);
   });
 
-  it("that is allowed may do all, and its browser asks once a day", async () => {
+  it("accepts an allowed origin, and lets the browser cache the preflight for a day", async () => {
     const origin = "https://app.example.com";
     const { ask } = rest({}, false, undefined, { origins: [`${origin}/`] });
     const asked = { origin, "access-control-request-method": "PUT", "access-control-request-headers": "if-match" };
@@ -53,14 +53,14 @@ describe("the Host header", () => {
   const hosts = ["n1.example.com"];
 
   it.each(["localhost", "LOCALHOST:80", "a.localhost", "10.0.0.1:4280", "[::1]:4280", "N1.example.com.:4280", ""])(
-    "%s is this node",
+    'is accepted if it is "%s"',
     async (host) => {
       const { ask } = rest({}, false, undefined, { hosts });
       expect((await ask("GET", "/v1/status", { headers: { host } })).status).toBe(200);
     },
   );
 
-  it("of a probe may be any", async () => {
+  it("is not checked for health probes", async () => {
     const { ask } = rest();
     for (const path of ["/livez", "/readyz"]) {
       expect((await ask("GET", path, { headers: { host: "the-balancers-name" } })).status).toBe(200);
@@ -68,7 +68,7 @@ describe("the Host header", () => {
   });
 
   it.each(["evil.example", "127.0.0.1.evil.example:4280", "n1.example.com.evil.example", "localhost.evil.example"])(
-    "%s is not, and the answer names the flag",
+    'is rejected with a hint about --allowed-hosts if it is "%s"',
     async (host) => {
       const { ask, replica } = rest({}, false, undefined, { hosts });
       const answer = await ask("PUT", "/v1/kv/k", { payload: "v", headers: { host } });

@@ -11,7 +11,10 @@ export interface OriginOptions {
   readonly origins?: readonly string[];
 }
 
-/** Exempt from the Host check: they reveal only the node's health, and load balancers send their own host names. */
+/**
+ * These paths are exempt from the Host check: they reveal only the node's health, and load balancers send their own
+ * host names.
+ */
 const probes: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz"]);
 /** The size of the cache of accepted Host headers. */
 const rememberedMax = 100;

@@ -3,8 +3,8 @@ import * as v from "valibot";
 import { readQuery } from "./query.ts";
 import type { Decoded, Route } from "./route.ts";
 
-// The form in which a REST request travels to a voter (G2): as it was received, so that the voter parses it with its own
-// route, and no option can be lost on the way. The relaying node renders the operation's output.
+// A standby or witness proxies a REST request to a voter (G2) in the form in which it was received, so that the voter
+// parses it with its own route and no option is lost. The proxying node renders the operation's output.
 
 const text = v.string();
 const headerNames = ["if-match", "if-none-match"] as const;
@@ -29,14 +29,14 @@ export function isRelayable({ path }: Route): boolean {
   return path.startsWith("/v1/");
 }
 
-/** One line of JSON, followed by the body. */
+/** Encodes a request for proxying as one line of JSON, followed by the body. */
 export function relayedHttp(route: Route, { body, headers, ...rest }: RawRequest): RelayedRequest<unknown> {
   const conditions = Object.fromEntries(headerNames.map((name) => [name, headers[name]]));
   const head = Buffer.from(`${JSON.stringify({ ...rest, route: route.id, headers: conditions })}\n`);
   return { form: "http", request: Buffer.concat([head, body]), isRead: route.method === "GET", decode: decodeOutput };
 }
 
-/** Returns the decoder of the requests that {@link relayedHttp} encodes. */
+/** Returns the decoder of the requests that {@link encodeProxiedRequest} encodes. */
 export function httpReceiver(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
   return (request) => {
     const end = request.indexOf("\n");
@@ -76,7 +76,10 @@ function encodeOutput(output: unknown): Buffer {
   return Buffer.from(JSON.stringify({ output: withBase64(output) }));
 }
 
-/** A replacer function would come too late: `Buffer.toJSON` first makes an array of all bytes. */
+/**
+ * Replaces byte arrays with base64. A JSON replacer would run too late: `Buffer.toJSON` first makes an array of all
+ * bytes.
+ */
 function withBase64(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) {

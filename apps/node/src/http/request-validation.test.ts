@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from "vitest";
 import { exact, rest } from "./rest.test-support.ts";
 
-describe("what a request says and the node would not do", () => {
+describe("unsupported headers and query parameters", () => {
   it.each([
     [{ "content-range": "bytes 6-10/11" }, 400, "whole"],
     [{ "content-encoding": "gzip" }, 415, "gzip"],
     [{ "if-unmodified-since": "Sat, 19 Dec 2026 02:00:00 GMT" }, 400, "If-Match"],
-  ])("in the headers %o of a write is refused", async (headers, status, advice) => {
+  ])("cause a write with the headers %o to be rejected", async (headers, status, advice) => {
     const { ask, replica } = rest();
     const answer = await ask("PUT", "/v1/kv/k", { payload: "v", headers });
     expect(answer).toMatchObject(exact(status, "INVALID_ARGUMENT"));
@@ -23,7 +23,7 @@ describe("what a request says and the node would not do", () => {
     ["GET", "/v1/kv/?prefix=a", "GET /v1/kv?prefix="],
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
     ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
-  ] as const)("in the query of %s %s is refused", async (method, url, advice) => {
+  ] as const)("cause %s %s to be rejected with a hint", async (method, url, advice) => {
     const { ask, replica } = rest();
     const answer = await ask(method, url);
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
@@ -31,14 +31,14 @@ describe("what a request says and the node would not do", () => {
     expect(replica.registers.size).toBe(0);
   });
 
-  it("as a precondition of a transaction is rejected", async () => {
+  it("cause a transaction with If-Match to be rejected", async () => {
     const { ask, replica } = rest();
     const parts = { payload: '{"then":[{"put":{"key":"k","value":"v"}}]}', headers: { "if-match": '"r1"' } };
     await expect(ask("POST", "/v1/txn", parts)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);
   });
 
-  it("is no matter where HTTP lets it be left out", async () => {
+  it("are ignored where HTTP allows it", async () => {
     const { ask } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "value", headers: { "content-encoding": "identity" } });
     const headers = { range: "bytes=0-1", "if-modified-since": "Sat, 19 Dec 2026 02:00:00 GMT", accept: "text/html" };

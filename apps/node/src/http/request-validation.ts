@@ -48,7 +48,8 @@ export function rejectUnsupported(request: FastifyRequest): void {
     const advice = route.path === "/v1/txn" ? "; use the comparisons of the transaction" : "";
     throw rejection(400, `${method} ${route.path} does not support If-Match or If-None-Match${advice}`);
   }
-  // A proxy forwards a POST without a body like this. For a PUT, a missed body would overwrite the value with nothing.
+  // Only a PUT is checked: proxies forward a bodiless POST in this form, whereas a PUT with a missed body would
+  // overwrite the value with an empty one.
   if (raw.httpVersion === "1.0" && method === "PUT" && headers["content-length"] === undefined) {
     throw rejection(411, "an HTTP/1.0 PUT must have a Content-Length header");
   }
@@ -59,7 +60,8 @@ function checkQuery(route: Route, query: string): void {
   // An empty query after a key is probably a ? at the end of the key.
   if (query === "" && !isKey) return;
   if (route.method === "GET" && route.query === undefined) {
-    // Release 0.1.0 ignored queries. That is harmless for a cache buster, and if the path has no name that it could be part of.
+    // Release 0.1.0 ignored queries. That is harmless for a cache buster, and on a path without a name that the query
+    // could be part of.
     if (/^_=\d+$/.test(query) || !/[:*]/.test(route.path)) return;
   }
   const names = query.split("&").map((part) => part.split("=", 1)[0] ?? "");

@@ -22,7 +22,7 @@ const launch = defineMachine({
   },
 });
 
-/** The routes of one node around an in-memory replica; `ask` answers what a client sees. */
+/** Creates the REST routes of one node with an in-memory replica. `ask` injects a request and returns the response. */
 export function rest(
   changes: NodeChanges = {},
   draining = false,
@@ -48,7 +48,7 @@ export function rest(
   return { replica, node, options, ask };
 }
 
-/** The problem document of a refusal that changed nothing, for `toMatchObject`. */
+/** Matches the problem document of a rejected request that changed nothing. Use it with `toMatchObject`. */
 export const exact = (status: number, reason: string) => ({
   status,
   type: "application/problem+json",
@@ -62,8 +62,8 @@ export const exact = (status: number, reason: string) => ({
 });
 
 /**
- * What a node answers on one connection to these parts, each sent on its own, until it closes it or has answered so many
- * requests. With `end` the client closes its side when it has sent them.
+ * Sends each part separately over one connection, and returns the raw responses once `responseCount` have arrived or
+ * the server closes it. With `end`, the client half-closes after the last part.
  */
 export async function talk(
   { node, options }: ReturnType<typeof rest>,
@@ -87,7 +87,7 @@ export async function talk(
     for (const [index, part] of parts.entries()) {
       if (end !== undefined && index === parts.length - 1) socket.end(await part);
       else socket.write(await part);
-      // So that each is a segment of its own; nothing is asserted about when.
+      // Pause so that each part is a separate TCP segment. No assertion depends on the timing.
       await sleep(20);
     }
     await said;

@@ -11,8 +11,8 @@ import { createHttpServer } from "./server.ts";
 
 const storedTag = (replica: MemoryReplica): string => `"${replica.registers.get("kv/k")?.revision}"`;
 
-describe("a key over HTTP", () => {
-  it("is created with 201, replaced with 204, read with 200 and deleted with 204, with its revision as entity tag", async () => {
+describe("the REST API for keys", () => {
+  it("returns 201 on create, 204 on replace and delete, and 200 on read, with the revision as ETag", async () => {
     const { ask, replica } = rest();
     const created = await ask("PUT", "/v1/kv/k", { payload: "one" });
     expect(created).toMatchObject({ status: 201, headers: { etag: storedTag(replica) } });
@@ -29,13 +29,13 @@ describe("a key over HTTP", () => {
     expect(deleted).toMatchObject({ status: 204, text: "" });
     const missing = await ask("GET", "/v1/kv/k");
     expect(missing).toMatchObject(exact(404, "KEY_NOT_FOUND"));
-    // A key that is not there has no revision.
+    // A missing key has no revision.
     for (const { headers } of [deleted, missing]) expect(headers).not.toHaveProperty("etag");
     await expect(ask("DELETE", "/v1/kv/k")).resolves.toMatchObject(exact(404, "KEY_NOT_FOUND"));
   });
 
   it.each(["text/plain", "application/json", "application/x-www-form-urlencoded", "nonsense", undefined])(
-    "takes a body of the type %s as bytes",
+    "stores a body with Content-Type %s as raw bytes",
     async (type) => {
       const { ask, replica } = rest();
       const payload = Buffer.from([0, 255, 10, 13]);
@@ -45,13 +45,13 @@ describe("a key over HTTP", () => {
     },
   );
 
-  it("may hold nothing", async () => {
+  it("stores an empty value", async () => {
     const { ask } = rest();
     expect((await ask("PUT", "/v1/kv/k")).status).toBe(201);
     await expect(ask("GET", "/v1/kv/k")).resolves.toMatchObject({ status: 200, text: "" });
   });
 
-  it("answers HEAD like GET without the body", async () => {
+  it("responds to HEAD like GET, without the body", async () => {
     const { ask, replica } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
     await expect(ask("HEAD", "/v1/kv/k")).resolves.toMatchObject({
@@ -69,7 +69,7 @@ describe("a key over HTTP", () => {
     ["a%3Fb%23c%25", "a?b#c%"],
     ["a%2Bb+c", "a+b+c"],
     ["a//b/", "a//b/"],
-  ])("the path %s names the key %s", async (path, key) => {
+  ])("decodes the path %s as the key %s", async (path, key) => {
     const { ask, replica } = rest();
     expect((await ask("PUT", `/v1/kv/${path}`, { payload: "v" })).status).toBe(201);
     expect([...replica.registers.keys()]).toEqual([`kv/${key}`]);
@@ -80,22 +80,25 @@ describe("a key over HTTP", () => {
     ["/v1/kv/%zz", "INVALID_ARGUMENT"],
     ["/v1/kv/%ff", "INVALID_ARGUMENT"],
     [`/v1/kv/${"k".repeat(1_025)}`, "INVALID_ARGUMENT"],
-  ])("the path %s is refused", async (path, reason) => {
+  ])("rejects the path %s with 400", async (path, reason) => {
     const { ask } = rest();
     await expect(ask("GET", path)).resolves.toMatchObject(exact(400, reason));
   });
 
-  it.each(["/v1/kv/%ff", "/v1/kv/%zz", "/v1/machines/icbm/%ff"])("the path %s is told what is wrong", async (path) => {
-    const { problem } = await rest().ask("GET", path);
-    expect(problem?.["detail"]).toContain("percent-encoded UTF-8");
-  });
+  it.each(["/v1/kv/%ff", "/v1/kv/%zz", "/v1/machines/icbm/%ff"])(
+    "explains the invalid percent-encoding in %s",
+    async (path) => {
+      const { problem } = await rest().ask("GET", path);
+      expect(problem?.["detail"]).toContain("percent-encoded UTF-8");
+    },
+  );
 
-  it("of the greatest length is fine", async () => {
+  it("accepts a fully percent-encoded key of the maximum length", async () => {
     const { ask } = rest();
     expect((await ask("PUT", `/v1/kv/${"%6b".repeat(1_024)}`, { payload: "v" })).status).toBe(201);
   });
 
-  it("with a value above the limit is 413", async () => {
+  it("rejects a value above the size limit with 413, also if it is chunked", async () => {
     const { ask, replica } = rest();
     const tooLarge = await ask("PUT", "/v1/kv/k", { payload: "v".repeat(1_025) });
     expect(tooLarge).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
@@ -111,7 +114,7 @@ describe("a key over HTTP", () => {
   });
 });
 
-describe("a precondition", () => {
+describe("conditional requests", () => {
   type Case = ["PUT" | "DELETE", "there" | "missing", Record<string, string>, number, string | undefined];
   const cases: Case[] = [
     ["PUT", "there", { "if-match": '"r1"' }, 204, undefined],
@@ -129,28 +132,31 @@ describe("a precondition", () => {
     ["PUT", "there", { "if-match": "r1" }, 400, "INVALID_ARGUMENT"],
     ["DELETE", "there", { "if-match": '"r1"' }, 204, undefined],
     ["DELETE", "there", { "if-match": '"r0"' }, 412, "REVISION_MISMATCH"],
-    // What would be missing without the condition is missing with it.
+    // Deleting a missing key returns 404 regardless of the precondition.
     ["DELETE", "missing", { "if-match": '"r1"' }, 404, "KEY_NOT_FOUND"],
     ["PUT", "there", { "if-match": '"a,b" ,, "r1"' }, 204, undefined],
     ["PUT", "there", { "if-match": '"r1",r2' }, 400, "INVALID_ARGUMENT"],
     ["PUT", "there", { "if-match": "" }, 400, "INVALID_ARGUMENT"],
   ];
 
-  it.each<Case>(cases)("%s of a key that is %s with %o is %d %s", async (method, state, template, status, reason) => {
-    const { ask, replica } = rest();
-    if (state === "there") await ask("PUT", "/v1/kv/k", { payload: "one" });
-    const before = replica.registers.get("kv/k");
-    // In the cases, r1 stands for the current revision.
-    const headers = Object.fromEntries(
-      Object.entries(template).map(([name, tags]) => [name, tags.replace("r1", before?.revision ?? "r1")]),
-    );
-    const answer = await ask(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
-    expect(answer).toMatchObject(reason === undefined ? { status } : exact(status, reason));
-    if (reason !== undefined) expect(replica.registers.get("kv/k")).toEqual(before);
-    if (status === 412 && before !== undefined) expect(answer.headers["etag"]).toBe(storedTag(replica));
-  });
+  it.each<Case>(cases)(
+    "%s of a key that is %s, with the headers %o, returns %d %s",
+    async (method, state, template, status, reason) => {
+      const { ask, replica } = rest();
+      if (state === "there") await ask("PUT", "/v1/kv/k", { payload: "one" });
+      const before = replica.registers.get("kv/k");
+      // In the cases, r1 stands for the current revision.
+      const headers = Object.fromEntries(
+        Object.entries(template).map(([name, tags]) => [name, tags.replace("r1", before?.revision ?? "r1")]),
+      );
+      const answer = await ask(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
+      expect(answer).toMatchObject(reason === undefined ? { status } : exact(status, reason));
+      if (reason !== undefined) expect(replica.registers.get("kv/k")).toEqual(before);
+      if (status === 412 && before !== undefined) expect(answer.headers["etag"]).toBe(storedTag(replica));
+    },
+  );
 
-  it("of a read that has the revision already is 304", async () => {
+  it("GET returns 304 if If-None-Match has the current revision, and 412 if If-Match does not", async () => {
     const { ask, replica } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
     await expect(ask("GET", "/v1/kv/k", { headers: { "if-none-match": storedTag(replica) } })).resolves.toMatchObject({
@@ -170,8 +176,8 @@ describe("a precondition", () => {
   });
 });
 
-describe("a proxy or a browser on the way", () => {
-  it("is told to keep no answer without asking again, and to leave its bytes and its ETag alone", async () => {
+describe("HTTP caching", () => {
+  it("marks responses no-cache and no-transform", async () => {
     const { ask } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
     for (const path of ["/v1/kv/k", "/v1/kv/missing", "/v1/machines/icbm/a", "/v1/status", "/livez"]) {
@@ -179,7 +185,7 @@ describe("a proxy or a browser on the way", () => {
     }
   });
 
-  it("that has made the ETag a weak one is named where it matters", async () => {
+  it("explains the 412 for a weak ETag in If-Match", async () => {
     const { ask } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
     for (const method of ["GET", "PUT", "DELETE"] as const) {
@@ -190,13 +196,13 @@ describe("a proxy or a browser on the way", () => {
   });
 });
 
-describe("errors over HTTP", () => {
+describe("HTTP error responses", () => {
   it.each([
     [new OperationError("NO_QUORUM", "not-applied", "no"), 503, "not-applied"],
     [new OperationError("OUTCOME_UNKNOWN", "unknown", "no"), 504, "unknown"],
     [new OperationError("NOT_A_MEMBER", "not-applied", "no", { members: "http://a:1" }), 421, "not-applied"],
     [new Error("secret"), 500, "unknown"],
-  ])("%s is %d %s", async (failure, status, outcome) => {
+  ])("map %s to status %d with the outcome %s", async (failure, status, outcome) => {
     const { ask, replica } = rest();
     replica.failure = failure;
     const answer = await ask("PUT", "/v1/kv/k", { payload: "v" });
@@ -205,7 +211,7 @@ describe("errors over HTTP", () => {
     if (status === 503) expect(answer.headers["retry-after"]).toBe("1");
   });
 
-  it("an operation that never ends is 504 with an unknown outcome", async () => {
+  it("report an operation that never completes as 504 with an unknown outcome", async () => {
     const { ask, replica } = rest({ requestTimeoutMs: 50 });
     replica.change = () => new Promise(() => {});
     await expect(ask("PUT", "/v1/kv/k", { payload: "v" })).resolves.toMatchObject({
@@ -222,7 +228,7 @@ describe("errors over HTTP", () => {
     ["POST", "/v1/kv/k", 405, "METHOD_NOT_ALLOWED", "GET, HEAD, PUT, DELETE"],
     ["GET", "/v1/machines/icbm/a/execute", 405, "METHOD_NOT_ALLOWED", "POST"],
     ["PUT", "/v1/members", 405, "METHOD_NOT_ALLOWED", "GET, HEAD"],
-  ])("%s %s is %d", async (method, path, status, reason, allow) => {
+  ])("report the unmatched request %s %s as %d", async (method, path, status, reason, allow) => {
     const { ask } = rest();
     const answer = await ask(method, path);
     expect(answer).toMatchObject(exact(status, reason));
@@ -230,9 +236,9 @@ describe("errors over HTTP", () => {
   });
 
   it.each([
-    ["what is not HTTP", "nonsense\r\n\r\n", "Parse Error"],
+    ["a request that is not HTTP", "nonsense\r\n\r\n", "Parse Error"],
     ["HTTP/1.1 without a Host header", "GET /livez HTTP/1.1\r\nconnection: close\r\n\r\n", "Host header"],
-  ])("%s gets a problem document too", async (_, request, detail) => {
+  ])("include a problem document for %s", async (_, request, detail) => {
     const { node, options } = rest();
     const server = createHttpServer(node, options);
     const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
@@ -255,8 +261,8 @@ describe("errors over HTTP", () => {
   });
 });
 
-describe("the operator's pages", () => {
-  it("/livez needs no quorum, /readyz does", async () => {
+describe("health and status endpoints", () => {
+  it("/livez succeeds without a quorum, but /readyz fails", async () => {
     const { ask, replica } = rest();
     expect((await ask("GET", "/readyz")).status).toBe(200);
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time");
@@ -266,7 +272,7 @@ describe("the operator's pages", () => {
     expect(answer.problem?.["detail"]).toContain("quorum of n1");
   });
 
-  it("/readyz is not ready before the node is a member, nor while it stops", async () => {
+  it("/readyz fails before the node is a member and while it is draining", async () => {
     const { ask, replica } = rest();
     replica.overrides.stage = { kind: "joining" };
     const joining = await ask("GET", "/readyz");
@@ -275,7 +281,7 @@ describe("the operator's pages", () => {
     await expect(rest({}, true).ask("GET", "/readyz")).resolves.toMatchObject(exact(503, "DRAINING"));
   });
 
-  it("/healthz waits until the node has copied what it missed, /readyz does not", async () => {
+  it("/healthz fails until the node has caught up, but /readyz succeeds", async () => {
     const { ask, replica } = rest();
     const { store } = replica.status();
     const own = { node: "n1" as NodeId, store, answers: true, missing: 7, comparedMs: 10 };
@@ -293,7 +299,7 @@ describe("the operator's pages", () => {
     expect(await ask("GET", "/healthz")).toMatchObject(exact(503, "NO_QUORUM"));
   });
 
-  it("/v1/members and /v1/status tell what the node knows", async () => {
+  it("/v1/members and /v1/status return the node's view of the cluster", async () => {
     const { ask } = rest();
     expect(JSON.parse((await ask("GET", "/v1/members")).text)).toEqual({
       clusterId: initialStatus.cluster,
@@ -321,7 +327,7 @@ describe("the operator's pages", () => {
     });
   });
 
-  it("/v1/status tells how far a change of members is, and nothing of one that has ended", async () => {
+  it("/v1/status shows the progress of a membership change, and null once it is done", async () => {
     const { ask, replica } = rest();
     const target = ["n1", "n2"] as NodeId[];
     replica.overrides.progress = { phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target };
@@ -331,13 +337,13 @@ describe("the operator's pages", () => {
     expect(await change()).toBeNull();
   });
 
-  it("/v1/members of a node that belongs to no cluster yet is 503", async () => {
+  it("/v1/members returns 503 if the node has not joined a cluster", async () => {
     const { ask, replica } = rest();
     replica.overrides.configuration = undefined;
     await expect(ask("GET", "/v1/members")).resolves.toMatchObject(exact(503, "NOT_READY"));
   });
 
-  it("/metrics speaks the text format of Prometheus", async () => {
+  it("/metrics returns the Prometheus text format", async () => {
     const { ask } = rest();
     const { type, text } = await ask("GET", "/metrics");
     expect(type).toContain("text/plain; version=0.0.4");

@@ -67,7 +67,7 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
     async stop(timeoutMs) {
       further.close();
       leave();
-      // An upload that never ends would hold its connection, and the process with it.
+      // An upload that never ends would keep its connection open and prevent the process from exiting.
       const cancel = node.clock.after(timeoutMs, () => options.limiter.cut());
       await server.close();
       cancel();
@@ -86,15 +86,16 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     certificates && createClientVerifier({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
   const server = fastify({
     logger: false,
-    // Cast, because the option would change the type of the server although it is used in the same way.
+    // The cast is needed because the option would change the type of the server, although it is used in the same way.
     ...(verifier === undefined ? {} : ({ https: { ...verifier.options, requireHostHeader: false } } as object)),
     routerOptions: { maxParamLength: pathParameterMax },
     requestTimeout: requestMsMax,
-    // Requests in flight are answered; idle keep-alive connections would hold up a stop.
+    // On shutdown, requests in flight complete, but idle keep-alive connections are closed so that they do not delay
+    // it.
     forceCloseConnections: "idle",
     return503OnClosing: false,
     clientErrorHandler: handleParserError,
-    // Checked below, where the response can give the cause.
+    // The Host header is checked below, where the response can explain the problem.
     http: { requireHostHeader: false },
     rewriteUrl: plainTarget,
     // Routes validate their own input. The default compilers would be a tenth of the code loaded at startup.

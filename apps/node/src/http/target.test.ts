@@ -12,7 +12,7 @@ it.each([
   ["/v1/kv/../%2E%2E/k", "../../k"],
   ["/v1/kv//k/", "/k/"],
   ["/v1/kv/%25%32%46", "%2F"],
-])("the target %s names the key %s", async (target, key) => {
+])("a PUT to the request target %s writes the key %s", async (target, key) => {
   const node = rest();
   expect((await talk(node, [put(target)], 1))[0]).toMatch(/^201 /);
   expect([...node.replica.registers.keys()]).toEqual([`kv/${key}`]);
@@ -28,7 +28,7 @@ it.each([
   ["/v1/kv/café", 400],
   ["http://evil.example/v1/kv/color", 421],
   ["http://localhost:4280", 404],
-])("the target %s names none: %d", async (target, status) => {
+])("a PUT to the request target %s returns %d and writes nothing", async (target, status) => {
   const node = rest();
   expect((await talk(node, [put(target)], 1))[0]).toMatch(new RegExp(`^${status} `));
   expect(node.replica.registers.size).toBe(0);

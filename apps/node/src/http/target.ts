@@ -21,7 +21,7 @@ function pathOf(url: string, headers: IncomingMessage["headers"]): string {
   return rest.startsWith("/") ? rest : `/${rest}`;
 }
 
-/** The path and the query of a target; the query is undefined where there is no `?`. */
+/** Splits a request target into path and query. The query is undefined if there is no `?`. */
 export function splitTarget(target: string): { readonly path: string; readonly query: string | undefined } {
   const at = target.indexOf("?");
   return at < 0 ? { path: target, query: undefined } : { path: target.slice(0, at), query: target.slice(at + 1) };

@@ -53,15 +53,15 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return found;
 }
 
-describe("a user", () => {
-  it("is nobody's concern until users are enabled, whatever token it shows", async () => {
+describe("access control", () => {
+  it("is not enforced until authentication is enabled", async () => {
     const { eve, enable } = await setUp();
     await eve.put("app/1", "x");
     await enable();
     await expect(eve.put("app/1", "y")).rejects.toEqual(refused("PERMISSION_DENIED"));
   });
 
-  it("sees of a list what it may read, and no place in between", async () => {
+  it("filters a list to the readable keys, without revealing others through page cursors", async () => {
     const { ada, eve, root, http, enable } = await setUp();
     await enable();
     for (const key of ["a", "app", "app/1", "app/2", "apple", "b", "b/1", "c"]) await root.put(key, key);
@@ -83,7 +83,7 @@ describe("a user", () => {
     expect(pages.map(({ next }) => next)).toEqual(["app/1", "app/2", null]);
   });
 
-  it("does all of a transaction or nothing, and hears the same of what is there and what is not", async () => {
+  it("rejects a whole transaction if one key is forbidden, with the same error whether or not that key exists", async () => {
     const { ada, root, enable } = await setUp();
     await enable();
     await root.put("secret", "1");
@@ -101,16 +101,16 @@ describe("a user", () => {
     expect(new Set(messages).size).toBe(1);
   });
 
-  it("ends a lease only with all keys that go with it", async () => {
+  it("lets a user revoke a lease only with permission for all its keys", async () => {
     const { ada, root, replica, enable } = await setUp();
-    // Granted first, so that it has no owner.
+    // The lease is granted before authentication is enabled, so that it has no owner.
     const { id } = await root.leases.grant(5_000);
     await enable();
     await root.put("secret", "1", { lease: id });
     await ada.put("app/1", "1", { lease: id });
     expect((await ada.leases.status(id)).keys).toEqual(["app/1"]);
     await expect(ada.leases.revoke(id)).rejects.toEqual(refused("PERMISSION_DENIED"));
-    // As if it had been granted just after it was looked for.
+    // Simulate a lease that is granted just after the permission check read it.
     vi.spyOn(replica, "read").mockResolvedValueOnce(undefined);
     expect(await ada.leases.revoke(id)).toBe(false);
     expect(await root.leases.revoke(id)).toBe(true);
@@ -118,8 +118,8 @@ describe("a user", () => {
   });
 });
 
-describe("a change of the users", () => {
-  it("is felt by what is open: a watch follows the rights, and ends with the token", async () => {
+describe("changes to users and roles", () => {
+  it("apply to an open watch, which follows the permissions and ends when its token is revoked", async () => {
     const { ada, root, change, enable } = await setUp();
     await root.put("app/1", "x");
     await root.put("z", "x");
@@ -139,7 +139,7 @@ describe("a change of the users", () => {
     await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
   });
 
-  it("gives a new user of an old name neither its tokens nor its alarms", async () => {
+  it("do not give a re-created user the tokens or alarms of the deleted user with that name", async () => {
     const { ada, node, replica, change, enable } = await setUp();
     await enable();
     const register = "machine/reminder/1";
@@ -157,7 +157,7 @@ describe("a change of the users", () => {
     expect(JSON.parse(Buffer.from(after?.payload ?? []).toString())).toEqual({ rung: 0 });
   });
 
-  it("reaches alarms that somebody has put back from a backup, unless an administrator did", async () => {
+  it("apply to restored alarms, which belong to the restoring user unless that is an administrator", async () => {
     const { eve, root, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/") });
@@ -171,7 +171,7 @@ describe("a change of the users", () => {
     expect(setters()).toEqual([undefined, "id-of-ada"]);
   });
 
-  it("lets a user restore a message only to an instance that the user administers, and in that user's name", async () => {
+  it("limit restored messages to instances that the user administers, and attribute them to that user", async () => {
     const { eve, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/1") });
@@ -186,7 +186,7 @@ describe("a change of the users", () => {
     expect(replica.registers.get("machine/reminder/1")?.tag).toContain('"by":"id-of-eve"');
   });
 
-  it("takes nothing from a program that a node runs in: its alarms ring", async () => {
+  it("do not stop the alarms that an embedding program has set", async () => {
     const { node, url, replica, enable } = await setUp();
     await enable();
     node.access.pass = "pass";
@@ -199,7 +199,7 @@ describe("a change of the users", () => {
     expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 1 });
   });
 
-  it("is made by administrators, of whom one always stays, and leaves no token in the register", async () => {
+  it("require an administrator, cannot remove the last one, and store only token hashes", async () => {
     const { ada, root, replica, enable } = await setUp();
     await expect(ada.auth.change({ enabled: true })).rejects.toEqual(refused("NO_ADMINISTRATOR"));
     await enable();
@@ -221,8 +221,8 @@ describe("a change of the users", () => {
   });
 });
 
-describe("whatever takes long", () => {
-  it("gives nobody a lock who may not have it any more", async () => {
+describe("permission changes during long-running requests", () => {
+  it("deny a lock to a waiter that lost the permission for it", async () => {
     const { ada, root, http, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "grant", role: "ada", grant: on("write", "kv/ada/") });
@@ -245,9 +245,9 @@ describe("whatever takes long", () => {
   });
 
   it.each([
-    ["lost the right", "before", { kind: "revokeToken", token: "ada-1" }],
-    ["first had to have one", "meanwhile", { kind: "deleteUser", user: "ada", id: "" }],
-  ] as const)("writes nothing whose sender %s while it was sent", async (_, enabled, wanted) => {
+    ["the token is revoked", "before", { kind: "revokeToken", token: "ada-1" }],
+    ["authentication is enabled and the user is deleted", "meanwhile", { kind: "deleteUser", user: "ada", id: "" }],
+  ] as const)("reject a PUT if %s during the upload", async (_, enabled, wanted) => {
     const { http, replica, change, enable } = await setUp();
     if (enabled === "before") await enable();
     const url = `${await http.listen({ host: "127.0.0.1", port: 0 })}/v1/kv/app/1`;
@@ -265,7 +265,7 @@ describe("whatever takes long", () => {
     expect(replica.registers.has("kv/app/1")).toBe(false);
   });
 
-  it("gives nobody a lock who waits without a token when users are enabled", async () => {
+  it("deny a lock to an anonymous waiter once authentication is enabled", async () => {
     const { url, http, replica, root, enable } = await setUp();
     const places = () => lockIn(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
@@ -292,7 +292,7 @@ describe("whatever takes long", () => {
     await vi.waitFor(() => expect(places()).toEqual([]));
   });
 
-  it("ends a backup with the right to it", async () => {
+  it("abort a backup when its user loses the admin role", async () => {
     const { eve, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "giveRole", user: "eve", role: "admin" });
@@ -312,7 +312,7 @@ describe("whatever takes long", () => {
     expect(await next).toMatchObject({ reason: "PERMISSION_DENIED" });
   });
 
-  it("ends for a node whose store is no member's any more", async () => {
+  it("revoke the rights of a node whose store is no longer a member", async () => {
     const hash = hashOf("pass");
     const members = new Set(["store-2"]);
     const users = { ...nobody, isEnabled: true, nodes: [{ store: "store-2", hash }] };
@@ -327,7 +327,7 @@ describe("whatever takes long", () => {
     expect(caller.rights).toBeUndefined();
   });
 
-  it("tells no watcher what was taken from it while this node heard nothing", async () => {
+  it("withhold events from a watcher whose token was revoked while the node's user cache was stale", async () => {
     const { ada, root, replica, enable } = await setUp();
     await enable();
     const seen: string[] = [];
@@ -347,12 +347,12 @@ describe("whatever takes long", () => {
     expect(await root.get("app/1")).toBeDefined();
   });
 
-  it("resets a watcher that resumes with different permissions", async () => {
+  it("reset a watch that resumes with different permissions", async () => {
     const { node, replica, change, enable } = await setUp();
     await enable();
     const credentials = { authorization: `Bearer ${tokenOf("ada")}`, certified: () => undefined, from: () => "there" };
     const watch = vi.spyOn(replica, "watch");
-    /** Watches from a position on, and resolves with the next one. */
+    /** Resumes a watch after a position, and resolves with the next position. */
     const comeBack = async (after: string): Promise<string> => {
       const own = { ...node, caller: node.access.callerWith(credentials) };
       const watched = watchFor(own, { machine: undefined, name: undefined, prefix: "", keysOnly: false, after });
@@ -369,8 +369,8 @@ describe("whatever takes long", () => {
   });
 });
 
-describe("a lease", () => {
-  it("is not told to whoever sees who has a lock, since it could be ended with it", async () => {
+describe("the lease ID of a lock holder", () => {
+  it("is hidden from other users, who could otherwise revoke the lease", async () => {
     const { ada, root, port, enable } = await setUp();
     await enable();
     const held = await root.lock("app/1", { value: "root's" });
@@ -393,8 +393,8 @@ describe("a lease", () => {
   });
 });
 
-describe("a node that has not heard of the users for ten seconds", () => {
-  it("allows nothing before a quorum has answered, but shows its own state to whom it knew", async () => {
+describe("a node whose user cache is ten seconds old", () => {
+  it("rejects data requests until a quorum confirms the users, but serves its status to cached users", async () => {
     const { http, replica, enable, change } = await setUp();
     await enable();
     const ask = async (url: string, user: string): Promise<number> => {
@@ -404,7 +404,7 @@ describe("a node that has not heard of the users for ten seconds", () => {
     const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
-    // Nobody knows what became of the one or the other since.
+    // Without a quorum, the node cannot tell whether either token is valid now.
     expect(await Promise.all([ask("/v1/kv/app/1", "ada"), ask("/v1/kv/app/1", "x")])).toEqual([503, 503]);
     expect(await Promise.all([ask("/v1/status", "ada"), ask("/v1/status", "x")])).toEqual([200, 401]);
     replica.failure = undefined;

@@ -6,7 +6,7 @@ import { quorate } from "../cli/fake-cluster.test-support.ts";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 
 async function setUp() {
-  // The node of `edgesOf` is never started, so its own autopilot has no replica.
+  // The test node is never started, so its own autopilot has no replica.
   const directory = { refresh: async () => {}, invite: async () => {}, standbys: () => [], zoneOf: () => undefined };
   const autopilot: Autopilot = new Autopilot({
     ...memoryNode(new MemoryReplica()),
@@ -29,7 +29,7 @@ async function setUp() {
   return { autopilot: client.autopilot, cli, rest };
 }
 
-it("is configured through the client, and shows the same status over REST", async () => {
+it("autopilot is configured through the client, and shows the same status over REST", async () => {
   const { autopilot, rest } = await setUp();
   expect(await autopilot.status()).toMatchObject({ state: "off", nodes: [], history: [] });
   expect(await rest()).toEqual(await autopilot.status());
@@ -47,7 +47,7 @@ it("is configured through the client, and shows the same status over REST", asyn
   expect((await autopilot.disable()).state).toBe("off");
 });
 
-it("rejects invalid settings, and stays off", async () => {
+it("autopilot rejects invalid settings and stays off", async () => {
   const { autopilot } = await setUp();
   const rejected = [
     [{ voters: 10 }, "voters must be between 1 and 9, got 10"],
@@ -65,7 +65,7 @@ it("rejects invalid settings, and stays off", async () => {
   expect((await autopilot.status()).state).toBe("off");
 });
 
-it("is configured through the CLI, by administrators only", async () => {
+it("autopilot is configured through the CLI, by administrators only", async () => {
   const { cli } = await setUp();
   const set = "set --voters 3 --replace-after 90s";
   expect((await cli(set, "guest")).stderr).toContain("PERMISSION_DENIED");

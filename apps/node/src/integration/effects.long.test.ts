@@ -29,7 +29,7 @@ async function opener() {
   return () => open({ name: "a", dir, listen, http, machines: [order] });
 }
 
-it("serves a worker over gRPC, which finishes its effect within the grace period of close", async () => {
+it("a worker over gRPC finishes its running effect within the grace period of close, and claims no more", async () => {
   await using db = await (await opener())();
   const client = connect({ endpoints: [db.url] });
   onTestFinished(() => client.close());
@@ -58,7 +58,7 @@ it("serves a worker over gRPC, which finishes its effect within the grace period
   expect(errors).toEqual([new Error("connection refused")]);
 });
 
-it("returns the claims of an embedded worker when its node closes, and serves a worker over REST", async () => {
+it("an embedded worker releases its claims when its node closes, and a REST worker can then complete the effect", async () => {
   const start = await opener();
   const first = await start();
   const started = Promise.withResolvers<void>();
@@ -91,7 +91,7 @@ it("returns the claims of an embedded worker when its node closes, and serves a 
   expect(JSON.stringify(await post("poll", { types: "email" }))).toContain('\\"types\\" must be an array');
 });
 
-it("lists the output of a REST worker as a failure if JSON would change it", async () => {
+it("a REST worker's output is recorded as a failure if it would lose precision in JSON", async () => {
   await using db = await (await opener())();
   await db.machine(order, "1").execute("place");
   const post = (call: string, body: string) =>

@@ -11,7 +11,7 @@ const number = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
 } as const;
 
-/** Accepts `add` only while it is open. */
+/** A machine that accepts `add` only while it is open. */
 const gate = defineMachine({
   name: "gate",
   initial: { isOpen: false, added: [] as number[] },
@@ -49,7 +49,7 @@ const until = (client: Pick<Client, "failures">, count: number): Promise<Failure
     return found;
   }, patiently);
 
-/** A voter and a standby with authentication. The calls go to the node that `via` names. */
+/** Starts a voter with authentication, and a standby if `via` names one. The calls go to the node that `via` names. */
 async function setUp(via: "voter" | "standby" = "voter") {
   const { start, logOf } = testNodes();
   const options = { machines: [gate], http: "http://127.0.0.1:0" };
@@ -71,56 +71,59 @@ async function setUp(via: "voter" | "standby" = "voter") {
   return { node, client, rest, cli, added, logOf };
 }
 
-it.each(["voter", "standby"] as const)("lists, retries and discards through every interface of a %s", async (via) => {
-  const { node, client, rest, cli, added } = await setUp(via);
-  const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
-  const interfaces = {
-    client: client.failures,
-    embedded: node.failures,
-    rest: {
-      retry: async (failureId: string) => (await rest("POST", `${path(failureId)}/retry`)).status === 204,
-      discard: async (failureId: string) => (await rest("DELETE", path(failureId))).status === 204,
-    },
-    cli: {
-      retry: async (failureId: string) => (await cli("failures", "retry", failureId)).code === 0,
-      discard: async (failureId: string) => (await cli("failures", "discard", failureId)).code === 0,
-    },
-  };
-  for (const [name, failures] of Object.entries(interfaces)) {
-    // The longest id, with characters that URLs and failure ids treat specially.
-    const id = `${name}/a.b %2F?#`.padEnd(24, "-") + "é".repeat(500);
-    await client.machine(gate, id).execute("wake");
-    const [first] = await until(client, 1);
-    expect(first).toEqual({
-      failureId: expect.any(String),
-      kind: "alarm",
-      machine: "gate",
-      id,
-      name: "wake",
-      transition: "add",
-      input: 7,
-      reason: "REJECTED_BY_TRANSITION",
-      code: "CLOSED",
-      message: 'closed\u001b[2J {"value":7}',
-      failedAt: expect.any(Date),
-      count: 1,
-    });
-    const json = JSON.parse(JSON.stringify([first])) as unknown;
-    expect(await all(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
-    expect((await rest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
-    expect(JSON.parse((await cli("failures", "list", "--json")).stdout)).toEqual({ failures: json });
-    const discarded = first?.failureId ?? "";
-    expect([await failures.discard(discarded), await failures.discard(discarded)], name).toEqual([true, false]);
+it.each(["voter", "standby"] as const)(
+  "failures can be listed, retried and discarded through every interface of a %s",
+  async (via) => {
+    const { node, client, rest, cli, added } = await setUp(via);
+    const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
+    const interfaces = {
+      client: client.failures,
+      embedded: node.failures,
+      rest: {
+        retry: async (failureId: string) => (await rest("POST", `${path(failureId)}/retry`)).status === 204,
+        discard: async (failureId: string) => (await rest("DELETE", path(failureId))).status === 204,
+      },
+      cli: {
+        retry: async (failureId: string) => (await cli("failures", "retry", failureId)).code === 0,
+        discard: async (failureId: string) => (await cli("failures", "discard", failureId)).code === 0,
+      },
+    };
+    for (const [name, failures] of Object.entries(interfaces)) {
+      // The longest id, with characters that URLs and failure ids treat specially.
+      const id = `${name}/a.b %2F?#`.padEnd(24, "-") + "é".repeat(500);
+      await client.machine(gate, id).execute("wake");
+      const [first] = await until(client, 1);
+      expect(first).toEqual({
+        failureId: expect.any(String),
+        kind: "alarm",
+        machine: "gate",
+        id,
+        name: "wake",
+        transition: "add",
+        input: 7,
+        reason: "REJECTED_BY_TRANSITION",
+        code: "CLOSED",
+        message: 'closed\u001b[2J {"value":7}',
+        failedAt: expect.any(Date),
+        count: 1,
+      });
+      const json = JSON.parse(JSON.stringify([first])) as unknown;
+      expect(await all(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
+      expect((await rest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
+      expect(JSON.parse((await cli("failures", "list", "--json")).stdout)).toEqual({ failures: json });
+      const discarded = first?.failureId ?? "";
+      expect([await failures.discard(discarded), await failures.discard(discarded)], name).toEqual([true, false]);
 
-    await client.machine(gate, id).execute("wake");
-    const retried = (await until(client, 1))[0]?.failureId ?? "";
-    await client.machine(gate, id).execute("open");
-    expect([await failures.retry(retried), await failures.retry(retried)], name).toEqual([true, false]);
-    await vi.waitFor(async () => expect(await added(id)).toEqual([7]), patiently);
-  }
-});
+      await client.machine(gate, id).execute("wake");
+      const retried = (await until(client, 1))[0]?.failureId ?? "";
+      await client.machine(gate, id).execute("open");
+      expect([await failures.retry(retried), await failures.retry(retried)], name).toEqual([true, false]);
+      await vi.waitFor(async () => expect(await added(id)).toEqual([7]), patiently);
+    }
+  },
+);
 
-it.each(["voter", "standby"] as const)("shows pending work through every interface of a %s", async (via) => {
+it.each(["voter", "standby"] as const)("pending work is shown through every interface of a %s", async (via) => {
   const { node, client, rest, cli } = await setUp(via);
   await client.machine(gate, "a").execute("mail");
   const pending = await client.pending(gate, "a");
@@ -140,7 +143,7 @@ it.each(["voter", "standby"] as const)("shows pending work through every interfa
   expect((await cli("state", "gate", "a")).stderr).toMatch(/^alarm later: open at .*\neffect mail: email, waiting/);
 });
 
-it("retries all failures of a machine, reports those that it must skip, and counts them", async () => {
+it("`failures retry --all` retries a machine's failures, reports the skipped ones and updates the metrics", async () => {
   const { client, rest, cli, added, logOf } = await setUp();
   await client.machine(gate, "sender").execute("tell");
   for (const id of ["deleted", "other"]) await client.machine(gate, id).execute("wake");
@@ -174,7 +177,7 @@ it("retries all failures of a machine, reports those that it must skip, and coun
   await metric("quorate_machine_messages_pending 0");
 });
 
-it("retries an effect with its id, and a rejected result without running the effect again", async () => {
+it("a retried effect keeps its ID, and retrying its rejected result does not run the effect again", async () => {
   const { client, rest, added } = await setUp();
   const ids: string[] = [];
   await using _ = client.work(
@@ -213,11 +216,11 @@ it.each([
   ["list", "--id", "a"],
   ["list", "--kind", "x"],
   ["list", "--json", "-w", "table"],
-])("rejects the arguments of quorate failures (%#)", async (...argv) => {
+])("`quorate failures` exits with 64 for invalid arguments (%#)", async (...argv) => {
   expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
 });
 
-it("shows the alarms of an instance on a node of release 0.2.0, which has no other pending work", async () => {
+it("`quorate state` shows only alarms for a node of release 0.2.0, which has no other pending work", async () => {
   const answers = {
     state: { state: 1, revision: "r", version: 1 },
     pending: failure("UNIMPLEMENTED", "not-applied", 12),
@@ -228,49 +231,57 @@ it("shows the alarms of an instance on a node of release 0.2.0, which has no oth
   expect(await quorate(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
 });
 
-it.each(["voter", "standby"] as const)("checks the permissions of each call over TLS to a %s", async (via) => {
-  const { issue } = testPki();
-  const { start } = testNodes();
-  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
-  const optionsOf = async (name: string) => {
-    const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
-    return { machines: [gate], tls: { certFile, keyFile, trustedCaFile: ca.certFile } };
-  };
-  const voter = await start("a", await optionsOf("a"));
-  const node =
-    via === "voter" ? voter : await start("s", { ...(await optionsOf("s")), join: [voter.url], role: "standby" });
-  await addAdministrator(voter);
-  const clientWith = (token: string | undefined) => {
-    const client = connect({ endpoints: [node.url], tls: { ca: readFileSync(ca.certFile) }, token, discovery: false });
-    onTestFinished(() => client.close());
-    return client;
-  };
-  const userWith = async (right: "read" | "execute" | "write") => {
-    const user = `may-${right}`;
-    await voter.auth.change({ addUser: user });
-    await voter.auth.change({ addRole: user });
-    await voter.auth.change({ grant: { role: user, permission: { right, on: "machine/gate/a", prefix: true } } });
-    await voter.auth.change({ giveRole: { user, role: user } });
-    return clientWith((await voter.auth.change({ addToken: user })).token);
-  };
-  const [reader, caller, writer] = [await userWith("read"), await userWith("execute"), await userWith("write")];
-  await voter.auth.change({ enabled: true });
-  for (const id of ["a1", "a2", "hidden"]) await voter.machine(gate, id).execute("wake");
-  const [first = "", second = "", hidden = ""] = (await until(voter, 3)).map(({ failureId }) => failureId);
+it.each(["voter", "standby"] as const)(
+  "failure calls over TLS to a %s are checked against the user's permissions",
+  async (via) => {
+    const { issue } = testPki();
+    const { start } = testNodes();
+    const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+    const optionsOf = async (name: string) => {
+      const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
+      return { machines: [gate], tls: { certFile, keyFile, trustedCaFile: ca.certFile } };
+    };
+    const voter = await start("a", await optionsOf("a"));
+    const node =
+      via === "voter" ? voter : await start("s", { ...(await optionsOf("s")), join: [voter.url], role: "standby" });
+    await addAdministrator(voter);
+    const clientWith = (token: string | undefined) => {
+      const client = connect({
+        endpoints: [node.url],
+        tls: { ca: readFileSync(ca.certFile) },
+        token,
+        discovery: false,
+      });
+      onTestFinished(() => client.close());
+      return client;
+    };
+    const userWith = async (right: "read" | "execute" | "write") => {
+      const user = `may-${right}`;
+      await voter.auth.change({ addUser: user });
+      await voter.auth.change({ addRole: user });
+      await voter.auth.change({ grant: { role: user, permission: { right, on: "machine/gate/a", prefix: true } } });
+      await voter.auth.change({ giveRole: { user, role: user } });
+      return clientWith((await voter.auth.change({ addToken: user })).token);
+    };
+    const [reader, caller, writer] = [await userWith("read"), await userWith("execute"), await userWith("write")];
+    await voter.auth.change({ enabled: true });
+    for (const id of ["a1", "a2", "hidden"]) await voter.machine(gate, id).execute("wake");
+    const [first = "", second = "", hidden = ""] = (await until(voter, 3)).map(({ failureId }) => failureId);
 
-  const anonymous = clientWith(undefined);
-  await vi.waitFor(() => expect(all(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }), patiently);
-  await expect(anonymous.failures.retry(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
-  await expect(anonymous.failures.discard(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
-  expect(await all(reader)).toMatchObject([{ id: "a1" }, { id: "a2" }]);
-  const denied = { reason: "PERMISSION_DENIED" };
-  await expect(reader.failures.retry(first)).rejects.toMatchObject(denied);
-  await expect(caller.failures.retry(hidden)).rejects.toMatchObject(denied);
-  await expect(caller.failures.discard(second)).rejects.toMatchObject(denied);
-  await expect(writer.failures.discard(hidden)).rejects.toMatchObject(denied);
+    const anonymous = clientWith(undefined);
+    await vi.waitFor(() => expect(all(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }), patiently);
+    await expect(anonymous.failures.retry(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+    await expect(anonymous.failures.discard(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+    expect(await all(reader)).toMatchObject([{ id: "a1" }, { id: "a2" }]);
+    const denied = { reason: "PERMISSION_DENIED" };
+    await expect(reader.failures.retry(first)).rejects.toMatchObject(denied);
+    await expect(caller.failures.retry(hidden)).rejects.toMatchObject(denied);
+    await expect(caller.failures.discard(second)).rejects.toMatchObject(denied);
+    await expect(writer.failures.discard(hidden)).rejects.toMatchObject(denied);
 
-  await caller.machine(gate, "a1").execute("open");
-  expect([await caller.failures.retry(first), await writer.failures.discard(second)]).toEqual([true, true]);
-  await vi.waitFor(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]), patiently);
-  expect(await all(voter)).toMatchObject([{ id: "hidden" }]);
-});
+    await caller.machine(gate, "a1").execute("open");
+    expect([await caller.failures.retry(first), await writer.failures.discard(second)]).toEqual([true, true]);
+    await vi.waitFor(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]), patiently);
+    expect(await all(voter)).toMatchObject([{ id: "hidden" }]);
+  },
+);

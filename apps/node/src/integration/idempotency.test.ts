@@ -23,7 +23,7 @@ function setUp() {
 }
 
 describe("an operation with an idempotency key", () => {
-  it("is done once, and answers what it answered the first time", async () => {
+  it("is applied once, and a retry returns the first result", async () => {
     const { add, node, replica } = setUp();
     const first = await add("one");
     expect(first).toMatchObject({ kind: "execute", outputJson: "1", version: 1 });
@@ -32,7 +32,7 @@ describe("an operation with an idempotency key", () => {
     expect(node.leaseExpiry.leases).toBe(2);
   });
 
-  it("that was rejected stays rejected, even once it would succeed", async () => {
+  it("stays rejected on a retry, even if it would now succeed", async () => {
     const { add, replica } = setUp();
     await add("one");
     await add("two");
@@ -43,7 +43,7 @@ describe("an operation with an idempotency key", () => {
     expect((await add("four")).outputJson).toBe("1");
   });
 
-  it("has one result on nodes that disagree about whether it is valid", async () => {
+  it("has the same result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
     const withoutMachine = (key: string) => runStep(memoryNode(replica), addStep, { idempotencyKey: key }, soon());
     const applied = await add("applied first");
@@ -70,7 +70,7 @@ describe("an operation with an idempotency key", () => {
     expect(node.leaseExpiry.leases).toBe(2);
   });
 
-  it("is refused if the key was used for another one, and if it is none", async () => {
+  it("is rejected if the key is empty or was used for a different operation", async () => {
     const { add, node } = setUp();
     await add("one");
     const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
@@ -82,7 +82,7 @@ describe("an operation with an idempotency key", () => {
     });
   });
 
-  it("may be a whole transaction, whose answer is not too large to be remembered", async () => {
+  it("may be a transaction, unless its result is too large to record", async () => {
     const { node, replica } = setUp();
     const txn = (...success: TxnStep[]) =>
       ({ kind: "txn", compare: [], success, failure: [], preview: false }) as const;
@@ -99,7 +99,7 @@ describe("an operation with an idempotency key", () => {
 describe("Idempotency-Key over HTTP", () => {
   const headers = { "idempotency-key": '"a-1"' };
 
-  it("belongs to a transition and to the writing of a key", async () => {
+  it("deduplicates a transition and a put", async () => {
     const { ask } = rest();
     const sign = () => ask("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
     const first = await sign();
@@ -126,18 +126,21 @@ describe("Idempotency-Key over HTTP", () => {
   it.each([
     ["PUT", "/v1/kv/k", "/v1/kv/k", "v"],
     ["POST", "/v1/machines/icbm/1/execute", "/v1/machines/icbm/1", '{"transition":"sign"}'],
-  ] as const)("does not delete again what %s %s has written since", async (method, url, target, payload) => {
-    const { ask } = rest();
-    await ask(method, url, { payload });
-    expect((await ask("DELETE", target, { headers })).status).toBe(204);
-    await ask(method, url, { payload });
-    expect((await ask("DELETE", target, { headers })).status).toBe(204);
-    expect((await ask("GET", target)).headers.etag).toBeDefined();
-    const stale = { "idempotency-key": "b", "if-match": '"other"' };
-    expect(await ask("DELETE", target, { headers: stale })).toMatchObject(exact(412, "REVISION_MISMATCH"));
-  });
+  ] as const)(
+    "does not repeat a delete after %s %s has written the resource again",
+    async (method, url, target, payload) => {
+      const { ask } = rest();
+      await ask(method, url, { payload });
+      expect((await ask("DELETE", target, { headers })).status).toBe(204);
+      await ask(method, url, { payload });
+      expect((await ask("DELETE", target, { headers })).status).toBe(204);
+      expect((await ask("GET", target)).headers.etag).toBeDefined();
+      const stale = { "idempotency-key": "b", "if-match": '"other"' };
+      expect(await ask("DELETE", target, { headers: stale })).toMatchObject(exact(412, "REVISION_MISMATCH"));
+    },
+  );
 
-  it("keeps the result of a precondition, whether it held or failed", async () => {
+  it("replays the result of a precondition, whether it held or failed", async () => {
     const { ask } = rest();
     const create = (key: string, condition: object = { "if-none-match": "*" }) =>
       ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": key, ...condition }, payload: "v" });

@@ -24,7 +24,7 @@ function recorder() {
 }
 
 describe("an in-process connection", () => {
-  it("carries more concurrent operations than a session runs at once, and a watch", async () => {
+  it("completes more concurrent operations than a session's concurrency limit, alongside a watch", async () => {
     const { client } = await setUp();
     const watch = client.watch({ key: "watched" });
     expect((await watch.next()).value).toEqual({ type: "synced" });
@@ -58,7 +58,7 @@ describe("an in-process connection", () => {
     await expect.poll(waiting).toBe(0);
   });
 
-  it("holds responses while the client is paused, and does not report success if they are dropped", async () => {
+  it("buffers responses while the client is paused, and does not report success if they are dropped", async () => {
     const { open, node } = await setUp();
     const connection = open();
     const { events, ended, messages } = recorder();

@@ -13,10 +13,13 @@ import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
 import type { Grant } from "@quorate/services/auth/rights";
 
-/** The token of a user of {@link edgesOf}. */
+/** Returns the token of a user that {@link startTestServers} created. */
 export const tokenOf = (user: string): string => `token-of-${user}`;
 
-/** Both servers of one node, around an in-memory replica, with a user and a role for each list of grants. */
+/**
+ * Starts the gRPC and HTTP servers of one node with an in-memory replica, with a user and a role for each list of
+ * grants.
+ */
 export async function edgesOf(
   users: Readonly<Record<string, readonly Grant[]>>,
   changes: NodeChanges = {},

@@ -16,10 +16,10 @@ type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
 const slow = { timeout: 60_000 };
 const count = 8;
-/** Memory for two of them. */
+/** Enough memory for two large values. */
 const bytesMax = 450_000;
 
-/** Takes its time for each operation, and counts those on large values that run side by side. */
+/** Delays each operation on a large value, and records how many of them run concurrently. */
 class SlowReplica extends MemoryReplica {
   most = 0;
   #running = 0;
@@ -46,7 +46,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
-/** One node, and a way to use it by each of its edges. */
+/** Starts one node, and returns a client for each of its interfaces. */
 async function serve(requestTimeoutMs = 10_000) {
   const replica = new SlowReplica();
   const budget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
@@ -97,24 +97,27 @@ async function serve(requestTimeoutMs = 10_000) {
   return { node, replica, edges };
 }
 
-describe.each(["a call", "a session", "REST", "REST in chunks"] as const)("large values by %s", (edge) => {
-  it("wait for memory, and small ones do not", slow, async () => {
-    const { replica, edges } = await serve();
-    const { put, get } = edges[edge];
-    const keys = Array.from({ length: count }, (_, index) => `k${index}`);
-    const puts = Promise.all(keys.map((key) => put(key, value)));
-    await put("small", Uint8Array.of(1));
-    await puts;
-    expect(replica.most).toBeLessThanOrEqual(2);
-    replica.most = 0;
-    const values = await Promise.all(keys.map(get));
-    expect(values.every((each) => each !== undefined && Buffer.compare(value, each) === 0)).toBe(true);
-    expect(replica.most).toBeLessThanOrEqual(2);
-  });
-});
+describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
+  "memory admission for large values over %s",
+  (edge) => {
+    it("limits concurrent large reads and writes without delaying small ones", slow, async () => {
+      const { replica, edges } = await serve();
+      const { put, get } = edges[edge];
+      const keys = Array.from({ length: count }, (_, index) => `k${index}`);
+      const puts = Promise.all(keys.map((key) => put(key, value)));
+      await put("small", Uint8Array.of(1));
+      await puts;
+      expect(replica.most).toBeLessThanOrEqual(2);
+      replica.most = 0;
+      const values = await Promise.all(keys.map(get));
+      expect(values.every((each) => each !== undefined && Buffer.compare(value, each) === 0)).toBe(true);
+      expect(replica.most).toBeLessThanOrEqual(2);
+    });
+  },
+);
 
-describe.each(["a call", "REST"] as const)("a large value by %s", (edge) => {
-  it("is refused when no memory becomes free in time, and taken when there is some", slow, async () => {
+describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (edge) => {
+  it("rejects a large value at the timeout, and accepts it once memory is free", slow, async () => {
     const { node, edges } = await serve(200);
     const { put, get } = edges[edge];
     void node.arriving.take(bytesMax, 0);

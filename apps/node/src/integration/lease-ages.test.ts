@@ -15,7 +15,7 @@ import { putWithLease } from "@quorate/services/leases/put";
 
 const never = Number.POSITIVE_INFINITY;
 
-/** A process whose clock starts at 0, and whose log is `disk.text`. */
+/** Simulates a process whose clock starts at 0 and whose lease age log is `disk.text`. */
 function start(disk: { text: string; isFull?: boolean }) {
   const clock = new MovedClock();
   const ages = new LeaseAges(clock);
@@ -34,7 +34,7 @@ function start(disk: { text: string; isFull?: boolean }) {
   };
 }
 
-it("R24: the age of a lease adds up over restarts, and restarts at a renewal", async () => {
+it("R24: the age of a lease accumulates across restarts, and is reset by a renewal", async () => {
   const disk = { text: "" };
   for (let run = 0; run < 5; run++) {
     const { clock, ageOf } = start(disk);
@@ -43,7 +43,7 @@ it("R24: the age of a lease adds up over restarts, and restarts at a renewal", a
   }
 });
 
-it("a deleted lease or key is not counted again after a restart", async () => {
+it("the age of a deleted lease is not restored after a restart", async () => {
   const disk = { text: "" };
   const { clock, ages, ageOf } = start(disk);
   ageOf("a");
@@ -54,7 +54,7 @@ it("a deleted lease or key is not counted again after a restart", async () => {
   expect(start(disk).ages.size).toBe(0);
 });
 
-it("no damage to the log makes a lease older", async () => {
+it("a truncated or corrupt lease age log never makes a lease older", async () => {
   const disk = { text: "" };
   const { clock, ageOf } = start(disk);
   await clock.move(1_000);
@@ -70,7 +70,7 @@ it("no damage to the log makes a lease older", async () => {
   }
 });
 
-it("the log stays bounded, and is complete again after a failed write", async () => {
+it("the lease age log stays bounded, and is complete again after a failed write", async () => {
   const disk = { text: "", isFull: false };
   const { clock, ageOf } = start(disk);
   for (let round = 0; round < 100; round++) {
@@ -84,7 +84,7 @@ it("the log stays bounded, and is complete again after a failed write", async ()
   expect(start(disk).ageOf("l1199", "r99")).toBe(1_000);
 });
 
-it("keeps the ages in the data directory, where they do not prevent the replacement of a damaged store", async () => {
+it("lease ages are stored in the data directory, and do not prevent the replacement of a damaged store", async () => {
   const directory = await mkdtemp(join(tmpdir(), "ages-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const clock = new MovedClock();

@@ -48,7 +48,7 @@ it("R27: only the owner of a lease and administrators may use it", async () => {
       rest("eve", "PUT", `/v1/kv/eve/key?lease=${lease}`),
       rest("eve", "POST", "/v1/locks/app%2Frest/acquire", { lease }),
       rest("eve", "POST", "/v1/locks/app%2Frest/release", { lease }),
-      // The owner could not revoke the lease with this key.
+      // Even an administrator may not attach this key, because the owner could then not revoke the lease.
       rest("root", "PUT", `/v1/kv/eve/key?lease=${lease}`),
     ]);
     expect(answers.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 403, 403, 403]);
@@ -81,21 +81,24 @@ it("a lease that was granted without authentication has no owner", async () => {
 it.each([
   ["app/", "app%2Fjob"],
   ["one", "one"],
-])("R27: a user who loses the right to %s cannot renew a lease that holds such a lock", async (right, name) => {
-  const { ada, rest, enable, change } = await setUp();
-  await enable();
-  const { lease } = (await rest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
-  const { id: other } = await ada.leases.grant(60_000);
-  await change({ kind: "revoke", role: "ada", grant: write(right) });
-  await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
-  expect((await rest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
-  expect((await rest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
-  expect(await ada.leases.keepAlive(other)).toBe(60_000);
-  await rest("root", "POST", `/v1/locks/${name}/release`, { lease });
-  expect(await ada.leases.keepAlive(lease)).toBe(10_000);
-});
+])(
+  "R27: a user who loses write permission for %s cannot renew a lease that holds a lock there",
+  async (right, name) => {
+    const { ada, rest, enable, change } = await setUp();
+    await enable();
+    const { lease } = (await rest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
+    const { id: other } = await ada.leases.grant(60_000);
+    await change({ kind: "revoke", role: "ada", grant: write(right) });
+    await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
+    expect((await rest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
+    expect((await rest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
+    expect(await ada.leases.keepAlive(other)).toBe(60_000);
+    await rest("root", "POST", `/v1/locks/${name}/release`, { lease });
+    expect(await ada.leases.keepAlive(lease)).toBe(10_000);
+  },
+);
 
-it("a lease without an owner cannot keep a lock for a user who has lost the right to it", async () => {
+it("a lease without an owner cannot keep a lock for a user who has lost the permission for it", async () => {
   const { ada, rest, enable, change } = await setUp();
   const { id: lease } = await ada.leases.grant(60_000);
   await enable();
@@ -104,7 +107,7 @@ it("a lease without an owner cannot keep a lock for a user who has lost the righ
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
 });
 
-it("a user who loses the right to a key cannot renew its lease while the key is attached", async () => {
+it("a user who loses the permission for a key cannot renew its lease while the key is attached", async () => {
   const { ada, root, enable, change } = await setUp();
   await enable();
   const { id: lease } = await ada.leases.grant(60_000);

@@ -56,11 +56,11 @@ async function setUp() {
   };
 }
 
-describe("a REST waiter", () => {
+describe("a REST lock waiter", () => {
   it.each([
     ["closes its connection", (sent: ClientRequest) => sent.destroy()],
     ["resets its connection", (sent: ClientRequest) => sent.socket?.resetAndDestroy()],
-  ])("that %s leaves the queue at once", async (_, abort) => {
+  ])("that %s is removed from the queue immediately", async (_, abort) => {
     const { node, queue, overRest } = await setUp();
     const waiters = [{ ttlMs: 60_000 }, { ttlMs: 60_000 }, { lease: "a" }, { lease: "b" }].map((body) =>
       overRest({ ...body, waitMs: 600_000 }),
@@ -72,7 +72,7 @@ describe("a REST waiter", () => {
     expect((await listLeases(node, { after: "", limit: 0 }, never)).ids).toEqual(["a", "b", "first"]);
   });
 
-  it("that is rejected at once does not renew its lease", async () => {
+  it("that is rejected without waiting does not renew its lease", async () => {
     const { replica, overRest, queue } = await setUp();
     expect(await overRest({ lease: "a" }).status).toBe(409);
     expect(await overRest({ lease: "a", ttlMs: 5_000 }).status).toBe(409);
@@ -150,7 +150,7 @@ describe("R24: a failed request never releases a lock that another request acqui
   });
 });
 
-it("a place is removed when all its requests abort, or when the latest one times out", async () => {
+it("a lock's queue entry is removed when all its requests abort, or when the latest one times out", async () => {
   const { attempt, queue, places, node, party } = await setUp();
   const both = [attempt("a", 60_000), attempt("a", 60_000)];
   await vi.waitFor(() => expect(places()[1]?.requests).toHaveLength(2));
@@ -163,8 +163,8 @@ it("a place is removed when all its requests abort, or when the latest one times
   expect([await attempt("a", 5).result, queue()]).toEqual(["LOCKED", ["first"]]);
 });
 
-describe("a cancelled gRPC call", () => {
-  it("leaves the queue at once", async () => {
+describe("a cancelled gRPC lock acquisition", () => {
+  it("is removed from the queue immediately", async () => {
     const { node, overGrpc, queue } = await setUp();
     const { call } = overGrpc("a");
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
@@ -173,7 +173,7 @@ describe("a cancelled gRPC call", () => {
     expect(queue()).toEqual(["first"]);
   });
 
-  it("leaves the place to its retry", async () => {
+  it("keeps its queue entry if a retry is waiting", async () => {
     const { node, overGrpc, queue, places, release } = await setUp();
     const first = overGrpc("a");
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
@@ -186,7 +186,7 @@ describe("a cancelled gRPC call", () => {
     expect(queue()).toEqual(["a"]);
   });
 
-  it("keeps its place while a member may run release 0.2.0", async () => {
+  it("keeps its queue entry while a member may run release 0.2.0", async () => {
     const { node, replica, overGrpc, queue } = await setUp();
     replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     const { call } = overGrpc("a");
@@ -197,8 +197,8 @@ describe("a cancelled gRPC call", () => {
   });
 });
 
-describe("R24: an expired holder stays expired", () => {
-  it.each([3, 4])("when its lease id is granted again (level %i)", async (level) => {
+describe("R24: a lock whose holder's lease has ended", () => {
+  it.each([3, 4])("is not revived by granting the same lease ID again (level %i)", async (level) => {
     const { node, replica, party } = await setUp();
     replica.overrides.configuration = { ...stableOf(["n1"]), level };
     const regrant = async () => {
@@ -211,7 +211,7 @@ describe("R24: an expired holder stays expired", () => {
     expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
   });
 
-  it("if release 0.2.0 stored the lock, which is held until then", async () => {
+  it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
     const { node, replica, party } = await setUp();
     const store = (key: string, payload: Uint8Array) =>
       replica.change(key, () => ({ kind: "write", payload, output: undefined }), never);
@@ -224,7 +224,7 @@ describe("R24: an expired holder stays expired", () => {
     expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 8, ahead: 0 });
   });
 
-  it("but a node of release 0.2.0 can take a lock with a newer lease", async () => {
+  it("can be acquired by a node of release 0.2.0 with a lease that a newer node granted", async () => {
     const { node, replica, release } = await setUp();
     replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);

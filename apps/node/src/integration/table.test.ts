@@ -18,7 +18,7 @@ const counter = defineMachine({
 const on = (right: Grant["right"]): Grant[] =>
   ["kv/a/", "machine/counter/"].map((place) => ({ right, on: place, isPrefix: true }));
 
-/** Whoever has no token, and a user for each kind of rights, all of them on `a/` and the machine counter. */
+/** One user for each kind of permission, all on the key prefix `a/` and the machine `counter`. */
 const roles: Readonly<Record<string, readonly Grant[]>> = {
   guest: [],
   reader: on("read"),
@@ -28,7 +28,7 @@ const roles: Readonly<Record<string, readonly Grant[]>> = {
 };
 const callers = ["nobody", ...Object.keys(roles), "root"];
 
-/** What stands in a request wherever it has such a field. */
+/** The sample value for each request field with this name. */
 const sample: Readonly<Record<string, unknown>> = {
   key: "a/1",
   name: "a/1",
@@ -42,7 +42,7 @@ const sample: Readonly<Record<string, unknown>> = {
   failureId: "counter/1/alarm-0.0",
 };
 
-/** Where a request says nothing without more. */
+/** Complete sample requests for the methods that need more than the common fields. */
 const samples: Readonly<Record<string, object>> = {
   "/quorate.v1.Auth/Change": { addRole: "newcomers" },
   "/quorate.v1.KV/Txn": { success: [{ put: { key: "a/1" } }] },
@@ -52,7 +52,7 @@ const samples: Readonly<Record<string, object>> = {
 const queries: Readonly<Record<string, string>> = {
   "/v1/kv": "?prefix=a/",
   "/v1/registers": "?prefix=kv/a/",
-  // Whoever may watch something would watch for ever.
+  // The key is invalid on purpose: a valid watch would never end.
   "/v1/watch": "?key=",
 };
 const bodies: Readonly<Record<string, string>> = { "/v1/txn": '{"then":[{"put":{"key":"a/1","value":""}}]}' };
@@ -63,10 +63,10 @@ const urls = declared.toSpliced(3, 0, "/ui", "/ui/*");
 
 type Verdict = "yes" | "401" | "403";
 
-/** Every method that the server was given, whichever service it belongs to. */
+/** Every method that is registered with the server, in any service. */
 const definitions = new Map<string, ServiceDefinition[string]>();
 
-it("says of every call of every edge who may make it", async () => {
+it("the permissions of every gRPC method and REST route match the snapshot table", async () => {
   const addService = vi.spyOn(Server.prototype, "addService");
   const { node, replica, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
   stubReconfigure(replica);
@@ -84,7 +84,7 @@ it("says of every call of every edge who may make it", async () => {
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => client.close());
   for (const path of [...definitions.keys()].toSorted()) {
-    // Nodes among themselves.
+    // Skip the peer RPC.
     if (path === services.Peer.Exchange.path) continue;
     const verdicts = await Promise.all(callers.map((caller) => call(client, path, caller)));
     rows.push(row(path.slice(1), verdicts));
@@ -97,11 +97,11 @@ it("says of every call of every edge who may make it", async () => {
   await expect(`${[head, ...rows].join("\n")}\n`).toMatchFileSnapshot("./table.txt");
 });
 
-it("knows every route of the HTTP server", async () => {
+it("the permission table covers every route of the HTTP server", async () => {
   const { http } = await edgesOf({});
   await http.ready();
   const printed = http.printRoutes({ commonPrefix: false, includeHooks: false });
-  // Each line of the tree has a part of an address; their leaves are the routes.
+  // Each line of the printed tree holds part of a path, and the leaves are the routes.
   const found = routesIn(printed);
   expect(found.filter((url) => !urls.includes(url))).toEqual([]);
   expect(found.length).toBeGreaterThan(15);
@@ -129,7 +129,7 @@ function routesIn(tree: string): readonly string[] {
   return found;
 }
 
-/** By a real call. Whatever a node says but that one may not is a yes. */
+/** Makes a real gRPC call. Any status other than an authentication or permission error counts as allowed. */
 async function call(client: Client, path: string, caller: string): Promise<Verdict> {
   const method = definitions.get(path) as ServiceDefinition[string];
   const metadata = new Metadata();

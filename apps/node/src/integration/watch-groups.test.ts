@@ -9,7 +9,7 @@ function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: re
   return replica.transact([...writes.keys()], () => ({ writes, output: undefined }), deadline);
 }
 
-it("ends the group of a transaction at the last key that the user may read, over gRPC and REST", async () => {
+it("a watch ends a transaction's event group at the last key that the user may read, over gRPC and REST", async () => {
   const { url, http, replica, node, enable } = await edgesOf({
     ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
   });

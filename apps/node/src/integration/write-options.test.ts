@@ -24,7 +24,7 @@ async function setUp() {
   return { http, root: clientOf("root"), ada: clientOf("ada"), bob: clientOf("bob") };
 }
 
-it("every write of the client attaches its key to a lease", async () => {
+it("every write method of the client can attach its key to a lease", async () => {
   const { ada } = await setUp();
   const { id: lease } = await ada.leases.grant(600_000);
   const { revision, created } = await ada.put("app/1", "v", { ifAbsent: true, lease });
@@ -57,7 +57,7 @@ it("an expiring put needs permission for its key and for its lease, in a transac
   }
 });
 
-it("a request with all three options is replayed whichever interface retries it", async () => {
+it("a put with a precondition, a TTL and an idempotency key is replayed when another interface retries it", async () => {
   const { ada, http } = await setUp();
   const headers = { authorization: `Bearer ${tokenOf("ada")}`, "if-none-match": "*", "idempotency-key": "a" };
   const { statusCode } = await http.inject({ method: "PUT", url: "/v1/kv/app/1?ttl=10m", headers, payload: "v" });
@@ -66,7 +66,7 @@ it("a request with all three options is replayed whichever interface retries it"
   expect(retried).toMatchObject({ created: true, version: 1 });
 });
 
-it("a transition of the client checks its revision", async () => {
+it("execute() with ifRevision is rejected if the instance's revision has changed", async () => {
   const instance = (await setUp()).root.machine(counter, "1");
   const { revision: ifRevision } = await instance.execute("add");
   expect(await instance.execute("add", undefined, { ifRevision })).toMatchObject({ output: 2 });

@@ -21,7 +21,7 @@ afterEach(() => {
   server.close();
 });
 
-/** A connection on which a word was said, or none, and its place. */
+/** Opens a connection that sends the data, unless it is empty, and returns the slot that the limiter gives it. */
 async function come(
   limiter: ConnectionLimiter,
   word = "a word",
@@ -37,7 +37,7 @@ async function come(
   return { place: limiter.admit(socket), socket };
 }
 
-it("who was refused and stays gives way to the next, but not another node", async () => {
+it("a rejected connection is evicted for a new one after a second, but a peer's connection is not", async () => {
   const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
   const served = await come(limiter);
   const [node, refused] = [await come(limiter), await come(limiter)];
@@ -49,14 +49,14 @@ it("who was refused and stays gives way to the next, but not another node", asyn
   expect([served, node, refused].map(({ socket }) => socket.destroyed)).toEqual([false, false, true]);
 });
 
-it("who stays when the time is over is cut", async () => {
+it("waitUntilClosed destroys connections that are still open at the timeout", async () => {
   const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
   const { socket } = await come(limiter);
   await limiter.gone(10);
   expect(socket.destroyed).toBe(true);
 });
 
-it("nobody waits for who never said a word", async () => {
+it("waitUntilClosed does not wait for a connection that has sent nothing", async () => {
   const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
   const { socket } = await come(limiter, "");
   await limiter.gone(60_000);

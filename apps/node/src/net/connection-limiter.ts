@@ -6,7 +6,7 @@ import type { Logger } from "../base/log.ts";
 export interface ConnectionLimits {
   /** Client connections, gRPC and HTTP together. */
   readonly clients: number;
-  /** Additional connections, for peers and for telling clients that the node is overloaded. */
+  /** Additional connections, for peers and for returning OVERLOADED to clients. */
   readonly spare: number;
 }
 
@@ -36,7 +36,7 @@ export class ConnectionLimiter {
   /** Tracks a connection until it closes, if a slot is free. */
   admit(socket: Socket): Place {
     const { clients, spare } = this.#limits;
-    // Close idle connections that have sent nothing first.
+    // First evict idle connections that have sent nothing.
     if (this.#open.size >= clients) this.#close(this.#open.keys(), ({ bytesRead }) => bytesRead === 0);
     if (this.#open.size >= clients) this.#warn();
     if (this.#open.size >= clients + spare) this.#close(this.#refused.values(), () => true);

@@ -23,17 +23,17 @@ function listener(): Listener {
   return made;
 }
 
-describe("listening at a URL", () => {
+describe("listening on a URL", () => {
   it.each([
     ["127.0.0.1", "localhost"],
     ["127.0.0.1", "0.0.0.0"],
     ["0.0.0.0", "127.0.0.1"],
-  ])("is refused when %s is taken and %s is asked for", async (other, host) => {
+  ])("fails with EADDRINUSE if the port is bound on %s and requested on %s", async (other, host) => {
     const port = await taken(other);
     await expect(listener().listen({ host, port })).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 
-  it("takes the same port at every address of the host", async () => {
+  it("binds the same port on every address of the host", async () => {
     const bound: string[] = [];
     const port = await listenEverywhere({ host: "localhost", port: 0 }, (address, wanted) => {
       bound.push(`${address} ${wanted}`);
@@ -44,7 +44,7 @@ describe("listening at a URL", () => {
     for (const further of bound.slice(1)) expect(further).toMatch(/ 7$/);
   });
 
-  it("leaves out an address that the machine does not have, unless it is the only one", async () => {
+  it("fails if the host's only address is unavailable", async () => {
     const absent = Object.assign(new Error("no such address"), { code: "EADDRNOTAVAIL" });
     await expect(listenEverywhere({ host: "[::1]", port: 1 }, () => Promise.reject(absent))).rejects.toBe(absent);
   });

@@ -14,7 +14,7 @@ const isBound = (socket: EventEmitter): Promise<boolean> =>
     },
   );
 
-/** A free loopback port that neither the system nor another test takes while its node is down. */
+/** Reserves a free loopback port, which neither the system nor another test takes while its node is down. */
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 1_000; attempt++) {
     const port = first + Math.floor(Math.random() * count);

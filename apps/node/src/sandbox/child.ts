@@ -40,7 +40,10 @@ const send = process.send?.bind(process);
 const later = setImmediate;
 let machines: ReadonlyMap<string, AnyMachine> | undefined;
 let waiting: Job[] = [];
-/** Also true until the load result has been sent, because a queued job might never return. */
+/**
+ * Whether jobs are running. It is also true until the load result has been sent, because a queued job might never
+ * return.
+ */
 let isWorking = true;
 /** The 1-based number of the running job, or 0. The lifeline thread reports it to the node. */
 const progress = new Int32Array(new SharedArrayBuffer(4));
@@ -142,7 +145,10 @@ function bounded(run: TransitionRun): TransitionRun {
   return { kind: "rejected", message, isMistake: true };
 }
 
-/** Names count too, because the number of messages is checked only by the node. */
+/**
+ * Sums the lengths of the inputs of alarms, messages and effects. Names count too, because only the node limits the
+ * number of messages.
+ */
 function inputsLength({ alarms, send: messages, effects }: TransitionRun & { kind: "applied" }): number {
   if (alarms === undefined && messages === undefined && effects === undefined) return 0;
   let length = 0;
@@ -155,7 +161,7 @@ function inputsLength({ alarms, send: messages, effects }: TransitionRun & { kin
   return length;
 }
 
-/** `written` is called once the message has been flushed. */
+/** Sends a message to the node. `onFlushed` is called once it has been written. */
 function answer(response: Response, written?: () => void): void {
   send?.(response, undefined, undefined, written);
 }

@@ -16,7 +16,7 @@ export default defineMachine({ name: "m", initial: 0, version: 3, migrate: (stat
   broken: { input, apply, migrateInput: () => { throw new Error("no"); } },
 } });`;
 
-it("migrates the input of an earlier version in the process that runs the machine", async () => {
+it("the machine process migrates an input that was written for an earlier machine version", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-hosted-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "machine.mjs");

@@ -17,11 +17,11 @@ export interface JobQueueOptions {
   /** The maximum jobs per message and messages in flight. Jobs that arrive meanwhile are batched. */
   readonly jobsMax: number;
   readonly messagesMax: number;
-  /** Returns a process that is loaded or loading. */
+  /** Returns a process that has loaded the machines or is loading them. */
   readonly start: () => MachineProcess;
   /**
-   * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. A queue without this
-   * function is the isolated one, which runs one job at a time.
+   * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. The isolated queue,
+   * which runs one job at a time, does not have this function.
    */
   readonly trade?: (child: MachineProcess, sent: Task[][]) => MachineProcess | undefined;
   /** How long to wait before the next message. */
@@ -33,22 +33,22 @@ export interface JobQueueOptions {
 
 /** The submitter of a job. */
 export interface Client {
-  /** Whether the job came from this node's own client, and so merits a second chance. */
+  /** Whether the job came from this node's own client. Only such a job is retried in isolation. */
   readonly isOwn: boolean;
-  /** When it was first queued, here or in the other queue. */
+  /** When the job was first queued, in either queue. */
   readonly submittedAt: number;
   /** Records that the job stopped a process. `isCertain` means that it ran alone and had its full time. */
   readonly blame: (isCertain: boolean) => void;
-  /** Whether it or a similar job was killed recently, which excludes it from this queue. */
+  /** Whether this job or a similar one was killed recently, which excludes it from this queue. */
   readonly isSuspect: () => boolean;
 }
 
 export interface Task {
   readonly job: Job;
   readonly client: Client;
-  /** It was in a batch that stopped a process, so it is sent alone to identify the cause. */
+  /** The job was in a batch that stopped a process, so it is sent alone to identify the cause. */
   readonly isSuspect?: true;
-  /** It has been resubmitted elsewhere; its result here is discarded. */
+  /** The job has been resubmitted to another process, so its result here is discarded. */
   readonly isForgotten?: true;
   readonly settle: (result: Done | Stopped) => void;
 }
@@ -96,7 +96,7 @@ export class JobQueue {
     return idle;
   }
 
-  /** Gives away its process, if idle, and starts another. */
+  /** Removes and returns the queue's process if it is idle, and starts a replacement. */
   handOver(): MachineProcess | undefined {
     const idle = this.#idle();
     if (idle !== undefined) this.#use(this.#options.start());
@@ -107,7 +107,10 @@ export class JobQueue {
     this.#watch = new Watchdog(child, this.#options.limits, (why) => void this.#exceeded(child, why));
   }
 
-  /** Asks the process which job is running. It may have moved on meanwhile, or be unable to answer. */
+  /**
+   * Handles an exceeded limit by querying the process for the running job. The job may have finished meanwhile, or the
+   * process may not respond.
+   */
   async #exceeded(child: MachineProcess, why: Failure): Promise<void> {
     const heard = this.#responses;
     const index = await child.busyWith();

@@ -27,7 +27,7 @@ function start(inThread: (marker: string) => string, code = ""): { process: Mach
   return { process, marker };
 }
 
-it("runs no machine code if the lifeline thread cannot start", async () => {
+it("a machine process runs no machine code if its lifeline thread cannot start", async () => {
   const { process, marker } = start(() => 'throw new Error("no thread");');
   await expect(process.loaded).rejects.toThrow(
     "cannot start the thread that supervises machine code: Error: no thread",
@@ -35,7 +35,7 @@ it("runs no machine code if the lifeline thread cannot start", async () => {
   expect(existsSync(marker)).toBe(false);
 });
 
-it("exits if the lifeline thread fails while machine code is in an endless loop", async () => {
+it("a machine process exits if its lifeline thread fails while machine code is in an endless loop", async () => {
   const failOnceLoaded = (marker: string) =>
     `setInterval(() => { if (require("node:fs").existsSync(${marker})) throw new Error("thread failed"); }, 10);`;
   const { process } = start(failOnceLoaded, "for (;;);");

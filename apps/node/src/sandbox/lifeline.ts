@@ -11,7 +11,7 @@ pipe.on("close", kill);
 process.on("exit", kill);
 pipe.on("data", (question: Buffer) => {
   if (!question.includes("!")) return void pipe.write(`${Atomics.load(progress, 0)}\n`);
-  // Node.js can be built without the inspector. The node then stops waiting for the answer.
+  // Node.js can be built without the inspector. The node's request then times out.
   import("./main-thread-position.ts")
     .then(({ locateMainThread }) => locateMainThread((place = "") => pipe.write(`${place}\n`)))
     .catch(() => undefined);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 
-// A folder far from any node_modules, where only the node's own copy of the package can be meant.
+// This folder has no node_modules above it, so `@quorate/machine` can only resolve to the node's own copy.
 const folder = mkdtempSync(join(tmpdir(), "quorate-machines-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -27,7 +27,7 @@ interface Loaded {
 
 const load = async (...files: string[]): Promise<Loaded | undefined> => (await loadEach([files]))[0];
 
-/** Loads in a process of its own: the test runner resolves modules in its own way. */
+/** Loads each set of files in a child process, because the test runner resolves modules differently. */
 async function loadEach(deployments: readonly (readonly string[])[]): Promise<readonly Loaded[]> {
   const loader = new URL("./load.ts", import.meta.url).href;
   const fingerprint = new URL("../../../../packages/services/src/transitions/fingerprint.ts", import.meta.url).href;
@@ -50,8 +50,8 @@ async function loadEach(deployments: readonly (readonly string[])[]): Promise<re
   return JSON.parse(stdout) as Loaded[];
 }
 
-describe("the machines of a node", () => {
-  it("come from TypeScript and JavaScript files anywhere, every exported one", async () => {
+describe("loadMachines", () => {
+  it("loads every exported machine from TypeScript and JavaScript files in any directory", async () => {
     const typescript = file(
       "deep/two.ts",
       `import { defineMachine } from "@quorate/machine";
@@ -66,7 +66,7 @@ describe("the machines of a node", () => {
     await expect(load(typescript, javascript)).resolves.toMatchObject({ names: ["first", "second", "third"] });
   });
 
-  it("are TypeScript modules even in a folder that npm called CommonJS", async () => {
+  it("loads a TypeScript file as an ES module even in a CommonJS package", async () => {
     file("npm/package.json", '{ "type": "commonjs" }');
     file("npm/name.ts", 'export const called: string = "modern";');
     const machine = file(
@@ -79,7 +79,7 @@ describe("the machines of a node", () => {
     expect((await load(javascript))?.error).toContain('"type": "module"');
   });
 
-  it("may be ordinary TypeScript", async () => {
+  it("supports enums, namespaces, path aliases, JSON and extensionless imports", async () => {
     file("app/tsconfig.json", '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } /* comment */ }');
     file("app/src/bare.ts", "export enum Bare { Name = 'a' } export interface Shape { readonly name: string }");
     file("app/src/as-js.ts", "export namespace Names { export const b = 'b' }");
@@ -108,7 +108,7 @@ describe("the machines of a node", () => {
     await expect(load(machine)).resolves.toMatchObject({ names: ["abcdefg"] });
   });
 
-  it("have a fingerprint that covers imports without an extension, also behind a symbolic link", async () => {
+  it("includes extensionless imports in the fingerprint, also behind a symbolic link", async () => {
     const deploy = (limit: number) => {
       file(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
       const machine = file(
@@ -124,7 +124,7 @@ describe("the machines of a node", () => {
     expect(one?.fingerprints).not.toEqual(two?.fingerprints);
   });
 
-  it("report errors with the line of the TypeScript source", async () => {
+  it("reports errors with the line of the TypeScript source", async () => {
     const machine = file(
       "lines.ts",
       `interface Unused {\n}\n\nenum A { B, C, D }\nexport const fail = () => {\n  throw new Error(new Error().stack);\n};\nfail();`,
@@ -132,13 +132,13 @@ describe("the machines of a node", () => {
     expect((await load(machine))?.error).toContain("lines.ts:6:");
   });
 
-  it("that never finish loading are given up by name", async () => {
+  it("times out and names the file if a top-level await never resolves", async () => {
     const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
     const { error } = (await load(endless)) ?? {};
     expect(error).toContain(`--machines ${endless}: cannot be loaded: importing the module timed out after 300ms`);
   });
 
-  it("an export under two names is one machine", async () => {
+  it("loads a machine once if it is exported under two names", async () => {
     const twice = file(
       "twice.ts",
       `import { defineMachine } from "@quorate/machine"; export const a = ${counter("once")}; export default a;`,
@@ -146,7 +146,7 @@ describe("the machines of a node", () => {
     await expect(load(twice, twice)).resolves.toMatchObject({ names: ["once"] });
   });
 
-  it("have the same fingerprint wherever the same files lie, and another one when any of them changes", async () => {
+  it("computes a fingerprint that is independent of the directory and changes with any imported file", async () => {
     const deploy = (folder: string, limit: string, unrelated = "") => {
       file(`${folder}/lib/limits.ts`, `export const limit: number = ${limit};`);
       file(`${folder}/lib/index.ts`, 'export * from "./limits.ts";');
@@ -174,28 +174,32 @@ describe("the machines of a node", () => {
     expect(b).toEqual(a);
     expect(c?.[0]).not.toBe(a?.[0]);
     expect(c?.[1]).not.toBe(a?.[1]);
-    // The other file is none of its business.
+    // A change to a file that a machine does not import leaves its fingerprint unchanged.
     expect(d?.[0]).not.toBe(a?.[0]);
     expect(d?.[1]).toBe(a?.[1]);
   });
 
   it.each([
     [
-      "of one name in two files",
+      "a duplicate machine name",
       `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
       '"same" is already loaded',
     ],
-    ["missing from the file", "export const answer = 42;", "exports no state machine (it exports answer)"],
-    ["that lacks its XState adapter", "export const chart = { __xstatenode: true };", '"chart" with fromXState'],
-    ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],
-    ["in a file that imports a missing one", 'import "./absent";', "Cannot find module"],
-    ["in a file that throws", 'throw new Error("no luck");', "cannot be loaded: no luck"],
+    ["no exported machine", "export const answer = 42;", "exports no state machine (it exports answer)"],
     [
-      "that are no machines",
+      "an XState machine without its adapter",
+      "export const chart = { __xstatenode: true };",
+      '"chart" with fromXState',
+    ],
+    ["a syntax error", "\nexport default {;", "refused.ts:2"],
+    ["a missing import", 'import "./absent";', "Cannot find module"],
+    ["a top-level exception", 'throw new Error("no luck");', "cannot be loaded: no luck"],
+    [
+      "an invalid machine definition",
       'import { defineMachine } from "@quorate/machine"; export default defineMachine({ name: "" });',
       "cannot be loaded",
     ],
-  ])("%s are refused, naming the file", async (_, content, message) => {
+  ])("rejects a file with %s, and names the file", async (_, content, message) => {
     const first = file(
       "same-1.ts",
       `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
@@ -206,7 +210,7 @@ describe("the machines of a node", () => {
     expect(error).toContain(message);
   });
 
-  it("a file that is not there is refused by name", async () => {
+  it("rejects a missing file, and names it", async () => {
     await expect(load("/nowhere/m.ts")).resolves.toEqual({ error: "--machines /nowhere/m.ts: no such file" });
   });
 });

@@ -12,7 +12,8 @@ import { type Request, type Response, unpacked } from "./messages.ts";
 
 /** The memory limit of one process. */
 export const memoryBytesMax: number = 256 * 1024 * 1024;
-// Above that limit, so that the node kills the process before V8 aborts it with a long crash report.
+// The heap limit is above the memory limit, so that the node kills the process before V8 aborts it with a long crash
+// report.
 const heapMebibytes = 384;
 
 /** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
@@ -47,7 +48,7 @@ export interface MachineProcessEvents {
 export interface Usage {
   readonly cpuMs: number;
   readonly bytes: number;
-  /** Whether it is blocked on something other than the CPU. */
+  /** Whether the process is blocked on something other than the CPU. */
   readonly isWaiting: boolean;
 }
 
@@ -130,7 +131,7 @@ export class MachineProcess {
     return number > asked && asked === this.#answered ? number - asked - 1 : undefined;
   }
 
-  /** Resolves with an empty string if the thread does not answer in time. */
+  /** Sends a request to the lifeline thread. Resolves with an empty string if the thread does not respond in time. */
   #askLifeline(question: "?" | "!", timeoutMs: number): Promise<string> {
     const pipe = this.#lifeline;
     return new Promise((resolve) => {
@@ -156,7 +157,7 @@ export class MachineProcess {
     this.#process.kill("SIGKILL");
   }
 
-  /** Its CPU time and memory; undefined if the system does not report them. */
+  /** Returns the CPU time and memory of the process, or undefined if the system does not report them. */
   usage(): Usage | undefined {
     const { pid } = this.#process;
     try {
@@ -191,7 +192,7 @@ export class MachineProcess {
       this.#process.on("exit", (_code, signal) => fail("the machine process exited unexpectedly", signal));
       this.#process.on("message", (response: Response) => {
         if (response.kind === "dependency") return supervisor?.onDependency(response.path, response.stamp);
-        // A process that was asked for its position is paused by the debugger, even if it has just finished loading.
+        // A process whose position was requested is paused by the debugger, even if it has just finished loading.
         if (response.kind === "loaded" && !this.#isStuck) {
           stopChecking();
           this.isLoaded = true;

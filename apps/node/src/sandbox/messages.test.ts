@@ -2,7 +2,7 @@ import { defineMachine, message, runTransition } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { packed, unpacked } from "./messages.ts";
 
-it("carries the receiver's version of a message from the machine process to the node", () => {
+it("a packed result preserves the receiver's machine version of a sent message", () => {
   const take = { apply: (state: number) => ({ state }) };
   const receiver = defineMachine({ name: "receiver", version: 3, migrate: Number, initial: 0, transitions: { take } });
   const send = { apply: (state: number) => ({ state, send: [message(receiver, "a", "take")] }) };

@@ -37,7 +37,7 @@ export function hookLoading(modules: ModuleRecord): { deregister(): void } {
   };
   const resolve: ResolveHookSync = (specifier, context, next) => {
     if (isInternal) return next(specifier, context);
-    // Not among the sources: the release determines its behaviour.
+    // This package is not recorded as a source, because the release determines its behaviour.
     if (specifier === "@quorate/machine") return { url: own, shortCircuit: true };
     const { parentURL } = context;
     const isImport = [...context.conditions].includes("import");

@@ -12,7 +12,7 @@ export interface Resolution {
 /** The modules that one process loaded. With it, another process loads the same code even if the files have changed. */
 export interface ModuleSnapshot {
   readonly texts: SourceTexts;
-  /** By importing module and specifier. */
+  /** The resolved imports, keyed by importing module and specifier. */
   readonly resolutions: Readonly<Record<string, Resolution>>;
   /** The format in which each module was loaded, by URL. */
   readonly formats: Readonly<Record<string, string>>;

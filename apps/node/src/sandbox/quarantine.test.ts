@@ -7,14 +7,14 @@ function tryOf(input: string, state: string): Try {
   return { machine: "m", step, on: { state } };
 }
 
-describe("a transition that was stopped with nothing beside it", () => {
-  it("is not tried again with any input, if it never ended", () => {
+describe("a transition that was killed while running in isolation", () => {
+  it("is blocked for every input if it has never completed", () => {
     const suspects = new Quarantine();
     suspects.bar(tryOf("1", "a"));
     expect(suspects.isBarred(tryOf("2", "b"))).toBe(true);
   });
 
-  it("is refused to nobody else, if others end: only the same input on the same state is", () => {
+  it("is blocked only for the same input and state if it has completed before", () => {
     const suspects = new Quarantine();
     suspects.clear("m", "match", "good");
     suspects.bar(tryOf("1", "a"));

@@ -26,7 +26,7 @@ export class Quarantine {
 
   /** A transition is suspect in all instances if it failed in several, or failed in one and has never completed. */
   has(machine: string, transition: string, id: string): boolean {
-    // The usual case.
+    // Fast path: no transition has been killed.
     if (this.#stopped.size === 0) return false;
     const name = `${machine}/${transition}`;
     const instances = this.#stopped.get(name);

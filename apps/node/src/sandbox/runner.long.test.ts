@@ -11,7 +11,7 @@ const execFileAsync = promisify(execFile);
 const queueTimeoutMs = 60_000;
 const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url));
 
-describe("a process that runs machines", () => {
+describe("Runner", () => {
   let runner: Runner;
   const log: Logger = pino({ level: "silent" });
   const runIn = (id: string, ...transitions: readonly string[]) => {
@@ -31,12 +31,12 @@ describe("a process that runs machines", () => {
     });
   }, queueTimeoutMs);
 
-  it("says what is wrong with a result, whatever that leaves behind", async () => {
+  it("rejects a state that contains a rejected promise as not serializable", async () => {
     const message = "an instance of Promise at state is not JSON-serializable";
     await expect(run("promiseInside")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
   });
 
-  it("survives what fails after its transition", async () => {
+  it("keeps running after an asynchronous error in a completed transition", async () => {
     await expect(run("throwsLater", "add")).resolves.toEqual([
       { kind: "applied", state: "1", output: '"done"' },
       { kind: "applied", state: "2", output: "2" },
@@ -45,16 +45,16 @@ describe("a process that runs machines", () => {
   });
 
   it(
-    "finds what never ends among others, which go on, and tries no more of its kind for a while",
+    "kills an endless transition without failing the others in its batch, and blocks it for a while",
     async () => {
       const instances = ["a", "b", "c", "d", "e", "f"];
-      // In one message, and those that end come first.
+      // All jobs are sent in one message, with the terminating ones first.
       const good = instances.map((id) => runIn(`${id}-good`, "add"));
       const endless = instances.map((id) => runIn(id, "loop"));
       expect(await Promise.all(good)).toEqual(instances.map(() => [{ kind: "applied", state: "1", output: "1" }]));
       const results = (await Promise.all(endless)).flat();
       const messages = results.map((result) => String(result.kind === "rejected" && result.message));
-      // The others were not even tried, and an alarm for one of them is not over.
+      // The remaining instances were not run, so their alarms would stay pending.
       expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
       const isNew = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
       expect(messages.filter(isNew)).toHaveLength(1);
@@ -64,7 +64,7 @@ describe("a process that runs machines", () => {
     queueTimeoutMs,
   );
 
-  it("checks inputs together, and each by itself where one of them never ends", async () => {
+  it("validates inputs in batches, and individually if one validation never ends", async () => {
     const check = (input: unknown) => runner.check(subjectOf("a"), ["take", JSON.stringify(input)]);
     const [even, odd, text] = await Promise.all([check(4), check(5), check("6")]);
     expect([even, text]).toEqual([
@@ -83,7 +83,7 @@ describe("a process that runs machines", () => {
     expect(many.map((each) => each.kind === "ok" && each.input)).toEqual(many.map((_, index) => `${2 * index + 2}`));
   });
 
-  it("passes the id, returns messages, and continues from the initial state after a deletion", async () => {
+  it("passes the instance ID, returns messages, and continues from the initial state after a deletion", async () => {
     const steps = ["add", "leave", "add"].map((name) => [name, null, 1, 1] as const);
     await expect(runner.run(subjectOf("x7"), { state: "5", version: 1 }, steps)).resolves.toMatchObject([
       { state: "6" },
@@ -92,19 +92,19 @@ describe("a process that runs machines", () => {
     ]);
   });
 
-  it("asks other nodes only for what has ended here", async () => {
+  it("allows forwarding a transition only after it has completed locally", async () => {
     const mayTravel = (transition: string) => runner.mayTravel(subjectOf("a"), [transition]);
     expect(mayTravel("once")).toBe(false);
     await run("once");
     expect(mayTravel("once")).toBe(true);
   });
 
-  it("keeps a text to itself that would keep the node busy", async () => {
+  it("rejects an output above the length limit without sending it to the node", async () => {
     const message = `the state, the output, and the inputs of alarms, messages and effects must each be at most ${16 * 1024 ** 2} characters, got ${17 * 1024 ** 2 + 2}`;
     await expect(run("hugeOutput")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
   });
 
-  it("that cannot be started for want of descriptors costs its node nothing but the transition", async () => {
+  it("reports an error without crashing if the machine process cannot start for lack of file descriptors", async () => {
     const script = `
       import { closeSync, openSync } from "node:fs";
       import { MachineProcess } from ${JSON.stringify(new URL("./machine-process.ts", import.meta.url).href)};

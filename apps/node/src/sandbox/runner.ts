@@ -24,7 +24,10 @@ const limits = { cpuMs: 500, waitingMs: 1_000 };
 /** The limits in the shared process; beyond them, the other jobs move to another process. */
 const sharedLimits = { cpuMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
 
-/** Longer than a replica lets other operations wait for a change that is not ready. */
+/**
+ * The delay before a forwarded job is declined. It exceeds the time for which a replica lets other operations wait for
+ * a pending change.
+ */
 const declinedMs = 50;
 
 export interface RunnerOptions {
@@ -45,11 +48,11 @@ export interface RunnerOptions {
 export class Runner {
   readonly machines: readonly MachineFacts[];
   readonly #shared: JobQueue;
-  /** Its process doubles as the spare, so that no job waits for a process to start. */
+  /** The queue for isolated jobs. Its process doubles as the spare, so that no job waits for a process to start. */
   readonly #apart: JobQueue;
   readonly #suspects = new Quarantine();
   readonly #failureLog: FailureLog;
-  /** A failed batch blames no input; each is then checked alone. */
+  /** If a batch fails, no input is blamed, and each is then checked separately. */
   readonly #checks = new InputChecks(async (machine, steps, submittedAt) => {
     const client = { isOwn: false, submittedAt, blame: () => undefined, isSuspect: () => false };
     const done = await this.#shared.do({ kind: "check", machine, steps }, client);
@@ -134,7 +137,7 @@ export class Runner {
     if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
     if (done?.kind === "stopped" && steps.length === 1) return [this.#convicted(subject, steps[0] as Step, done)];
     if (!isForwarded) return this.#runApart(subject, start, steps);
-    // Decline, so that the forwarding node runs it and reports the failure once.
+    // Decline the job, so that the forwarding node runs it and reports the failure once.
     for (const [transition] of steps) this.#suspects.add(machine, transition, id);
     await new Promise((resolve) => setTimeout(resolve, declinedMs));
     return [];

@@ -12,7 +12,7 @@ interface Amaro {
   transformSync(source: string, options: object): { readonly code: string; readonly map: string };
 }
 
-/** What the compiler throws, which is not an Error. */
+/** The value that the compiler throws, which is not an Error. */
 interface Diagnostic {
   readonly message?: string;
   readonly startLine?: number;

@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** A machine whose transitions leave something behind, or answer what nobody could take. */
+/** A machine with misbehaving transitions: asynchronous errors, endless loops and oversized outputs. */
 const untidy: ReturnType<typeof define> = define();
 
 export default untidy;
@@ -9,7 +9,7 @@ export default untidy;
 function define() {
   const transitions = {
     add: { apply: (count: number) => ({ state: count + 1, output: count + 1 }) },
-    /** Takes even numbers, makes texts to numbers, and never ends with 0. */
+    /** Accepts even numbers and converts strings to numbers. Validating 0 loops forever. */
     take: {
       input: z.preprocess((input) => {
         while (input === 0);

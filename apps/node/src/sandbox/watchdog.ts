@@ -34,7 +34,7 @@ export class Watchdog {
   #usedMs: number | undefined;
   #looks = 0;
 
-  /** `exceeded` is called once. */
+  /** `onExceeded` is called at most once. */
   constructor(child: MachineProcess, limits: Limits, exceeded: (why: Failure) => void) {
     this.#child = child;
     this.#limits = limits;

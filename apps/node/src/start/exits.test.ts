@@ -45,8 +45,8 @@ function removedNode(close: () => Promise<void>): void {
   exits.stopAfterRemoval(0);
 }
 
-describe("a removed node in its farewell", () => {
-  it("is stopped sooner, and well, by a first signal", async () => {
+describe("a removed node during its grace period", () => {
+  it("shuts down gracefully, without waiting, on the first signal", async () => {
     removedNode(() => Promise.resolve());
     const startedAt = performance.now();
     process.emit("SIGTERM", "SIGTERM");
@@ -54,7 +54,7 @@ describe("a removed node in its farewell", () => {
     expect(performance.now() - startedAt).toBeLessThan(1_000);
   });
 
-  it("is stopped at once by a second one", async () => {
+  it("exits immediately with code 1 on a second signal", async () => {
     removedNode(() => sleep(60_000, undefined, { ref: false }));
     process.emit("SIGTERM", "SIGTERM");
     expect(codes).toEqual([]);
@@ -63,7 +63,7 @@ describe("a removed node in its farewell", () => {
     expect(codes[0]).toBe(1);
   });
 
-  it("takes a signal that arrives twice, as `timeout` sends it, for one", async () => {
+  it("treats a duplicate signal within 100 ms, as `timeout` sends it, as one signal", async () => {
     removedNode(() => sleep(60_000, undefined, { ref: false }));
     process.emit("SIGTERM", "SIGTERM");
     now += 99;

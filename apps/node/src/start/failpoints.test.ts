@@ -4,8 +4,8 @@ import { UsageError } from "./settings/sources.ts";
 
 const known = ["reconfig-probe", "reconfig-list"];
 
-describe("a failpoint", () => {
-  it("is refused unless the process was declared unsafe", () => {
+describe("readFailpoint", () => {
+  it("rejects a failpoint unless QUORATE_UNSAFE_FAILPOINTS is set", () => {
     expect(() => readFailpoint({ QUORATE_FAILPOINT: "reconfig-probe=exit" }, known)).toThrow(
       "QUORATE_UNSAFE_FAILPOINTS=1",
     );
@@ -18,12 +18,12 @@ describe("a failpoint", () => {
     "reconfig-probe=sleep:",
     "reconfig-probe=sleep:-1",
     "=exit",
-  ])("%j is refused as usage", (text) => {
+  ])("throws a UsageError for %j", (text) => {
     const environment = { QUORATE_FAILPOINT: text, QUORATE_UNSAFE_FAILPOINTS: "1" };
     expect(() => readFailpoint(environment, known)).toThrow(UsageError);
   });
 
-  it("sleeps where it is reached, and nowhere else", async () => {
+  it("sleeps only at the named failpoint", async () => {
     const environment = { QUORATE_FAILPOINT: "reconfig-list=sleep:40", QUORATE_UNSAFE_FAILPOINTS: "1" };
     const failpoint = readFailpoint(environment, known);
     const startedAt = performance.now();
@@ -34,7 +34,7 @@ describe("a failpoint", () => {
     expect(passed).toBeLessThan(35);
   });
 
-  it("none is armed by default", async () => {
+  it("arms no failpoint by default", async () => {
     await expect(readFailpoint({}, known)("reconfig-probe")).resolves.toBeUndefined();
   });
 });

@@ -4,8 +4,8 @@ import type { Logger } from "../base/log.ts";
 import type { LeaseAges } from "@quorate/services/internal";
 
 /**
- * A store, including one of release 0.2.0, cannot be created next to a file whose name does not follow this pattern.
- * Any other name would prevent the replacement of a damaged store.
+ * The name must match `quorate-*.json`: a store, including one of release 0.2.0, cannot be created next to other files,
+ * so any other name would prevent the replacement of a damaged store.
  */
 const fileName = "quorate-leases.json";
 
@@ -34,7 +34,7 @@ export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger
   });
 }
 
-/** With millions of TTLs, the file is larger than the longest possible string. */
+/** Reads the file line by line, because with millions of TTLs it is larger than the longest possible string. */
 async function linesOf(path: string): Promise<readonly string[]> {
   const file = await open(path);
   try {

@@ -36,7 +36,7 @@ export async function live(node: RunningNode, parts: Parts, log: Logger, onReady
   }
 }
 
-/** Undefined unless the node starts as a standby. */
+/** Returns the nodes to register with, or undefined unless the node starts as a standby. */
 function contactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
   if (replica.status().stage.kind === "member") return undefined;
   if (bootstrapMode.kind === "registered") return { cluster: bootstrapMode.cluster, seeds: bootstrapMode.urls };

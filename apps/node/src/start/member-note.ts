@@ -7,13 +7,16 @@ import { removeSmallFile, writeSmallFile } from "../base/small-file.ts";
 export interface Membership {
   readonly node: string;
   readonly cluster: string;
-  /** Store ids that the cluster may have for it: the original, and replacements that were themselves damaged. */
+  /**
+   * The store IDs that the cluster may have for this member: the original, and replacements that were themselves
+   * damaged.
+   */
   readonly stores: readonly string[];
-  /** Its peer URL in the configuration. */
+  /** The member's peer URL in the configuration. */
   readonly address: string;
   /** Addresses of the other members. */
   readonly others: readonly string[];
-  /** Whether the other members form a quorum without it. */
+  /** Whether the other members form a quorum without this one. */
   readonly isDispensable: boolean;
 }
 
@@ -34,7 +37,7 @@ export interface Removed {
   readonly store: string;
 }
 
-/** The cluster that a standby has registered with. Its store is blank, so it cannot tell. */
+/** The cluster that a standby has registered with. It is recorded here because a standby's store is blank. */
 export interface StandbyNote {
   readonly cluster: string;
   /** The standby's own advertised URL. */

@@ -20,8 +20,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-describe("a node that was given its own URL", () => {
-  it("to join is refused with what to name instead", slow, async () => {
+describe("a node with a misconfigured URL", () => {
+  it("exits with 64 and advice if --join points to itself", slow, async () => {
     const port = await freePort();
     const urls = ["--listen-url", `http://127.0.0.1:${port}`, "--listen-http-url", "http://127.0.0.1:0"];
     const data = ["--name", "n2", "--data-dir", join(folder, "n2")];
@@ -30,7 +30,7 @@ describe("a node that was given its own URL", () => {
     expect(node.stderr()).toMatch(/points to n2 itself.*\n.*running member.*--form/);
   });
 
-  it("wrongly in an initial cluster says so, and where it listens", slow, async () => {
+  it("logs where it listens if --initial-cluster lists it at another URL", slow, async () => {
     const [wrong, other] = [await freePort(), await freePort()];
     const list = `n1=http://127.0.0.1:${wrong},n2=http://127.0.0.1:${other}`;
     const started = startNode(["--name", "n1", "--data-dir", join(folder, "n1"), "--initial-cluster", list]);
@@ -43,7 +43,7 @@ describe("a node that was given its own URL", () => {
   });
 });
 
-it("an obstacle is told when it is new, and again after a minute", () => {
+it("LogThrottle logs a new message immediately, and a repeated one after a minute", () => {
   const obstacle = new LogThrottle();
   const told = [
     ["a", 0],

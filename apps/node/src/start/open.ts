@@ -30,7 +30,10 @@ export interface Surroundings {
   readonly clock: Clock;
   /** Machines that run in this process, in addition to those loaded from files. */
   readonly definitions: readonly AnyMachine[];
-  /** Machines that the caller loads and replaces itself, instead of the above. The node must be its cluster's only one. */
+  /**
+   * Machines that the caller loads and replaces itself, instead of `definitions` and files. The node must be the only
+   * one in its cluster.
+   */
   readonly reloadable?: { readonly machines: Machines; readonly failureLog: FailureLog };
   readonly tracing?: Tracing | undefined;
 }

@@ -22,7 +22,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** A node of this name on its directory in the test's folder. */
+/** Starts a node with this name and its own data directory in the test's folder. */
 function node(
   name: string,
   flags: readonly string[] = [],
@@ -43,8 +43,8 @@ function commandLine({ child }: NodeProcess): string {
   return execFileSync("ps", ["-o", "args=", "-p", String(child.pid)], { encoding: "utf8" });
 }
 
-describe("a start that says nothing usable", () => {
-  it("on an empty directory exits 64, names the four words and leaves no directory behind", slow, async () => {
+describe("`quorate start` arguments", () => {
+  it("without a bootstrap mode, exits with 64, lists the four modes and creates no directory", slow, async () => {
     const bare = startBare(["--name", "n1", "--data-dir", join(folder, "n1")]);
     expect(await bare.ended()).toBe(64);
     for (const word of ["--form", "--join", "--standby", "--initial-cluster"]) expect(bare.stderr()).toContain(word);
@@ -57,22 +57,22 @@ describe("a start that says nothing usable", () => {
     [["--request-timeout", "5"], {}, `--request-timeout: "5"`],
     [["--form"], { QUORATE_FAILPOINT: "reconfig-list=exit" }, "QUORATE_UNSAFE_FAILPOINTS=1"],
     [["--form", "--listen-url", "http://0.0.0.0:0"], {}, "--insecure"],
-  ])("%o with %o exits 64", slow, async (flags, environment, message) => {
+  ])("exits with 64 for the flags %o and the environment %o", slow, async (flags, environment, message) => {
     const bare = startBare([...flags, "--data-dir", join(folder, "n1")], environment);
     expect(await bare.ended()).toBe(64);
     expect(bare.stderr()).toContain(message);
   });
 
-  it("--list-failpoints prints names, one a line", slow, async () => {
+  it("--list-failpoints prints one name per line", slow, async () => {
     const bare = startBare(["--list-failpoints"]);
     expect(await bare.ended()).toBe(0);
     expect(bare.stdout().split("\n")).toContain("reconfig-decide-joint");
   });
 });
 
-describe("a cluster of one", () => {
+describe("a single-node cluster", () => {
   it(
-    "survives SIGKILL with everything it acknowledged, needs no word to start again, and drains on SIGTERM",
+    "keeps acknowledged writes across SIGKILL, restarts without a bootstrap flag, and drains on SIGTERM",
     slow,
     async () => {
       const first = await node("n1", ["--form"]).ready();
@@ -91,7 +91,7 @@ describe("a cluster of one", () => {
     },
   );
 
-  it("runs with a heap for many operations in flight, or with the one that was chosen", slow, async () => {
+  it("enlarges the young generation unless NODE_OPTIONS sets its size", slow, async () => {
     const [wide, chosen] = [
       node("n1", ["--form"]),
       node("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
@@ -101,7 +101,7 @@ describe("a cluster of one", () => {
     expect(commandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 
-  it("has a young generation that its own start did not grow, and that grows with its work", slow, async () => {
+  it("does not grow its young generation at startup, but grows it under load", slow, async () => {
     const { httpUrl, grpcUrl } = await node("n1", ["--form"]).ready();
     const young = async (): Promise<number> => {
       const metrics = await (await fetch(`${httpUrl}/metrics`)).text();
@@ -117,7 +117,7 @@ describe("a cluster of one", () => {
     client.close();
   });
 
-  it("leaves no operation of a session in doubt when it is told to stop", slow, async () => {
+  it("leaves no session operation with an unknown outcome on SIGTERM", slow, async () => {
     const one = node("n1", ["--form"]);
     const client = connect({ endpoints: [(await one.ready()).grpcUrl], timeoutMs: 2_000 });
     let written = 0;
@@ -137,7 +137,7 @@ describe("a cluster of one", () => {
     client.close();
   });
 
-  it("says JSON on stderr, and nothing on stdout but the ready line", slow, async () => {
+  it("logs JSON to stderr, and prints only the ready line to stdout", slow, async () => {
     const one = node("n1", ["--form"]);
     await one.ready();
     await stop(one);
@@ -146,8 +146,8 @@ describe("a cluster of one", () => {
   });
 });
 
-describe("a node that is no member of anything yet", () => {
-  it("tells where its page is, and shows there what it knows of itself", slow, async () => {
+describe("a node that has not joined a cluster", () => {
+  it("logs the URL of its UI, and serves its status and registers", slow, async () => {
     const one = node("n1", ["--standby"]);
     const { httpUrl, storeId } = await one.ready();
     const found = await fetch(`${httpUrl}/ui`, { redirect: "manual" });
@@ -160,7 +160,7 @@ describe("a node that is no member of anything yet", () => {
 });
 
 describe("a node that listens beyond loopback", () => {
-  it("warns of it even when it logs nothing else", slow, async () => {
+  it("warns about --insecure even with --log-level silent", slow, async () => {
     const open = ["--listen-http-url", "http://0.0.0.0:0", "--insecure", "--log-level", "silent"];
     const one = node("n1", ["--form", ...open]);
     await one.ready();
@@ -172,7 +172,7 @@ describe("a node that listens beyond loopback", () => {
 });
 
 describe("a data directory", () => {
-  it("that another process has open is refused as LOCKED, and that process lives on", slow, async () => {
+  it("that another process has open is rejected as LOCKED, without disturbing that process", slow, async () => {
     const first = node("n1", ["--form"]);
     const { httpUrl } = await first.ready();
     const second = node("n1", ["--form"]);
@@ -181,7 +181,7 @@ describe("a data directory", () => {
     expect((await fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
   });
 
-  it("that holds something else is refused as FOREIGN and left alone", slow, async () => {
+  it("with unrelated files is rejected as FOREIGN and left unchanged", slow, async () => {
     mkdirSync(join(folder, "n1"));
     writeFileSync(join(folder, "n1", "letter.txt"), "dear");
     const one = node("n1", ["--form"]);
@@ -190,7 +190,7 @@ describe("a data directory", () => {
     expect(existsSync(join(folder, "n1", "letter.txt"))).toBe(true);
   });
 
-  it("of another member is refused, naming both", slow, async () => {
+  it("of another member is rejected with an error that names its owner", slow, async () => {
     const first = node("n1", ["--form"]);
     await first.ready();
     await stop(first);
@@ -203,7 +203,7 @@ describe("a data directory", () => {
     expect(other.stdout()).toBe("");
   });
 
-  it("of a member makes every word moot", slow, async () => {
+  it("of a member makes the node ignore all bootstrap flags", slow, async () => {
     const first = node("n1", ["--form"]);
     const { clusterId } = await first.ready();
     await stop(first);
@@ -211,7 +211,7 @@ describe("a data directory", () => {
     expect(await again.ready()).toMatchObject({ clusterId, grpcUrl: expect.stringContaining("http://127.0.0.1:") });
   });
 
-  it("of a node that waited still needs a word", slow, async () => {
+  it("of a node that never joined still requires a valid bootstrap mode", slow, async () => {
     const first = node("n1", ["--standby"]);
     await first.ready();
     await stop(first);
@@ -220,7 +220,7 @@ describe("a data directory", () => {
     expect(again.stderr()).toContain("--form and --standby cannot be combined");
   });
 
-  it("is not made while the port is taken, which is said in one line", slow, async () => {
+  it("is not created if the port is in use", slow, async () => {
     const { grpcUrl } = await node("n1", ["--form"]).ready();
     const second = node("n2", ["--form", "--listen-url", grpcUrl]);
     expect(await second.ended()).toBe(1);
@@ -229,14 +229,14 @@ describe("a data directory", () => {
     expect(existsSync(join(folder, "n2"))).toBe(false);
   });
 
-  it("with machines that cannot be loaded is not even opened", slow, async () => {
+  it("is not created if the machine files cannot be loaded", slow, async () => {
     const one = node("n1", ["--form", "--machines", join(folder, "none.ts")]);
     expect(await one.ended()).toBe(1);
     expect(one.stderr()).toContain("none.ts: no such file");
     expect(existsSync(join(folder, "n1"))).toBe(false);
   });
 
-  it("whose name belongs to another store is refused with the commands that replace it", slow, async () => {
+  it("that was wiped is rejected with the commands that replace the member", slow, async () => {
     const { grpcUrl } = await node("n1", ["--form"]).ready();
     const second = node("n2", ["--join", grpcUrl]);
     const { storeId } = await second.ready();
@@ -255,7 +255,7 @@ describe("a data directory", () => {
 });
 
 describe("a node without a quorum", () => {
-  it("answers within the time limit, and a second signal ends it at once", slow, async () => {
+  it("fails a write within the request timeout, and exits immediately on a second signal", slow, async () => {
     const { grpcUrl } = await node("n1", ["--form"]).ready();
     const second = node("n2", ["--join", grpcUrl, "--request-timeout", "3s"]);
     const { httpUrl } = await second.ready();
@@ -270,7 +270,7 @@ describe("a node without a quorum", () => {
     second.child.kill("SIGTERM");
     await expect.poll(() => second.stderr(), { timeout: 5_000 }).toContain("stopping gracefully");
     const startedAt = performance.now();
-    // Another one, for the same again within a moment counts once.
+    // Send a different signal, because a quick repeat of the same one counts as one.
     expect(await stop(second, "SIGINT")).toBe(1);
     expect(performance.now() - startedAt).toBeLessThan(1_000);
     await pending;
@@ -282,8 +282,8 @@ async function pendingOperations(httpUrl: string): Promise<number> {
   return ((await answer.json()) as { readonly pendingOperations: number }).pendingOperations;
 }
 
-describe("a node that leaves", () => {
-  it("by removal tells its clients where to go, exits 0, and refuses to start again", slow, async () => {
+describe("a removed node", () => {
+  it("redirects its clients to the members, exits with 0, and does not start again", slow, async () => {
     const first = await node("n1", ["--form"]).ready();
     const second = node("n2", ["--join", first.grpcUrl]);
     const { httpUrl } = await second.ready();
@@ -293,7 +293,7 @@ describe("a node that leaves", () => {
     expect(await refused.json()).toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members: first.grpcUrl } });
     expect(await second.ended()).toBe(0);
     expect(second.stderr()).toContain("was removed from");
-    // For whoever starts it without an operator.
+    // This file tells a supervisor that the member was removed.
     const note = readFileSync(join(folder, "n2", "quorate-removed.json"), "utf8");
     expect(JSON.parse(note)).toEqual({ node: "n2", store: expect.any(String) });
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
 const patienceMs = 45_000;
 
-/** What a node says on stdout when it can be used. */
+/** The line that a node prints on stdout when it is ready. */
 export interface ReadyLine {
   readonly ready: true;
   readonly name: string;
@@ -19,7 +19,7 @@ export interface ReadyLine {
 /** A real process of `quorate start`. */
 export interface NodeProcess {
   readonly child: ChildProcess;
-  /** The ready line; rejects if the process ends, or takes too long. */
+  /** Resolves with the ready line. Rejects if the process exits or times out. */
   ready(): Promise<ReadyLine>;
   /** The exit code, or the signal that ended it. */
   ended(): Promise<number | string>;
@@ -27,7 +27,7 @@ export interface NodeProcess {
   readonly stderr: () => string;
 }
 
-/** Starts a node on free ports. The environment is the test's own and `environment`. */
+/** Starts a node on free ports, with `environment` added to the test's own environment. */
 export function startNode(
   flags: readonly string[],
   environment: Readonly<Record<string, string>> = {},
@@ -37,7 +37,7 @@ export function startNode(
   return startBare([...ports, ...flags], environment, log);
 }
 
-/** Starts `quorate start` with these flags only. Its stderr may go elsewhere, by descriptor. */
+/** Starts `quorate start` with exactly these flags. `log` can redirect its stderr to a file descriptor. */
 export function startBare(
   flags: readonly string[],
   environment: Readonly<Record<string, string>> = {},

@@ -6,7 +6,7 @@ import type { GrpcServer } from "../grpc/server.ts";
 import type { InFlight, Watchers } from "@quorate/services/internal";
 import type { Host } from "./host.ts";
 
-/** With one second for the peer streams, these keep a shutdown within its ten-second limit. */
+/** Together with one second for the peer streams, these timeouts keep a shutdown within its ten-second limit. */
 const drainMs = 3_500;
 const serversMs = 5_000;
 /** How long clients may take to close their connections after the last response. */

@@ -10,7 +10,7 @@ import { type NodeProcess, startNode } from "./process.test-support.ts";
 
 const slow = { timeout: 60_000 };
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
-/** Makes what follows process 1, as in a container. */
+/** The `unshare` flags that run a command as PID 1, as in a container. */
 const isolated = ["--pid", "--fork", "--mount-proc"];
 const canIsolate = spawnSync("unshare", [...isolated, "true"]).status === 0;
 let folder: string;
@@ -35,8 +35,8 @@ async function expectAlive(process: NodeProcess): Promise<void> {
   expect((await fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
 }
 
-describe("a healthy node outlives", () => {
-  it.skipIf(!existsSync("/dev/full"))("a log on a full disk", slow, async () => {
+describe("a running node keeps serving", () => {
+  it.skipIf(!existsSync("/dev/full"))("if its log is on a full disk", slow, async () => {
     const full = openSync("/dev/full", "w");
     const process = start(full);
     closeSync(full);
@@ -45,7 +45,7 @@ describe("a healthy node outlives", () => {
     expect(await process.ended()).toBe(0);
   });
 
-  it("the reader of its log", slow, async () => {
+  it("if the reader of its log exits", slow, async () => {
     const process = start();
     process.child.stderr?.destroy();
     await expectAlive(process);
@@ -53,7 +53,7 @@ describe("a healthy node outlives", () => {
     expect(await process.ended()).toBe(0);
   });
 
-  it("the end of the session that started it", slow, async () => {
+  it("after SIGHUP if it has no terminal", slow, async () => {
     const process = start();
     await process.ready();
     process.child.kill("SIGHUP");
@@ -61,24 +61,24 @@ describe("a healthy node outlives", () => {
   });
 });
 
-it("starts with a warning if a passphrase file is set without --restore", slow, async () => {
+it("a node starts with a warning if a passphrase file is set without --restore", slow, async () => {
   const process = start("pipe", { QUORATE_PASSPHRASE_FILE: join(folder, "missing") });
   await expectAlive(process);
   await expect.poll(() => process.stderr(), { timeout: 20_000 }).toContain("ignoring --passphrase-file");
 });
 
-describe("a signal to stop", () => {
-  it.skipIf(!existsSync("/proc/self/status"))("is heard long before the node is ready", slow, async () => {
-    // With a heap that was chosen the process stays the one that it is.
+describe("SIGTERM during startup", () => {
+  it.skipIf(!existsSync("/proc/self/status"))("exits the node with 0 before it is ready", slow, async () => {
+    // With explicit heap flags, the process does not re-execute itself.
     const process = start("pipe", { NODE_OPTIONS: "--max-semi-space-size=16" });
-    // The only one of them that Node itself leaves alone.
+    // Node.js installs no SIGHUP handler itself, so this shows that the node's handlers are in place.
     await expect.poll(() => listensFor("SIGHUP", process.child.pid), { interval: 1, timeout: 20_000 }).toBe(true);
     process.child.kill("SIGTERM");
     expect(await process.ended()).toBe(0);
     expect(process.stdout()).toBe("");
   });
 
-  it.skipIf(!canIsolate)("is heard by process 1 of a container while Node itself is loading", slow, async () => {
+  it.skipIf(!canIsolate)("stops PID 1 of a container even while Node.js itself is loading", slow, async () => {
     const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
     const node = [
       execPath,
@@ -89,7 +89,7 @@ describe("a signal to stop", () => {
       "--data-dir",
       join(folder, "data"),
     ];
-    // With a heap that was chosen the process stays the one that it is.
+    // With explicit heap flags, the process does not re-execute itself.
     const environment = { ...env, NODE_OPTIONS: "--max-semi-space-size=16 --max-old-space-size=512" };
     const outer = spawn("unshare", [...isolated, ...node, ...ports], {
       env: environment,

@@ -7,7 +7,7 @@ import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts
 import { freePort } from "../net/ports.test-support.ts";
 import { startNode } from "./process.test-support.ts";
 
-it("needs the token file to join, and not to restart", async () => {
+it("a node needs the token file to join a cluster with authentication, but not to restart", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-token-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const n1 = await testNodes().start("n1");

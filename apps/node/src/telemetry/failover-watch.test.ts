@@ -24,7 +24,7 @@ function watched(...configurations: readonly (Configuration | undefined)[]) {
 const whole = withWitness(["a", "b", "w"]);
 const degraded = withWitness(["a", "b", "w"], "b");
 
-describe("FailoverWatch", () => {
+describe("FailoverMonitor", () => {
   it("counts and logs each failover once, and logs how the suspension ends", () => {
     const suspension = "voter b is suspended; a has the only current copy of the data";
     expect(watched(whole, degraded, degraded, whole, degraded, withWitness(["a", "w"]))).toEqual({

@@ -13,7 +13,9 @@ export class FailoverWatch {
     this.#log = log;
   }
 
-  /** Takes the node's latest configuration. A suspension in the first one predates this process, and is not counted. */
+  /**
+   * Processes the node's latest configuration. A suspension in the first one predates this process, and is not counted.
+   */
   observe(configuration: Configuration | undefined): void {
     if (configuration === undefined) return;
     const [before, suspended] = [this.#suspended, suspendedIn(configuration)];

@@ -10,15 +10,15 @@ import type { RoleSources } from "./role-metrics.ts";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-/** What metrics hold of a node, of which nothing else is left. */
+/** Creates and drops a node's metrics, and returns a function that only they reference. */
 function measured(): () => undefined {
   const status = (): undefined => undefined;
   createMetrics({ version: "1", status, peers: () => [] });
   return status;
 }
 
-describe("the metrics of a node", () => {
-  it("count what the replica narrates", async () => {
+describe("node metrics", () => {
+  it("count the replica's events", async () => {
     const metrics = createMetrics({ version: "1.2.3", status: () => undefined, peers: () => [] });
     metrics.observe({ kind: "frame-sent", messages: 7 });
     metrics.observe({ kind: "batch-synced", operations: 64, durationMs: 2 });
@@ -45,7 +45,7 @@ describe("the metrics of a node", () => {
     expect(text).toContain("nodejs_eventloop_lag_seconds");
   });
 
-  it("are forgotten with their node, while those of the process are measured on", async () => {
+  it("are garbage-collected with their node, although process metrics are shared", async () => {
     const node = new WeakRef(measured());
     await expect
       .poll(() => {

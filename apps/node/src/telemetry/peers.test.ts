@@ -7,7 +7,7 @@ import { PeerWatch } from "./peers.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it("a member that is lost, and back, is one line each, however its streams come and go", () => {
+it("PeerMonitor logs one line when a member becomes unreachable and one when it returns, and ignores flapping", () => {
   const replica = new MemoryReplica();
   replica.overrides.configuration = stableOf(["n1", "n2"]);
   const log = pino({ level: "silent" });

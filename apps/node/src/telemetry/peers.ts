@@ -19,7 +19,10 @@ export class PeerWatch {
   readonly #lost = new Set<string>();
   /** Addresses of members for which the advice after a restore was logged. */
   readonly #foreign = new Set<string>();
-  /** The replica opens its first streams before its status is available, and a rejection is reported only once. */
+  /**
+   * Handshakes that ended before the store opened. The replica opens its first streams before its status is available,
+   * and a rejection is reported only once.
+   */
   readonly #early = new Map<string, Handshake>();
   readonly #looks = new Map<string, ReturnType<typeof setTimeout>>();
 
@@ -69,7 +72,10 @@ export class PeerWatch {
     this.#early.clear();
   }
 
-  /** A restore creates a new cluster, often at the same addresses, which the old members cannot enter (R25). */
+  /**
+   * Warns if a member's address belongs to another cluster. A restore creates a new cluster, often at the same
+   * addresses, which the old members cannot enter (R25).
+   */
   #checkHandshake(address: string, outcome: Handshake): void {
     const status = this.#status();
     if (status === undefined) return void this.#early.set(address, outcome);

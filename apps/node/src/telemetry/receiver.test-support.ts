@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type Server, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** A span as it came by OTLP. */
+/** A span that was received over OTLP. */
 export interface ReceivedSpan {
   readonly traceId: string;
   readonly id: string;
@@ -12,10 +12,10 @@ export interface ReceivedSpan {
   readonly traceState: string;
 }
 
-/** Takes traces by OTLP over http/protobuf, and reads what a test wants of them. */
+/** A fake OTLP collector for http/protobuf that records the received spans. */
 export class Receiver {
   readonly spans: ReceivedSpan[] = [];
-  /** What it answers. */
+  /** The HTTP status with which it responds. */
   status = 200;
   readonly #server: Server = createServer((request, response) => {
     const parts: Buffer[] = [];
@@ -38,7 +38,7 @@ export class Receiver {
   }
 }
 
-/** The numbers are those of opentelemetry/proto/trace/v1: the spans of scopes of resources. */
+/** Decodes the spans of an export request, using the field numbers of opentelemetry/proto/trace/v1. */
 function spansIn(message: Buffer): readonly ReceivedSpan[] {
   const spans = fieldsOf(message, 1).flatMap((resource) =>
     fieldsOf(resource, 2).flatMap((scope) => fieldsOf(scope, 2)),
@@ -56,7 +56,7 @@ function spansIn(message: Buffer): readonly ReceivedSpan[] {
   });
 }
 
-/** The fields of a message that have a length and this number. */
+/** Returns the length-delimited fields of a message that have this field number. */
 function fieldsOf(message: Buffer, wanted: number): readonly Buffer[] {
   const found: Buffer[] = [];
   let at = 0;

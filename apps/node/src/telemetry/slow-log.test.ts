@@ -17,7 +17,7 @@ function logOf() {
   const log = pino({ base: null }, { write: (line) => void lines.push(JSON.parse(line)) });
   const status = (): ReplicaStatus => replica.status();
   const slow = new SlowLog({ slowMs: 300, clock: { now: () => performance.now() }, log, status });
-  /** An operation that spends its time in these steps, one after the other, and nothing more. */
+  /** Simulates an operation that is queued for `waitingMs` and then runs these steps in sequence. */
   const operate = (key: string, waitingMs: number, ...steps: readonly Omit<SlowStep, "key">[]): void => {
     vi.advanceTimersByTime(waitingMs);
     for (const step of steps) {
@@ -30,8 +30,8 @@ function logOf() {
   return { slow, lines, operate };
 }
 
-describe("the log of slow operations", () => {
-  it("says where the time went, and whose answer it waited for", () => {
+describe("SlowLog", () => {
+  it("logs the latency of each phase, the last member to respond and the members that had not", () => {
     const { slow, lines, operate } = logOf();
     slow.synced(40);
     operate(
@@ -55,17 +55,17 @@ describe("the log of slow operations", () => {
     ]);
   });
 
-  it("calls the time behind somebody else's round waiting, and names who that waited for", () => {
+  it("counts time behind another operation's round as queued, and names the member that round waited for", () => {
     const { slow, lines } = logOf();
     vi.advanceTimersByTime(1_000);
-    // Begun 600 ms before the operation, which came 400 ms before its end.
+    // The step began 600 ms before the operation arrived, and ended 400 ms after.
     slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 1_000, last: store("n3"), silent: [] });
     slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 400 });
     expect(lines).toEqual([expect.objectContaining({ waitingMs: 400, last: "n3" })]);
     expect(lines[0]).not.toHaveProperty("acceptMs");
   });
 
-  it("blames the own disk with the time of its sync", () => {
+  it("reports a slow local fsync during the operation", () => {
     const { slow, lines } = logOf();
     vi.advanceTimersByTime(500);
     slow.synced(290);
@@ -74,7 +74,7 @@ describe("the log of slow operations", () => {
     expect(lines).toEqual([expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("fsync took 290") })]);
   });
 
-  it("writes two lines in a minute however many are slow, and then nothing when all is well", () => {
+  it("logs the first slow operation and one summary per minute, and nothing once operations are fast", () => {
     const { lines, operate } = logOf();
     for (let count = 0; count < 100; count++) {
       operate(`kv/${count}`, 0, { step: "accept", tookMs: count === 50 ? 900 : 400, last: store("n2"), silent: [] });
@@ -93,7 +93,7 @@ describe("the log of slow operations", () => {
     expect(lines).toHaveLength(3);
   });
 
-  it("says nothing of the node's own probe, nor of what is quick", () => {
+  it("ignores readiness probes, and operations and fsyncs below the threshold", () => {
     const { slow, lines, operate } = logOf();
     operate("probe/ready", 5_000);
     operate("kv/a", 299);

@@ -140,7 +140,10 @@ class MinuteSummary<Entry> {
     this.#report = report;
   }
 
-  /** Calls `look` only for an event that may be reported, so that logging adds little load when everything is slow. */
+  /**
+   * Calls `buildEntry` only for an event that may be reported, so that logging adds little load when everything is
+   * slow.
+   */
   add(tookMs: number, look: () => Entry): void {
     if (!this.#isQuiet) {
       this.#report(look(), 0);

@@ -34,8 +34,8 @@ export class RecentSteps {
 }
 
 /**
- * Whether a step belongs to an operation that arrived at `cameAtMs`. An earlier step is one that the operation waited
- * for.
+ * Whether a step belongs to an operation that arrived at `arrivedAtMs`. An earlier step is one that the operation
+ * waited for.
  */
 export function isPartOf({ endedAtMs, tookMs }: EndedStep, cameAtMs: number): boolean {
   return endedAtMs - tookMs >= cameAtMs - 1;

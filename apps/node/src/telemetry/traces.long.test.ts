@@ -36,7 +36,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The names on the way from a span up to the first one that came from the node. */
+/** Returns the names of a span and its ancestors, up to the first span that the node exported. */
 function pathOf(name: string, traceId: string): readonly string[] {
   const all = receiver.spans.filter((span) => span.traceId === traceId);
   const path: string[] = [];
@@ -48,8 +48,8 @@ function pathOf(name: string, traceId: string): readonly string[] {
   return path;
 }
 
-describe("a real node that is looked into", () => {
-  it("tells what it holds and what is around it, and logs what is slow", { timeout: 60_000 }, async () => {
+describe("observability of a node process", () => {
+  it("serves inspect and examine requests, and logs slow operations", { timeout: 60_000 }, async () => {
     const client = connect({ endpoints: [ready.grpcUrl] });
     await client.put("greeting", "hello");
     const { member, register } = await client.inspect(ready.grpcUrl, { key: "greeting" }, { withValue: true });
@@ -61,7 +61,7 @@ describe("a real node that is looked into", () => {
     client.close();
   });
 
-  it("continues the traces of its clients, over sessions, calls and HTTP", { timeout: 60_000 }, async () => {
+  it("continues its clients' traces over sessions, unary calls and HTTP", { timeout: 60_000 }, async () => {
     own.reset();
     const client = connect({ endpoints: [ready.grpcUrl] });
     await client.put("a", "1");
@@ -87,11 +87,11 @@ const untraced = { traceparent: undefined, tracestate: undefined };
 const lines: string[] = [];
 const log = pino({ base: null }, { write: (line) => void lines.push(line) });
 
-it("takes a caller's span only from a header in the form of W3C Trace Context", async () => {
+it("tracing uses a caller's span as parent only if its traceparent header is valid W3C Trace Context", async () => {
   const [traceId, spanId] = ["0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"];
   const isParent: Readonly<Record<string, boolean>> = {
     [`00-${traceId}-${spanId}-01`]: true,
-    // A later version may say more; the first has nothing else, and the last number is none.
+    // A future version may append fields, version 00 may not, and version ff is invalid.
     [`01-${traceId}-${spanId}-01-more`]: true,
     [`00-${traceId}-${spanId}-01-more`]: false,
     [`ff-${traceId}-${spanId}-01`]: false,
@@ -115,9 +115,9 @@ it("takes a caller's span only from a header in the form of W3C Trace Context", 
   }
 });
 
-describe("the variables of OpenTelemetry", () => {
+describe("OpenTelemetry environment variables", () => {
   it.each([{}, { OTEL_SDK_DISABLED: "true" }, { OTEL_TRACES_EXPORTER: "none" }])(
-    "ask for nothing: %j",
+    "leave tracing disabled for %j",
     async (variables) => {
       const endpoint = Object.keys(variables).length === 0 ? {} : { OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1" };
       expect(await openTracing({ ...endpoint, ...variables }, "n1", log)).toBeUndefined();
@@ -125,16 +125,19 @@ describe("the variables of OpenTelemetry", () => {
     },
   );
 
-  it("may ask for what there is not, which the log says", async () => {
+  it("disable tracing with a warning if the protocol is unsupported", async () => {
     const variables = { OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" };
     expect(await openTracing(variables, "n1", log)).toBeUndefined();
     expect(lines.splice(0)).toEqual([expect.stringContaining("got grpc")]);
   });
 
-  it.each(["127.0.0.1:4318", "localhost:4318", "collector"])("have to name a URL, unlike %s", async (endpoint) => {
-    expect(await openTracing({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint }, "n1", log)).toBeUndefined();
-    expect(lines.splice(0)).toEqual([expect.stringContaining(`got \\"${endpoint}\\"`)]);
-  });
+  it.each(["127.0.0.1:4318", "localhost:4318", "collector"])(
+    "disable tracing with a warning if the endpoint %s is not a URL",
+    async (endpoint) => {
+      expect(await openTracing({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint }, "n1", log)).toBeUndefined();
+      expect(lines.splice(0)).toEqual([expect.stringContaining(`got \\"${endpoint}\\"`)]);
+    },
+  );
 
   const unsampled = { ...untraced, traceparent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00" };
 
@@ -187,7 +190,7 @@ describe("the variables of OpenTelemetry", () => {
     }
   });
 
-  it("may name a place where cannot export traces, which the log says", async () => {
+  it("may name a collector that rejects the export, which is logged", async () => {
     const refusing = new Receiver();
     refusing.status = 400;
     const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await refusing.listen() };

@@ -1,12 +1,12 @@
 import * as v from "valibot";
 
-/** The newest format of backups, which this release reads along with every earlier one. */
+/** The newest backup format. This release reads it and every earlier one. */
 export const newestFormat = 3;
 
 /**
- * The format of a backup of a cluster at this format level. All formats have the same layout. They exist so that an older
- * release rejects registers that it would misread: 0.2.0 the TTLs and locks of level 4, and 0.3.0 the pending work of
- * level 5.
+ * Returns the backup format for a cluster at this format level. All formats have the same layout. They exist so that an
+ * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, and 0.3.0
+ * the pending work of level 5.
  */
 export function formatFor(level: number): number {
   if (level >= 5) return 3;
@@ -26,14 +26,17 @@ export interface Named {
 export interface About extends Named {
   /** The id of the cluster. */
   readonly cluster: string;
-  /** The epoch of the cut, or of the newest configuration that was found. */
+  /** The epoch of the snapshot, or of the newest configuration that was found. */
   readonly epoch: number;
   readonly members: readonly string[];
-  /** The release that wrote it. */
+  /** The release that wrote the backup. */
   readonly writtenBy: string;
   /** The full backup that this differential one is based on; absent in a full backup. */
   readonly since?: Named | undefined;
-  /** Present if `rescue` built it from surviving stores instead of a consistent cut; lists what may be missing. */
+  /**
+   * Lists the data that may be missing. Present only if `rescue` built the backup from surviving stores instead of a
+   * consistent snapshot.
+   */
   readonly rescued?: readonly string[] | undefined;
 }
 
@@ -46,21 +49,21 @@ export interface Group {
 
 /** Statistics of a backup's contents. */
 export interface Totals {
-  /** All registers. */
+  /** The number of registers of all kinds. */
   readonly count: number;
   /** The size of keys and values, uncompressed. */
   readonly bytes: number;
-  /** Registers that are in the earlier backup and were deleted since. */
+  /** The number of registers that were deleted since the full backup. */
   readonly deleted: number;
   readonly keys: number;
   readonly machines: number;
   readonly leases: number;
   readonly locks: number;
-  /** Failed alarms, messages and effects. */
+  /** The number of failed alarms, messages and effects. */
   readonly failures: number;
   /** The largest groups by key prefix, up to the first slash. The group without a name holds the rest. */
   readonly prefixes: readonly Group[];
-  /** Groups by machine name. */
+  /** The instances, grouped by machine name. */
   readonly instances: readonly Group[];
 }
 

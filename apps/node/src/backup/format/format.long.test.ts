@@ -55,11 +55,11 @@ async function reasonOf(reading: Promise<unknown>): Promise<string> {
   throw new Error("another error was expected", { cause: error });
 }
 
-describe("a backup", () => {
+describe("backup file format", () => {
   it.each([
     ["plain", undefined],
     ["encrypted", passphrase],
-  ])("comes out as it went in: %s", async (_, secret) => {
+  ])("round-trips metadata, entries and totals: %s", async (_, secret) => {
     const file = await written(secret);
     for (const length of [7, file.length]) {
       const { about: found, totals, ...rest } = await read(file, secret, length);
@@ -78,7 +78,7 @@ describe("a backup", () => {
     expect(file.includes("n1")).toBe(secret === undefined);
   });
 
-  it("comes out as it went in where tags are most of it, as those of machines with many alarms are", async () => {
+  it("round-trips entries that consist mostly of tags, such as instances with many alarms", async () => {
     const tag = "t".repeat(64 * 1024);
     const many = Array.from({ length: 1_100 }, (_, n): Entry => {
       return { key: `machine/bell/${n}`, payload: Buffer.from("{}"), version: 1, tag };
@@ -87,7 +87,7 @@ describe("a backup", () => {
     expect(found).toHaveLength(many.length);
   });
 
-  it("is refused wherever it is cut, and whichever byte is changed", async () => {
+  it("rejects a file that is truncated or has a flipped bit at any offset", async () => {
     const file = await written();
     for (let place = 0; place < file.length; place += place < 40 ? 1 : 17) {
       const cut = await reasonOf(read(file.subarray(0, place)));
@@ -100,7 +100,7 @@ describe("a backup", () => {
     }
   });
 
-  it("is refused with something behind it, of a newer format, or if it is something else", async () => {
+  it("rejects trailing data, a newer format and a file that is not a backup", async () => {
     const file = await written();
     expect(await reasonOf(read(Buffer.concat([file, file])))).toBe("DAMAGED");
     const newer = Buffer.concat([Buffer.from("quorate backup 4\n"), file.subarray(17)]);
@@ -108,14 +108,14 @@ describe("a backup", () => {
     expect(await reasonOf(read(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });
 
-  it("opens by its passphrase alone", async () => {
+  it("rejects an encrypted backup if the passphrase is missing or wrong", async () => {
     const file = await written(passphrase);
     expect(await reasonOf(read(file))).toBe("PASSPHRASE_MISSING");
     expect(await reasonOf(read(file, Buffer.from("open sesam")))).toBe("PASSPHRASE_WRONG");
   });
 });
 
-it("a block that is no block is refused, however it is cut", () => {
+it("decodeBlock returns fewer entries or throws a BackupError for a block truncated at any offset", () => {
   const block = encodeBlock(entries.filter(({ key }) => key !== "kv/a/é"));
   expect(decodeBlock(block)).toHaveLength(5);
   for (let length = 1; length < block.length; length++) {

@@ -64,7 +64,7 @@ export async function* framesIn(
     const head = await input.take(headBytes);
     if (head.length === 0) return;
     const length = head.length < headBytes ? 0 : head.readUInt32LE(0);
-    // Check before buffering that many bytes.
+    // Validate the length before buffering that many bytes.
     if (length > bodyBytesMax) throw damaged(`frame ${number} has an invalid length of ${length} bytes`);
     const rest = await input.take(length + checksumBytes);
     if (head.length < headBytes || rest.length < length + checksumBytes)
@@ -104,7 +104,7 @@ class Input {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** Returns fewer bytes only at the end of the stream. */
+  /** Reads `length` bytes. Returns fewer only at the end of the stream. */
   async take(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     let bytes = 0;

@@ -8,7 +8,7 @@ import { BackupError, cutShort, damaged } from "./problem.ts";
 import { Seal } from "./seal.ts";
 
 const decompress = promisify(zstdDecompress);
-/** Above any valid block; protects against decompression bombs. */
+/** This limit exceeds any valid block and protects against decompression bombs. */
 const blockBytesMax = 64 * 1024 * 1024;
 
 /** A backup that is being read. */

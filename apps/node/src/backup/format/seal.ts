@@ -41,7 +41,10 @@ export class Seal {
     return new Seal(await keyOf(passphrase, parameters), JSON.stringify(parameters));
   }
 
-  /** The seal of a file, by its parameters. `opens` tests a key against the file's first encrypted part. */
+  /**
+   * Creates the cipher for a file from its stored parameters. `canDecrypt` tests a key against the first encrypted
+   * frame.
+   */
   static async of(passphrase: Uint8Array | undefined, text: string, opens: (seal: Seal) => boolean): Promise<Seal> {
     const found = v.safeParse(v.pipe(v.string(), v.parseJson(), params), text);
     if (!found.success) throw damaged("its encryption parameters are invalid");
@@ -63,7 +66,7 @@ export class Seal {
     return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** Returns undefined if the key is wrong or the part was tampered with. */
+  /** Returns undefined if the key is wrong or the frame was tampered with. */
   open(number: number, kind: number, sealed: Buffer): Buffer | undefined {
     const end = sealed.length - tagBytes;
     if (end < 0) throw damaged("an encrypted frame is too short");
@@ -78,8 +81,9 @@ export class Seal {
 }
 
 /**
- * The passphrase as given, then with other line ends. Editors add and remove blank lines at the end of a file, and these are
- * part of the key: a binary key may end in such bytes, so they cannot be stripped when a backup is written.
+ * Returns the passphrase as given, then with different trailing newlines. Editors add and remove blank lines at the end
+ * of a file, and these are part of the key: a binary key may end in such bytes, so they cannot be stripped when a
+ * backup is written.
  */
 function spellingsOf(passphrase: Uint8Array): readonly Uint8Array[] {
   const given = Buffer.from(passphrase).toString("latin1");

@@ -3,7 +3,7 @@ import type { Entry } from "./block.ts";
 
 /** The number of groups that are reported; the rest are summed. */
 const groupsMax = 20;
-/** The number kept while counting. Entries are sorted, so a dropped group never reappears. */
+/** The number of groups that are kept while counting. Entries are sorted, so a dropped group never reappears. */
 const keptMax = 10 * groupsMax;
 
 type Count = { -readonly [Field in keyof Group]: Group[Field] };

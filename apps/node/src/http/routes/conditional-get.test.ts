@@ -35,7 +35,7 @@ it("an instance without a stored state matches no precondition, as in a write", 
   expect((await get({ "if-none-match": "*" })).status).toBe(200);
 });
 
-it("a stored instance is kept out of caches, because a migration does not change its ETag", async () => {
+it("an instance's state is served with no-store, because a migration does not change its ETag", async () => {
   const { ask } = rest();
   await ask("POST", "/v1/machines/icbm/1/execute", { payload: '{"transition":"sign"}' });
   expect((await ask("GET", "/v1/machines/icbm/1")).headers["cache-control"]).toBe("no-store, no-transform");

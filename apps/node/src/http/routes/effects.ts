@@ -15,7 +15,10 @@ const accepted = v.object({
 /** The instance is named in the body, which is read only for a caller that may write some instance. */
 const precheck = effectOperations.worker as AccessRule<unknown>;
 
-/** An output that JSON would change, such as a 64-bit integer, must not fail the request: its handler has succeeded. */
+/**
+ * Tolerates an output that JSON would change, such as a 64-bit integer. The request must not fail, because the effect's
+ * handler has succeeded.
+ */
 function withAnyOutput<Content>(body: Body<Content>): Body<Content> {
   const read = (bytes: Uint8Array): Content => {
     try {

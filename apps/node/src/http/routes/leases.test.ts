@@ -12,7 +12,7 @@ function routes() {
 }
 
 describe("/v1/leases", () => {
-  it("begins, renews, shows, lists and ends leases", async () => {
+  it("grants, renews, shows, lists and revokes leases", async () => {
     const { ask, post, read } = routes();
     const granted = await post("/v1/leases", { ttlMs: 5_000 });
     const { lease } = granted.body;
@@ -27,7 +27,7 @@ describe("/v1/leases", () => {
     expect(await ask("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).toMatchObject(exact(404, "LEASE_NOT_FOUND"));
   });
 
-  it("writes a key for a time", async () => {
+  it("writes a key with a TTL, and rejects invalid TTL and lease parameters", async () => {
     const { ask, node } = routes();
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
@@ -42,7 +42,7 @@ describe("/v1/leases", () => {
 });
 
 describe("/v1/locks", () => {
-  it("gives a lock to one at a time, with growing numbers", async () => {
+  it("grants a lock to one holder at a time, with increasing fencing tokens", async () => {
     const { post, read } = routes();
     expect(await read("/v1/locks/a%2Fb")).toEqual({ held: false, fence: null, value: null, waiting: 0 });
     const first = (await post("/v1/locks/a%2Fb/acquire", { ttlMs: 10_000, value: "me" })).body;
@@ -51,7 +51,7 @@ describe("/v1/locks", () => {
     expect(await read("/v1/locks/a%2Fb")).toEqual({ held: true, fence: 1, value: "me", waiting: 0 });
     expect(await read("/v1/leases")).toEqual({ leases: [first.lease], next: null });
     const next = post("/v1/locks/a%2Fb/acquire", { waitMs: 5_000 });
-    // A repetition that comes late names what was given up, and not what the lease has by then.
+    // A release with another fencing token, such as a delayed retry, must not release the current acquisition.
     const late = { lease: first.lease, fence: 1_000 };
     expect((await post("/v1/locks/a%2Fb/release", late)).body).toEqual({ released: false });
     expect((await post("/v1/locks/a%2Fb/release", { lease: first.lease })).body).toEqual({ released: true });
@@ -66,7 +66,7 @@ describe("/v1/locks", () => {
     ["/v1/locks/a/release", {}],
     ["/v1/leases", {}],
     ["/v1/leases", { ttlMs: 5 }],
-  ])("refuses %s with %j", async (url, body) => {
+  ])("rejects POST %s with the body %j", async (url, body) => {
     const { post, replica } = routes();
     expect(await post(url, body)).toMatchObject(exact(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { exact, rest } from "../rest.test-support.ts";
 
 describe("GET /v1/kv", () => {
-  it("lists keys with a prefix in their order, a page at a time, and bytes that are no text under another name", async () => {
+  it("lists keys by prefix in sorted pages, and returns binary values as valueBase64", async () => {
     const { ask } = rest();
     for (const key of ["a/2", "a/1", "b", "a/3"]) await ask("PUT", `/v1/kv/${key}`, { payload: `of ${key}` });
     await ask("PUT", "/v1/kv/a/bytes", { payload: Buffer.from([0xff, 0]) });
@@ -24,7 +24,7 @@ describe("GET /v1/kv", () => {
     }
   });
 
-  it("lists from the end, at one instant, and some keys alone", async () => {
+  it("supports reverse order, snapshot pagination and reading specific keys", async () => {
     const { ask } = rest();
     for (const key of ["a", "b", "c"]) await ask("PUT", `/v1/kv/${key}`, { payload: key });
     const listed = async (query: string) => {
@@ -62,7 +62,7 @@ describe("GET /v1/kv", () => {
     "mark=m",
     "key=a&prefix=a",
     `key=${Array.from({ length: 129 }, (_, index) => index).join("&key=")}`,
-  ])("refuses %s", async (parameter) => {
+  ])("rejects the query %s", async (parameter) => {
     const { ask } = rest();
     const answer = await ask("GET", `/v1/kv?${parameter}`);
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
@@ -71,7 +71,7 @@ describe("GET /v1/kv", () => {
 });
 
 describe("GET /v1/machines/{machine}", () => {
-  it("lists the instances that hold a state", async () => {
+  it("lists the instances that have a stored state", async () => {
     const { ask } = rest();
     for (const id of ["b", "a"]) {
       await ask("POST", `/v1/machines/icbm/${id}/execute`, {

@@ -5,7 +5,7 @@ import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { exact, rest } from "../rest.test-support.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
-/** Answers its input, whatever JSON it is. */
+/** A machine that returns its input, which may be any JSON value. */
 const echo = defineMachine({
   name: "echo",
   initial: null,
@@ -17,10 +17,10 @@ const echo = defineMachine({
   },
 });
 
-describe("a machine over HTTP", () => {
+describe("the REST API for state machines", () => {
   const execute = (body: unknown) => ({ payload: typeof body === "string" ? body : JSON.stringify(body) });
 
-  it("answers a transition with output, revision and version, and its state to a read", async () => {
+  it("returns the output, revision and version of a transition, and the new state on a read", async () => {
     const { ask, replica } = rest();
     const first = await ask("POST", "/v1/machines/icbm/a%2Fb/execute", execute({ transition: "sign" }));
     const { revision } = replica.registers.get("machine/icbm/a/b")!;
@@ -30,13 +30,13 @@ describe("a machine over HTTP", () => {
     expect(JSON.parse(state.text)).toEqual({ state: { signatures: 1 }, revision, version: 1 });
   });
 
-  it("has its initial state and no revision before the first transition", async () => {
+  it("returns the initial state and a null revision before the first transition", async () => {
     const { ask } = rest();
     const { text } = await ask("GET", "/v1/machines/icbm/new");
     expect(JSON.parse(text)).toEqual({ state: { signatures: 0 }, revision: null, version: 0 });
   });
 
-  it("is deleted like a key, and has its initial state again", async () => {
+  it("resets an instance to its initial state on DELETE, and honours If-Match", async () => {
     const { ask } = rest();
     const url = "/v1/machines/icbm/a";
     expect(await ask("DELETE", url)).toMatchObject(exact(404, "KEY_NOT_FOUND"));
@@ -64,7 +64,7 @@ describe("a machine over HTTP", () => {
     [{ transition: "launch" }, 404, "UNKNOWN_TRANSITION"],
     [{ transition: "toString" }, 404, "UNKNOWN_TRANSITION"],
     [{ transition: "sign", input: "x".repeat(2_000) }, 413, "VALUE_TOO_LARGE"],
-  ])("refuses the body %j", async (body, status, reason) => {
+  ])("rejects the execute body %j without calling the replica", async (body, status, reason) => {
     const { ask, replica } = rest();
     await expect(ask("POST", "/v1/machines/icbm/a/execute", execute(body))).resolves.toMatchObject(
       exact(status, reason),
@@ -77,16 +77,16 @@ describe("a machine over HTTP", () => {
     [5, "JSON object, got 5"],
     [{ transition: 5 }, '"transition" must be a string, got 5'],
     [{ transition: "sign", inputs: {} }, '"inputs" is not a known field'],
-  ])("says what is wrong with the body %j", async (body, detail) => {
+  ])("explains what is wrong with the body %j", async (body, detail) => {
     const { problem } = await rest().ask("POST", "/v1/machines/icbm/a/execute", execute(body));
     expect(problem?.["detail"]).toContain(detail);
   });
 
   it.each([
-    ["is nested 100,000 deep", `${"[".repeat(100_000)}${"]".repeat(100_000)}`, "nested more than"],
+    ["is nested 100,000 levels deep", `${"[".repeat(100_000)}${"]".repeat(100_000)}`, "nested more than"],
     ["has a number too large for JSON", "[1e400]", "Infinity"],
-    ["names one thing twice", '{"to":"Ann","amount":1,"to":"Bob"}', '"to" twice'],
-  ])("refuses an input that %s", async (_, input, detail) => {
+    ["has a duplicate property", '{"to":"Ann","amount":1,"to":"Bob"}', '"to" twice'],
+  ])("rejects an input that %s", async (_, input, detail) => {
     const { ask, replica } = rest({ machines: new Map([[echo.name, echo]]), valueBytesMax: 1_000_000 });
     const answer = await ask("POST", "/v1/machines/echo/a/execute", execute(`{"transition":"take","input":${input}}`));
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
@@ -94,7 +94,7 @@ describe("a machine over HTTP", () => {
     expect(replica.deadlines).toEqual([]);
   });
 
-  it("refuses a body that is not UTF-8", async () => {
+  it("rejects a body that is not UTF-8", async () => {
     const { ask, replica } = rest({ machines: new Map([[echo.name, echo]]) });
     const [before, after] = ['{"transition":"take","input":"', '"}'];
     const payload = Buffer.concat([Buffer.from(before ?? ""), Buffer.of(0xff), Buffer.from(after ?? "")]);
@@ -104,21 +104,21 @@ describe("a machine over HTTP", () => {
     expect(replica.deadlines).toEqual([]);
   });
 
-  it("gets every key of an input, one named __proto__ included", async () => {
+  it("passes an input property named __proto__ to the transition", async () => {
     const { ask } = rest({ machines: new Map([[echo.name, echo]]) });
     const body = '{"transition":"take","input":{"a":{"__proto__":{"x":1}}}}';
     const { text } = await ask("POST", "/v1/machines/echo/a/execute", execute(body));
     expect(text).toContain('"output":{"a":{"__proto__":{"x":1}}}');
   });
 
-  it("nobody knows is 404 with the names that are known", async () => {
+  it("returns 404 with the known machine names for an unknown machine", async () => {
     const { ask } = rest();
     const answer = await ask("POST", "/v1/machines/other/a/execute", execute({ transition: "sign" }));
     expect(answer).toMatchObject(exact(404, "UNKNOWN_MACHINE"));
     expect(answer.problem).toMatchObject({ metadata: { known: "icbm" } });
   });
 
-  it("whose transition throws is 422, and nothing changed", async () => {
+  it("returns 422 and changes nothing if a transition throws an Error", async () => {
     const { ask } = rest();
     const sign = () => ask("POST", "/v1/machines/icbm/a/execute", execute({ transition: "sign" }));
     await sign();
@@ -129,7 +129,7 @@ describe("a machine over HTTP", () => {
     expect(JSON.parse((await ask("GET", "/v1/machines/icbm/a")).text)).toMatchObject({ version: 2 });
   });
 
-  it("that says no gives its own code and details; a mistake in it is something else, and goes to the log", async () => {
+  it("returns the code and details of a rejection, but logs a bug in a transition once and returns 500", async () => {
     const shop = defineMachine({
       name: "shop",
       initial: {},

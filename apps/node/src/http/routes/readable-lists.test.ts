@@ -2,7 +2,7 @@ import { expect, it, vi } from "vitest";
 import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
 import { edgesOf, tokenOf } from "../../integration/interfaces.test-support.ts";
 
-it("lists ten thousand single keys as fast as ten, and tells nothing of those in between", async () => {
+it("a list makes one replica call for 10 or 10,000 per-key grants, and its pages do not reveal unreadable keys", async () => {
   const grants = Array.from({ length: 10_000 }, (_, at) => {
     return { right: "read", on: `kv/${String(at).padStart(5, "0")}`, isPrefix: false } as const;
   });
@@ -34,7 +34,7 @@ it("lists ten thousand single keys as fast as ten, and tells nothing of those in
   const [one, two] = [await pagesOf("many", "limit=2"), await pagesOf("many", "limit=1&reverse=true")];
   for (let at = 0; at < 500; at++) await put(`00005/${at}`);
   for (const key of ["0", "00007x", "05000x", "1"]) await put(key);
-  // Pages end where they did.
+  // The unreadable keys do not change the page boundaries.
   expect((await pagesOf("many", "limit=2")).pages).toEqual(one.pages);
   expect((await pagesOf("many", "limit=1&reverse=true")).pages).toEqual(two.pages);
   expect(one.pages).toEqual([

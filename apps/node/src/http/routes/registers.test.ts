@@ -27,7 +27,7 @@ const stored: readonly StoredRegister[] = [
 const nothing = { revision: null, version: null, collection: null };
 
 describe("GET /v1/registers", () => {
-  it("tells what this node's store holds: ballots, revision, version, and what a deleted key waits for", async () => {
+  it("returns the ballots, revision, version and garbage collection state of each local register", async () => {
     const { ask, replica } = rest();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: true });
     const { status, type, text } = await ask("GET", "/v1/registers");
@@ -46,7 +46,7 @@ describe("GET /v1/registers", () => {
     });
   });
 
-  it("passes prefix, start and size on, and names where the next page begins", async () => {
+  it("passes prefix, after and limit to the replica, and returns the cursor of the next page", async () => {
     const { ask, replica } = rest();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: false });
     const { text } = await ask("GET", "/v1/registers?prefix=kv%2Fa%20b%2Bc&after=kv%2F%E2%82%AC&limit=3");
@@ -68,14 +68,14 @@ describe("GET /v1/registers", () => {
     "prefix=%",
     "prefix=%FF",
     "after=%ED%A0%80",
-  ])("with %s is refused", async (query) => {
+  ])("rejects the query %s", async (query) => {
     const { ask, replica } = rest();
     const inspect = vi.spyOn(replica, "inspect");
     await expect(ask("GET", `/v1/registers?${query}`)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
     expect(inspect).not.toHaveBeenCalled();
   });
 
-  it("answers while the node has no quorum and belongs to no cluster", async () => {
+  it("responds while the node has no quorum and belongs to no cluster", async () => {
     const { ask, replica } = rest();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;
@@ -83,7 +83,7 @@ describe("GET /v1/registers", () => {
     expect((await ask("GET", "/v1/registers")).status).toBe(200);
   });
 
-  it("says what the replica refuses, and is only read", async () => {
+  it("reports the replica's errors, and allows only GET and HEAD", async () => {
     const { ask, replica } = rest();
     replica.inspect = () => Promise.reject(new OperationError("INVALID_ARGUMENT", "not-applied", "no Unicode text"));
     await expect(ask("GET", "/v1/registers?prefix=%ED%A0%80")).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));

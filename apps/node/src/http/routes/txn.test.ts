@@ -11,7 +11,7 @@ function transactions() {
 }
 
 describe("POST /v1/txn", () => {
-  it("does what is written for the comparisons, and answers each operation as its own request would", async () => {
+  it("runs the branch that the comparisons select, and returns one result per operation", async () => {
     const { ask, post } = transactions();
     const plain = await ask("PUT", "/v1/kv/a", { payload: "1" });
     const binary = await ask("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
@@ -52,13 +52,13 @@ describe("POST /v1/txn", () => {
     expect(await post(" ".repeat(6 * 1024 * 1024 + 1))).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
   });
 
-  it("answers a comparison that fails as a result", async () => {
+  it("returns 200 with succeeded: false if a comparison fails", async () => {
     const { post } = transactions();
     const { status, text } = await post({ compare: [{ key: "a", absent: true, result: "NOT_EQUAL" }], then: [sign] });
     expect([status, JSON.parse(text)]).toEqual([200, { succeeded: false, results: [] }]);
   });
 
-  it("changes nothing if a machine says no", async () => {
+  it("changes nothing if a transition rejects", async () => {
     const { ask, post } = transactions();
     const refused = await post({ then: [{ put: { key: "a", value: "1" } }, sign, sign, sign] });
     expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));
@@ -67,11 +67,11 @@ describe("POST /v1/txn", () => {
   });
 
   it.each<[string, unknown, string]>([
-    ["what is no JSON", "{", "not valid JSON"],
-    ["a name that stands twice", '{"then":[],"then":[]}', "twice"],
-    ["a list", [], "an object"],
-    ["a misspelt part", { compares: [] }, 'property "compares"'],
-    ["no list", { then: {} }, '"then" must be an array'],
+    ["invalid JSON", "{", "not valid JSON"],
+    ["a duplicate property", '{"then":[],"then":[]}', "twice"],
+    ["an array as the body", [], "an object"],
+    ["an unknown property", { compares: [] }, 'property "compares"'],
+    ["a branch that is not an array", { then: {} }, '"then" must be an array'],
     [
       "an operation of two kinds",
       { then: [{ get: { key: "a" }, delete: { key: "a" } }] },
@@ -81,20 +81,20 @@ describe("POST /v1/txn", () => {
     ["a put without a value", { then: [{ put: { key: "a" } }] }, "has no value"],
     ["a value that is a number", { then: [{ put: { key: "a", value: 1 } }] }, "then[0].put.value must be a string"],
     ["broken base64", { then: [{ put: { key: "a", valueBase64: "/w" } }] }, "base64"],
-    ["half a character", '{"then":[{"put":{"key":"a","value":"\\ud800"}}]}', "surrogate"],
+    ["a lone surrogate", '{"then":[{"put":{"key":"a","value":"\\ud800"}}]}', "surrogate"],
     ["an empty key", { then: [{ delete: { key: "" } }] }, "non-empty"],
     ["a machine without an id", { then: [{ get: { machine: "icbm" } }] }, "then[0].get.id"],
-    ["a comparison with nothing", { compare: [{ key: "a" }] }, "exactly one of"],
-    ["one with two things", { compare: [{ key: "a", version: 1, absent: true }] }, "exactly one of"],
-    ["a comparison with no version", { compare: [{ key: "a", version: -1 }] }, "got -1"],
-    ["a relation that there is not", { compare: [{ key: "a", version: 1, result: ">" }] }, "GREATER"],
-    ["an absence that is none", { compare: [{ key: "a", absent: false }] }, "NOT_EQUAL"],
+    ["a comparison without a target", { compare: [{ key: "a" }] }, "exactly one of"],
+    ["a comparison with two targets", { compare: [{ key: "a", version: 1, absent: true }] }, "exactly one of"],
+    ["a comparison with a negative version", { compare: [{ key: "a", version: -1 }] }, "got -1"],
+    ["an unknown comparison operator", { compare: [{ key: "a", version: 1, result: ">" }] }, "GREATER"],
+    ["absent: false", { compare: [{ key: "a", absent: false }] }, "NOT_EQUAL"],
     [
-      "a number that would change",
+      "a number that would lose precision",
       '{"then":[{"execute":{"machine":"icbm","id":"1","transition":"sign","input":12345678901234567890}}]}',
       "send it as a string",
     ],
-  ])("refuses %s whole", async (_, document, words) => {
+  ])("rejects a transaction with %s", async (_, document, words) => {
     const { post, replica } = transactions();
     const refused = await post(document);
     expect(refused).toMatchObject(exact(400, "INVALID_ARGUMENT"));
@@ -102,7 +102,7 @@ describe("POST /v1/txn", () => {
     expect(replica.deadlines).toEqual([]);
   });
 
-  it("is no place to read from, nor for parameters", async () => {
+  it("rejects GET and query parameters", async () => {
     const { ask } = transactions();
     await expect(ask("GET", "/v1/txn")).resolves.toMatchObject({ status: 405, headers: { allow: "POST" } });
     await expect(ask("POST", "/v1/txn?preview=true", { payload: "{}" })).resolves.toMatchObject(

@@ -13,7 +13,7 @@ let folder: string;
 
 beforeAll(() => {
   above = mkdtempSync(join(tmpdir(), "quorate-page-"));
-  // Its name must not make its own files immutable.
+  // The root folder is also named `assets`, which must not make its own files immutable.
   folder = join(above, "assets");
   mkdirSync(join(folder, "assets"), { recursive: true });
   writeFileSync(join(above, "secret.txt"), "secret");
@@ -25,14 +25,14 @@ afterAll(() => rmSync(above, { recursive: true }));
 
 const page = (changes = {}) => rest(changes, false, folder);
 
-describe("the page of a node", () => {
+describe("the web UI", () => {
   it.each([
     ["/ui/", "text/html; charset=utf-8", "no-cache"],
     ["/ui/?x=1", "text/html; charset=utf-8", "no-cache"],
     ["/ui/index.html", "text/html; charset=utf-8", "no-cache"],
     ["/ui/assets/index-a1.js", "application/javascript; charset=utf-8", "public, max-age=31536000, immutable"],
     ["/ui/assets/index-a1.css", "text/css; charset=utf-8", "public, max-age=31536000, immutable"],
-  ])("is served at %s as %s, %s", async (path, type, lifetime) => {
+  ])("is served at %s with the type %s and Cache-Control %s", async (path, type, lifetime) => {
     const { ask } = page();
     for (const method of ["GET", "HEAD"] as const) {
       const { status, headers, text } = await ask(method, path);
@@ -45,7 +45,7 @@ describe("the page of a node", () => {
     }
   });
 
-  it("is sent compressed to whoever takes it so, under the type of what it is", async () => {
+  it("is served precompressed, with the original content type, to clients that accept gzip", async () => {
     writeFileSync(join(folder, "assets", "index-c3.js"), "long");
     writeFileSync(join(folder, "assets", "index-c3.js.gz"), "short");
     const { ask } = page();
@@ -62,7 +62,7 @@ describe("the page of a node", () => {
     await expect(ask("GET", "/ui/assets/index-c3.js")).resolves.toMatchObject({ text: "long" });
   });
 
-  it("may load its own files and talk to its own node only", async () => {
+  it("has a content security policy that allows only its own origin", async () => {
     for (const path of ["/ui/", "/ui/assets/worker-b2.js"]) {
       const { headers } = await page().ask("GET", path);
       expect(headers["content-security-policy"]).toMatch(/^default-src 'self';/);
@@ -71,7 +71,7 @@ describe("the page of a node", () => {
     }
   });
 
-  it("is found without the slash, behind a proxy's path too", async () => {
+  it("redirects /ui to a relative ui/, which also works behind a proxy's path prefix", async () => {
     await expect(page().ask("GET", "/ui")).resolves.toMatchObject({ status: 308, headers: { location: "ui/" } });
   });
 
@@ -87,13 +87,13 @@ describe("the page of a node", () => {
   });
 
   it.each(["/ui/assets/index-zz.js", "/ui/assets/", "/ui/assets", "/ui/nothing", "/ui/.hidden", "/uix"])(
-    "has nothing at %s: a problem document says so",
+    "returns a 404 problem document for %s",
     async (path) => {
       await expect(page().ask("GET", path)).resolves.toMatchObject(exact(404, "NOT_FOUND"));
     },
   );
 
-  it.each(["POST", "PUT", "DELETE"] as const)("changes nothing: %s is refused", async (method) => {
+  it.each(["POST", "PUT", "DELETE"] as const)("rejects %s with 405", async (method) => {
     for (const path of ["/ui", "/ui/", "/ui/index.html", "/ui/assets/index-a1.js"]) {
       const answer = await page().ask(method, path);
       expect(answer).toMatchObject(exact(405, "METHOD_NOT_ALLOWED"));
@@ -101,7 +101,7 @@ describe("the page of a node", () => {
     }
   });
 
-  it("that was not built is a problem document that says how to build it", async () => {
+  it("returns a 404 problem document if it has not been built", async () => {
     const { ask } = rest();
     const answer = await ask("GET", "/ui/");
     expect(answer).toMatchObject(exact(404, "NOT_FOUND"));
@@ -109,7 +109,7 @@ describe("the page of a node", () => {
     await expect(ask("GET", "/livez")).resolves.toMatchObject({ status: 200 });
   });
 
-  it("leads to no file outside of its folder", async () => {
+  it("rejects path traversal outside its folder", async () => {
     const { node, options } = page();
     const server = createHttpServer(node, options);
     const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
@@ -138,7 +138,7 @@ describe("the page of a node", () => {
   });
 });
 
-/** Asks for a path exactly as it is written. */
+/** Requests a path without normalizing it. */
 function raw(port: number, path: string): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const asked = request({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (answer) => {

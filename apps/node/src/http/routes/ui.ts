@@ -27,7 +27,7 @@ const headers: Readonly<Record<string, string>> = {
 
 /** Serves the static files of the UI. They need no replica, quorum or membership. */
 export function uiRoutes(server: FastifyInstance, folder: string): void {
-  // Relative, so that a proxy can add a path prefix.
+  // The redirect is relative, so that a proxy can add a path prefix.
   server.get("/ui", (_, reply) => reply.redirect("ui/", 308));
   server.register(fastifyStatic, {
     root: folder,
@@ -49,7 +49,7 @@ export function missingFileMessage(path: string): string {
   return "the UI is not built; run `npm start`, or `npm run build` in apps/visualizer, then reload";
 }
 
-/** The names of the files in `assets` contain a content hash. */
+/** Files in `assets` can be cached indefinitely, because their names contain a content hash. */
 function lifetimeOf(path: string): string {
   return /^assets[\\/]/.test(path) ? "public, max-age=31536000, immutable" : "no-cache";
 }

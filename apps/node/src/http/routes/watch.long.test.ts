@@ -9,13 +9,13 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
-/** The node on a real port, for answers that never end. */
+/** Serves the node on a real port, because injected requests cannot read an endless response. */
 async function listening(served = rest()) {
   const server = createHttpServer(served.node, served.options);
   const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
   cleanups.push(() => server.stop(1_000));
   const url = `http://127.0.0.1:${port}`;
-  /** A reader of events: what came so far, and whether the stream has ended. */
+  /** Opens an event stream, and records the text received so far and whether the stream has ended. */
   const read = async (path: string, headers: Readonly<Record<string, string>> = {}) => {
     const drainerOf = new AbortController();
     cleanups.push(() => drainerOf.abort());
@@ -31,7 +31,7 @@ async function listening(served = rest()) {
   return { ...served, port, read };
 }
 
-/** Kind and data of each event, and the ids that they have. */
+/** Parses the kind, ID and data of each event. */
 function eventsIn(text: string) {
   const events = text.split("\n\n").filter((part) => part.startsWith("event: "));
   return events.map((event) => {
@@ -41,7 +41,7 @@ function eventsIn(text: string) {
 }
 
 describe("GET /v1/watch", () => {
-  it("tells what there is, then what changes, each event as an entry of a list with an id", async () => {
+  it("streams the current keys and then their changes, as list entries with event IDs", async () => {
     const { ask, read } = await listening();
     await ask("PUT", "/v1/kv/a/1", { payload: "one" });
     const all = await read("/v1/watch?prefix=a/");
@@ -65,7 +65,7 @@ describe("GET /v1/watch", () => {
     expect(eventsIn(one.text)[1]?.data).toEqual({ key: "a/2", ...register });
   });
 
-  it("tells the states of a machine", async () => {
+  it("streams the states of a machine's instances", async () => {
     const { ask, read } = await listening();
     const sign = { payload: JSON.stringify({ transition: "sign" }) };
     await ask("POST", "/v1/machines/icbm/l1/execute", sign);
@@ -76,7 +76,7 @@ describe("GET /v1/watch", () => {
     expect(eventsIn(heard.text).map(({ data }) => data)).toEqual([{ id: "l1", ...held }, {}, { id: "l2", ...held }]);
   });
 
-  it("goes on from the last event that a browser names, before what its address says", async () => {
+  it("resumes from Last-Event-ID in preference to the `after` parameter", async () => {
     const served = rest();
     const watch = vi.spyOn(served.replica, "watch");
     const { read } = await listening(served);
@@ -87,7 +87,7 @@ describe("GET /v1/watch", () => {
     expect(watch.mock.lastCall?.[0]).toMatchObject({ after: "p1" });
   });
 
-  it("says every few seconds that it lives, and when the replica does that nothing is missing", async () => {
+  it("sends heartbeat comments while idle, and forwards progress events", async () => {
     const served = rest();
     const watch = vi.spyOn(served.replica, "watch");
     const { read } = await listening(served);
@@ -97,7 +97,7 @@ describe("GET /v1/watch", () => {
     await vi.waitFor(() => expect(eventsIn(heard.text).at(-1)?.kind).toBe("progress"));
   });
 
-  it("ends well when the node stops or can tell no more, and lets go of who leaves", async () => {
+  it("ends the stream when the node drains or the watch fails, and releases the watch of a client that disconnects", async () => {
     const { node, replica, read } = await listening();
     const [stays, leaves] = [await read("/v1/watch?prefix="), await read("/v1/watch?prefix=")];
     expect([node.watchers.streams, node.watchers.watches]).toEqual([2, 2]);
@@ -119,7 +119,7 @@ describe("GET /v1/watch", () => {
     expect(node.watchers.watches).toBe(0);
   });
 
-  it("lets go of whose connection breaks before there is anything to tell", async () => {
+  it("releases the watch if the connection is reset before the first event", async () => {
     const { node, replica, port } = await listening();
     const watch = replica.watch.bind(replica);
     replica.watch = (query) => ({ ...watch(query), next: () => new Promise(() => undefined) });
@@ -131,7 +131,7 @@ describe("GET /v1/watch", () => {
     await vi.waitFor(() => expect([node.watchers.streams, node.watchers.watches]).toEqual([0, 0]), 5_000);
   });
 
-  it("ends, and begins no more, while the node is cut off", async () => {
+  it("ends open streams and rejects new ones while the node cannot reach a quorum", async () => {
     const { node, read, ask } = await listening();
     const heard = await read("/v1/watch?prefix=");
     node.watchers.reach(false, 0);
@@ -147,7 +147,7 @@ describe("GET /v1/watch", () => {
     expect(node.watchers.watches).toBe(1);
   });
 
-  it("refuses with a problem, but lets a browser come back where the trouble passes", async () => {
+  it("returns a problem document on errors, but an empty stream to a browser for a transient error, so that it reconnects", async () => {
     const { replica, ask } = rest();
     replica.failure = new OperationError("DRAINING", "not-applied", "stopping");
     expect(await ask("GET", "/v1/watch?prefix=")).toMatchObject(exact(503, "DRAINING"));
@@ -168,7 +168,7 @@ describe("GET /v1/watch", () => {
     "?machine=icbm&key=a",
     "?machine=icbm&id=1&prefix=",
     "?prefix=&x=1",
-  ])("refuses /v1/watch%s", async (query) => {
+  ])("rejects /v1/watch%s", async (query) => {
     expect(await rest().ask("GET", `/v1/watch${query}`)).toMatchObject(exact(400, "INVALID_ARGUMENT"));
   });
 });

@@ -109,7 +109,7 @@ function sendEvents(
   void reply.send(Readable.from(textOf(node, watch, first, names)));
 }
 
-/** The watch is polled only as fast as the client reads. */
+/** Yields the text of the event stream. The watch is polled only as fast as the client reads. */
 async function* textOf(
   node: RequestContext,
   watch: Subscription,
@@ -141,7 +141,7 @@ function eventOf(event: WatchNotification, names: "key" | "id"): string {
   return `event: ${event.kind}\nid: ${event.position}\ndata: ${JSON.stringify(dataOf(event, names))}\n\n`;
 }
 
-/** The same fields as a list entry. A browser ignores an event without data, so others get `{}`. */
+/** Returns the same fields as a list entry. A browser ignores an event without data, so other event kinds get `{}`. */
 function dataOf(event: WatchNotification, names: "key" | "id"): object {
   if (event.kind === "delete") return { [names]: event.name, more: event.more };
   if (event.kind !== "put") return {};

@@ -13,7 +13,7 @@ let client: Issued;
 let foreign: Issued;
 let old: Issued;
 
-/** As if it were made so many days ago. */
+/** Runs `make` with the clock set back by the given number of days. */
 async function daysAgo<Result>(days: number, make: () => Promise<Result>): Promise<Result> {
   const past = vi.spyOn(Date, "now").mockReturnValue(now.getTime() - days * dayMs);
   try {
@@ -35,8 +35,8 @@ beforeAll(async () => {
 const pem = (text: string, origin = "file.pem"): Pem => ({ text, origin });
 const certificateIn = (issued: Issued): X509Certificate => new X509Certificate(issued.cert);
 
-describe("a certificate and its key", () => {
-  it("are read as editors, shells and manifests leave them", () => {
+describe("loading a certificate and its key", () => {
+  it("accepts a byte order mark, CRLF, UTF-16 and indentation", () => {
     const { cert, key } = node;
     const marked = Buffer.from(`\ufeff${cert.replaceAll("\n", "\r\n")}`);
     const wide = Buffer.from(`\ufeff${key}`, "utf16le");
@@ -46,7 +46,7 @@ describe("a certificate and its key", () => {
     }
   });
 
-  it("are found among the authorities, and shown first", () => {
+  it("finds the certificate among CA certificates and puts it first in the chain", () => {
     const { chain } = pairOf(pem(`${authority.cert}${node.cert}`), pem(node.key));
     expect(new X509Certificate(chain).subject).toBe("CN=n1");
     expect(chain.match(/BEGIN/g)).toHaveLength(2);
@@ -54,26 +54,26 @@ describe("a certificate and its key", () => {
 
   it.each([
     [
-      "of different pairs",
+      "a key of another certificate",
       () => pairOf(pem(node.cert), pem(client.key, "b.key")),
       /b\.key does not match .*CN=n1 \(file\.pem\)/,
     ],
     ["exchanged", () => pairOf(pem(node.key), pem(node.cert)), /private key.*swapped/],
-    ["half written", () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)), /file\.pem .*truncated certificate/],
-    ["half a key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /key .*truncated/],
     [
-      "that are not there",
-      () => readPem("/there/is/none.pem", "--cert"),
-      /--cert \/there\/is\/none\.pem cannot be read/,
+      "a truncated certificate",
+      () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)),
+      /file\.pem .*truncated certificate/,
     ],
-    ["that are not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /not in PEM format/],
-  ])("%s are refused with what is wrong", (_, read, message) => {
+    ["a truncated key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /key .*truncated/],
+    ["a missing file", () => readPem("/there/is/none.pem", "--cert"), /--cert \/there\/is\/none\.pem cannot be read/],
+    ["data that is not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /not in PEM format/],
+  ])("throws a descriptive TlsError: %s", (_, read, message) => {
     expect(read).toThrow(TlsError);
     expect(read).toThrow(message);
   });
 });
 
-it("an authority signs nothing that would outlive it", async () => {
+it("an issued certificate expires no later than its CA, and an expired CA cannot be loaded", async () => {
   const brief = await makeAuthority("brief", 3);
   const { validTo } = certificateIn(await issue(brief, { name: "n1", hosts: [], days: 9 }));
   expect(validTo).toBe(certificateIn(brief).validTo);
@@ -81,30 +81,30 @@ it("an authority signs nothing that would outlive it", async () => {
   await expect(readAuthority(over)).rejects.toThrow(/CN=over \(ca\.pem\) expired on .*another --out/);
 });
 
-describe("why a certificate is refused", () => {
+describe("the explanation of a rejected certificate", () => {
   const shown = (issued: Issued) => ({ certificate: certificateIn(issued), authorities: "/ca.pem", now });
 
-  it("names the day on which it ended, or the clock that is wrong", () => {
+  it("gives the expiry date, or points to the clock if the certificate is not valid yet", () => {
     expect(refusal("CERT_HAS_EXPIRED", shown(old))).toMatch(/CN=n0 expired on \d{4}-\d\d-\d\d .*renew it/);
     const early = new Date(now.getTime() - 5 * dayMs);
     expect(untimely(certificateIn(node), early)).toMatch(/not valid until .*clock/);
     expect(untimely(certificateIn(node), now)).toBeUndefined();
   });
 
-  it("names the addresses that it is for", () => {
+  it("lists the valid host names on a host mismatch", () => {
     const text = refusal("ERR_TLS_CERT_ALTNAME_INVALID", { ...shown(node), host: "n2.example" });
     expect(text).toMatch(/CN=n1 is valid for n1\.example, \*\.db\.example, 10\.0\.0\.1, .*not match n2\.example/);
     expect(hostsOf(certificateIn(client))).toEqual([]);
   });
 
-  it("names the authority that nobody knows", () => {
+  it("names the unknown issuer and the trusted CA file", () => {
     expect(refusal("UNABLE_TO_VERIFY_LEAF_SIGNATURE", shown(foreign))).toMatch(
       /CN=n9 was issued by CN=theirs, .*\/ca\.pem/,
     );
   });
 });
 
-describe("a caller", () => {
+describe("verifying a TLS caller", () => {
   const known = { authorities: pem("", "/ca.pem") };
   const shows = (issued: Issued | undefined, problem?: string) => ({
     certificate: issued && certificateIn(issued),
@@ -114,14 +114,14 @@ describe("a caller", () => {
   const refused = (why: RegExp) => ({ kind: "refused", why: expect.stringMatching(why) as string });
   const welcome = { kind: "welcome" };
 
-  it("needs a certificate where one is wanted, and none that does not count anywhere", () => {
+  it("requires a client certificate only if configured, and always rejects an invalid one", () => {
     expect(judgeClient(shows(undefined), known, true)).toEqual(refused(/--client-cert-auth/));
     expect(judgeClient(shows(undefined), known, false)).toEqual(welcome);
     expect(judgeClient(shows(client), known, true)).toEqual(welcome);
     expect(judgeClient(shows(old, "CERT_HAS_EXPIRED"), known, false)).toEqual(refused(/CN=n0 expired/));
   });
 
-  it("speaks as a node with the certificate of one alone", () => {
+  it("accepts a peer only with a server certificate whose common name is allowed", () => {
     expect(judgePeer(shows(node), known, undefined)).toEqual(welcome);
     expect(judgePeer(shows(client), known, undefined)).toEqual(refused(/CN=alice is a client certificate/));
     expect(judgePeer(shows(undefined), known, undefined)).toEqual(refused(/no certificate/));
@@ -129,13 +129,13 @@ describe("a caller", () => {
     expect(judgePeer(shows(node), known, ["n1"])).toEqual(welcome);
   });
 
-  it("that names no protocol is not said to have shown nothing, though its certificate is not kept", () => {
+  it("reports the verification error of a failed handshake even if the certificate is unavailable", () => {
     const failed = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
     const identity = { authorities: undefined } as unknown as Parameters<typeof whyFailed>[1];
     expect(whyFailed(failed, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
   });
 
-  it("that only leaves is not told of", () => {
+  it("does not report a plain connection reset, but reports a TLS alert from the caller", () => {
     const own = pairOf(pem(node.cert), pem(node.key));
     const identity = { credentials: { own }, authorities: undefined } as unknown as Parameters<typeof whyFailed>[1];
     const failed = (code: string) => whyFailed({ code, problem: undefined, certificate: undefined }, identity);

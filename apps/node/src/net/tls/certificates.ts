@@ -36,7 +36,7 @@ export class Certificates {
   /** The last logged expiry state of each certificate, by fingerprint. */
   readonly #ending = new Map<string, string>();
 
-  /** `made` is the self-signed certificate for `--auto-tls`. Throws a TlsError for invalid files. */
+  /** `selfSigned` is the certificate for `--auto-tls`. Throws a TlsError for invalid files. */
   constructor(settings: TlsSettings, made: Pair | undefined, log: Logger) {
     this.settings = settings;
     this.#made = made;

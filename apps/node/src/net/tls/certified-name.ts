@@ -14,7 +14,7 @@ export function certifiedName(
   return nameOnce(socket, () => (socket.authorized === true ? socket.getPeerCertificate?.() : undefined));
 }
 
-/** Like {@link certifiedName}, for any object that identifies the connection. */
+/** Like {@link verifiedCommonName}, for any object that identifies the connection. */
 export function nameOnce(connection: object, certificate: () => Certificate | undefined): string | undefined {
   if (names.has(connection)) return names.get(connection);
   const name = certificate()?.subject?.CN;

@@ -46,7 +46,10 @@ export function authoritiesInUse({ clients, peers }: Identities): readonly Autho
   return [...new Map(found.map((each) => [each.certificate.fingerprint256, each])).values()];
 }
 
-/** Why a chain that leads to `authorities` cannot identify a node, which is both a server and a client; undefined if it can. */
+/**
+ * Returns why a chain that leads to `authorities` cannot identify a node, which is both a server and a client. Returns
+ * undefined if it can.
+ */
 export function missingUsage(chain: string, authorities: string): string | undefined {
   const certificates = parseCertificates(chain);
   const issuers = issuersOf(certificates, parseCertificates(authorities));

@@ -35,7 +35,7 @@ async function start(name: string, url: string, ...flags: readonly string[]): Pr
   return node;
 }
 
-it("a cluster goes over to TLS node by node, though none knows of the other's certificate before", {
+it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays available", {
   timeout: 90_000,
 }, async () => {
   const first = await start("n1", "http://127.0.0.1:0", "--form");

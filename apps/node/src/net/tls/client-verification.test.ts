@@ -45,7 +45,7 @@ beforeAll(async () => {
   past.mockRestore();
   certificates = certificatesOf("n1");
   const log = pino({ base: null }, { write: (line: string) => void lines.push(line) });
-  // Says who was let in, as an HTTP/2 server would say its first word.
+  // The server writes first, as an HTTP/2 server does, and reports which kind of caller it accepted.
   const enter = terminateTls(certificates, log, (socket: TLSSocket, isNode) => {
     socket.on("error", () => undefined);
     socket.write(isNode ? "a node" : "a client");
@@ -62,7 +62,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** What a client with these files hears, or why it hears nothing. */
+/** Connects as a client with this certificate, and returns the server's greeting or the error message. */
 async function heardBy(name: string | undefined, host = "127.0.0.1"): Promise<string> {
   const own = name === undefined ? {} : { cert: file(`${name}.pem`), key: file(`${name}.key`) };
   return await heard(secure({ host, port }, readCredentials({ ca: file("ca.pem"), ...own })).ready);
@@ -79,33 +79,33 @@ async function heard(ready: Promise<TLSSocket>): Promise<string> {
   }
 }
 
-/** The same for a node. */
+/** Connects as a peer with this certificate, and returns the server's greeting or the error message. */
 async function heardByNode(name: string): Promise<string> {
   const place = { host: "127.0.0.1", port, secure: true };
   return await heard(encryptWith(certificatesOf(name))(connect(port, "127.0.0.1"), place));
 }
 
-it("clients and nodes are told apart by what they show", async () => {
+it("the TLS listener distinguishes clients from peers, and rejects a client certificate on a peer connection", async () => {
   expect(await heardBy("alice")).toBe("a client");
   expect(await heardByNode("n1")).toBe("a node");
   expect(await heardByNode("alice")).toMatch(/rejected the certificate CN=alice/);
   expect(lines.join("")).toMatch(/CN=alice is a client certificate/);
 });
 
-it("who shows nothing, or what has expired, is refused, and both ends can say why", async () => {
+it("a missing or expired client certificate is rejected, and both ends report the cause", async () => {
   expect(await heardBy(undefined)).toMatch(/requires a client certificate/);
   expect(await heardBy("old")).toMatch(/the certificate CN=old \(.*old\.pem\) expired on/);
   await expect.poll(() => lines.join("")).toMatch(/sent no certificate(.|\n)*the certificate CN=old expired on/);
 });
 
-it("whoever speaks plainly is told so", async () => {
+it("a plaintext request to a TLS port receives an HTTP 400 that suggests https://", async () => {
   const socket = connect(port, "127.0.0.1", () => socket.write("GET / HTTP/1.1\r\n\r\n"));
   const [answer] = (await once(socket, "data")) as [Buffer];
   expect(String(answer)).toMatch(/^HTTP\/1\.1 400 .*write https:\/\//s);
   socket.destroy();
 });
 
-it("a changed certificate is shown from then on, and half of one is not", async () => {
+it("the TLS listener reloads a renewed certificate, but keeps the old one while the file is truncated", async () => {
   const serial = async (): Promise<string | undefined> => {
     const own = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
     const socket = await secure({ host: "localhost", port }, readCredentials(own)).ready;

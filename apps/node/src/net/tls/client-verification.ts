@@ -48,7 +48,9 @@ export function createClientVerifier({
   const { clients: first, peers: firstPeers } = certificates.now;
   const asksPeers = takesPeers && firstPeers.authorities !== undefined;
   const rejections = new RejectionLog(log);
-  /** Recorded during the handshake, because a rejected socket is closed before the error is reported. */
+  /**
+   * Certificates are recorded during the handshake, because a rejected socket is closed before the error is reported.
+   */
   const shown = new WeakMap<TLSSocket, { readonly certificate: X509Certificate | undefined; readonly from: string }>();
   const peerContext = () => createSecureContext(certificates.now.peers.server);
   let peers = takesPeers ? peerContext() : undefined;
@@ -125,7 +127,7 @@ export function isPeer(socket: TLSSocket): boolean {
   return socket.servername === peerServerName;
 }
 
-/** Runs `look` before the server's own listeners, which receive the connection only if it calls `proceed`. */
+/** Runs `intercept` before the server's own listeners, which receive the connection only if it calls `proceed`. */
 function before<Each extends Socket>(
   server: Server,
   event: string,

@@ -14,7 +14,7 @@ export function encryptWith(certificates: Certificates): Encrypt {
 /** Like {@link encryptWith}, for a client in the node's own process. */
 export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
   return {
-    // Authentication may be enabled at any time.
+    // This is a getter because authentication may be enabled at any time.
     get token() {
       return access.pass;
     },
@@ -24,7 +24,7 @@ export function encryptionOf(certificates: Certificates, { access }: Pick<Reques
   };
 }
 
-/** Like {@link encryptionOf}, without a token: the relay sets the credentials of each call. */
+/** Like {@link encryptionOf}, but without a token: the proxy sets the credentials of each call. */
 export function relayEncryption(certificates: Certificates): Encryption {
   return {
     token: undefined,

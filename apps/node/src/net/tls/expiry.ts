@@ -6,7 +6,10 @@ export function endsSoon(fromMs: number, untilMs: number, nowMs: number): boolea
   return untilMs - nowMs < Math.min(soonMs, (untilMs - fromMs) / 5);
 }
 
-/** A CA takes hours to replace on every node, however short its own lifetime is. */
+/**
+ * Whether a CA's renewal is overdue. At least 12 hours are allowed, because replacing a CA on every node takes hours
+ * however short its lifetime is.
+ */
 export function authorityEndsSoon(fromMs: number, untilMs: number, nowMs: number): boolean {
   return untilMs - nowMs < authoritySoonMs || endsSoon(fromMs, untilMs, nowMs);
 }

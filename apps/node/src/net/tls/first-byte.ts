@@ -17,7 +17,7 @@ export interface ProtocolHandlers {
 export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: ProtocolHandlers): void {
   // A client that disconnects before sending anything is not an error.
   socket.on("error", () => undefined);
-  // Otherwise the connection would stay half open.
+  // Destroy the socket when the client ends it, because it would otherwise stay half open.
   const leave = (): void => void socket.destroy();
   const look = (): void => {
     const first: unknown = socket.read();

@@ -21,7 +21,7 @@ async function putWith(url: string, { certFile, keyFile }: TestCertificate, ca: 
   await client.put("key", "value").finally(() => client.close());
 }
 
-it("accepts peers and clients whose certificates have an empty subject", async () => {
+it("a node accepts peers and clients whose certificates have an empty subject", async () => {
   const { issue } = testPki();
   const { start, logOf } = testNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
@@ -36,7 +36,7 @@ it("accepts peers and clients whose certificates have an empty subject", async (
   await expect.poll(() => logOf("strict"), { timeout: 10_000 }).toContain("--peer-cert-allowed-cn");
 }, 30_000);
 
-it("closes only the connection whose handler throws", async () => {
+it("the TLS listener closes only the connection whose handler throws", async () => {
   const { certFile, keyFile } = await testPki().issue("n1", { subject: "CN=n1" });
   const lines: string[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(line) });
@@ -58,7 +58,7 @@ it("closes only the connection whose handler throws", async () => {
   socket.destroy();
 });
 
-it("names the file of a key that is too small", async () => {
+it("the error for an RSA key that is too small names the certificate file", async () => {
   const { issue } = testPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const weak = await issue("weak", { subject: "CN=weak", issuer: ca, rsaBits: 1024 });
@@ -67,7 +67,7 @@ it("names the file of a key that is too small", async () => {
   await expect(putWith("https://127.0.0.1:1", weak, ca)).rejects.toThrow(message);
 });
 
-it("trusts an intermediate CA without its root, and nothing else that the root has signed", async () => {
+it("a node trusts an intermediate CA without its root, but not other CAs under that root", async () => {
   const { issue } = testPki();
   const { start } = testNodes();
   const root = await issue("root", { subject: "CN=root", isCa: true });
@@ -83,7 +83,7 @@ it("trusts an intermediate CA without its root, and nothing else that the root h
   await expect(putWith(n1.url, cousin, ca)).rejects.toThrow("rejected the certificate CN=cousin");
 }, 30_000);
 
-it("keeps to the key usages and the expiry of an intermediate CA", async () => {
+it("a node enforces the key usages and the expiry of an intermediate CA", async () => {
   const { issue } = testPki();
   const { start } = testNodes();
   const root = await issue("root", { subject: "CN=root", isCa: true });

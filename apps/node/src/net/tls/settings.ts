@@ -48,7 +48,7 @@ export function knowsNodes(settings: TlsSettings): boolean {
 /** What TLS checks of a caller that connects as a node: nothing, the peer CA, or the CA and the allowed names. */
 export type PeerVerification = "nothing" | "ca" | "name";
 
-/** `settings` is undefined for a listener without TLS. */
+/** Returns how TLS verifies peers. `settings` is undefined for a listener without TLS. */
 export function peerVerification(settings: TlsSettings | undefined): PeerVerification {
   if (settings === undefined || !knowsNodes(settings)) return "nothing";
   return settings.peers.allowedNames === undefined ? "ca" : "name";

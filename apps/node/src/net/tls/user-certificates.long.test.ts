@@ -8,13 +8,16 @@ import { peerClientAt } from "../../start/joining/peer-client.ts";
 import { peerServerName } from "./names.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
 
-/** Connects as a node does. */
+/** Returns an encrypter that connects as a peer with this certificate. */
 function asNode({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
   const credentials = readCredentials({ ca: ca.certFile, cert: certFile, key: keyFile });
   return (socket, { host, port }) => secure({ host, port, socket, serverName: peerServerName }, credentials).ready;
 }
 
-/** How a peer stream without a greeting ends: FAILED_PRECONDITION if the caller got as far as being asked for one. */
+/**
+ * Opens a peer stream without a handshake message and returns its status. FAILED_PRECONDITION means that the caller
+ * passed authentication.
+ */
 function exchange(url: string, encrypt: Encrypt): Promise<status> {
   const client = new Client(targetOf(url), new PeerCredentials(placeOf(url), encrypt));
   onTestFinished(() => client.close());
@@ -24,7 +27,7 @@ function exchange(url: string, encrypt: Encrypt): Promise<status> {
   return new Promise((resolve) => stream.on("status", ({ code }) => resolve(code)));
 }
 
-it("does not take the certificate of a restricted or deleted user for a node's", async () => {
+it("the certificate of a restricted or deleted user is not accepted as a node's certificate", async () => {
   const { issue } = testPki();
   const { start } = testNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
@@ -52,7 +55,7 @@ it("does not take the certificate of a restricted or deleted user for a node's",
   const node = asNode(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
   expect(await exchange(n1.url, node)).toBe(status.FAILED_PRECONDITION);
 
-  // A user with the name of a member's certificate does not cut that member off.
+  // Adding a user with the common name of a member's certificate does not lock that member out.
   const tls = await tlsOf("n2");
   const n2 = await start("n2", { tls, join: [n1.url] });
   for (const addUser of ["n1.example", "n2.example"]) await n1.auth.change({ addUser });

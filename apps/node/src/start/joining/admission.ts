@@ -14,8 +14,8 @@ const retryMaxMs = 2_000;
 const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
 
 /**
- * Asks the given nodes in turn to add this one, retrying until one succeeds. Rejects with a StartRefusal on a permanent
- * error.
+ * Sends a join request to each of the given nodes in turn, retrying until one succeeds. Rejects with a StartRefusal on
+ * a permanent error.
  */
 export async function seekAdmission(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
   const { options, signal, encrypt, log } = bootstrap;

@@ -36,7 +36,10 @@ export async function warnIfFormedWithout(
   }
 }
 
-/** Undefined unless the peer is a member of a cluster that has finished its bootstrap, and may not list this node. */
+/**
+ * Returns "absent" if the peer's running cluster does not list this node, and "hidden" if its member list requires
+ * authentication. Returns undefined otherwise.
+ */
 async function standingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
   try {
     if ((await peer.whoIsThere()).stage !== "member") return undefined;

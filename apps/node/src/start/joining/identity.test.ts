@@ -8,20 +8,30 @@ const other = { name: "n1", storeId: "s1", peerUrl: "http://127.0.0.1:4270", rol
 const lost = { name: "n2", storeId: "old", peerUrl: "http://127.0.0.1:4271", role: "voter", zone: "" };
 const itself = { name: "n2", storeId: "new", peerUrl: "http://127.0.0.1:4271", role: "voter", zone: "" };
 
-describe("what a list of members says of a node", () => {
+describe("listingStatusOf", () => {
   it.each([
-    ["a name nobody has", [other], [], "unknown"],
-    ["its own store", [other, itself], [], "listed"],
-    ["its own store about to take the place of the lost one", [other, lost], [other, itself], "listed"],
-    ["its name under another store", [other, lost], [], "other-store"],
-    ["its name under another store that is about to join", [other], [other, lost], "other-store"],
+    ["returns unknown if no member has the node's name", [other], [], "unknown"],
+    ["returns listed if the node's store is a member", [other, itself], [], "listed"],
+    [
+      "returns listed if the node's store is joining to replace its lost store",
+      [other, lost],
+      [other, itself],
+      "listed",
+    ],
+    ["returns other-store if a member has the node's name and another store", [other, lost], [], "other-store"],
+    [
+      "returns other-store if a joining member has the node's name and another store",
+      [other],
+      [other, lost],
+      "other-store",
+    ],
   ])("%s", (_, members, joining, kind) => {
     expect(standingIn({ members, joining }, self).kind).toBe(kind);
   });
 });
 
-describe("a node whose directory was wiped", () => {
-  it("is told the two commands that bring it back, ready to paste", () => {
+describe("the STORE_MISMATCH error for a wiped data directory", () => {
+  it("contains the shell-quoted start and `member replace` commands that recover the node", () => {
     const flags = {
       name: "n2",
       "data-dir": "/data/n 2",

@@ -4,11 +4,11 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { describe, expect, it } from "vitest";
 import { peerClientAt } from "./peer-client.ts";
 
-describe("a peer that cannot be reached", () => {
+describe("a request to an unreachable peer", () => {
   it.each([
     ["http://127.0.0.1:1", "ECONNREFUSED"],
     ["http://nowhere.invalid:1", "does not resolve"],
-  ])("%s is told in plain words", async (url, cause) => {
+  ])("reports the cause for %s without grpc-js internals", async (url, cause) => {
     const peer = peerClientAt(url, new AbortController().signal);
     const error = (await peer.members().catch((thrown: unknown) => thrown)) as Error;
     peer.close();
@@ -17,7 +17,7 @@ describe("a peer that cannot be reached", () => {
   });
 });
 
-it("a peer that ends connections is told in plain words", async () => {
+it("a request to a peer that closes the connection reports that cause", async () => {
   const server = createTcpServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -27,7 +27,7 @@ it("a peer that ends connections is told in plain words", async () => {
   server.close();
 });
 
-it("a peer's HTTP port is recognized", async () => {
+it("a request to a peer's HTTP port fails with NOT_GRPC and points to --listen-url", async () => {
   const server = createServer((_, response) => response.end()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -34,9 +34,9 @@ export interface PeerClient {
     onProgress: (progress: ChangeProgressReceived) => void,
     role?: "witness",
   ): Promise<void>;
-  /** Replaces a member's store with the new store of the same node. Resolves like {@link admit}. */
+  /** Replaces a member's store with the new store of the same node. Resolves like {@link addMember}. */
   replace(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
-  /** Changes to these members if the current configuration has this epoch. Resolves like {@link admit}. */
+  /** Changes to these members if the current configuration has this epoch. Resolves like {@link addMember}. */
   reconfigure(members: readonly NamedUrl[], expectedEpoch: string): Promise<void>;
   close(): void;
 }

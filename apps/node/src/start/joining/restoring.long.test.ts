@@ -69,7 +69,7 @@ async function started() {
   return { write, restore, contents, directory };
 }
 
-it("a new cluster has what the backup has, and all its locks give higher numbers than any before", async () => {
+it("a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones", async () => {
   const { write, restore, contents } = await started();
   const nowUs = Date.now() * 1_000;
   await restore([await write("whole", whole)]);
@@ -83,12 +83,12 @@ it("a new cluster has what the backup has, and all its locks give higher numbers
   expect(fence).toBe(least + 2);
 });
 
-it("locks give higher numbers than before where the clock is behind that of an earlier restore", async () => {
+it("fencing tokens still increase if the clock is behind that of an earlier restore", async () => {
   const { write, restore, contents, directory } = await started();
   await restore([await write("whole", whole)]);
   const first = await contents();
   const { least } = JSON.parse(first.get("time/fence") ?? "") as { readonly least: number };
-  // Taken of the restored cluster, which gave a million numbers more before it was lost.
+  // The second backup is of the restored cluster, which issued a million more tokens before it was lost.
   const given = least + 1_000_000;
   const entries = ["time/fence", "time/lock/l"].map((key) => {
     return { key, payload: text(first.get(key) ?? ""), version: 1 };
@@ -109,18 +109,19 @@ it("locks give higher numbers than before where the clock is behind that of an e
     const next = JSON.parse(second.get("time/fence") ?? "") as { readonly least: number };
     expect(next.least, `at ${clockMs}`).toBeGreaterThan(given);
     expect(lockIn({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
-    // Whoever restores an older backup after this one has a higher number again.
+    // With a correct clock the minimum token follows the time, so a later restore of an older backup gets higher tokens
+    // still.
     if (isRight) expect(next.least).toBe(clockMs * 1_000);
   }
   clock.mockReturnValue(1_000);
   await rm(directory, { recursive: true });
   await restore([await write("third", whole)]);
-  // It was never restored, and gave numbers from 1 on.
+  // The cluster of this backup was never restored, so its tokens started at 1.
   expect(JSON.parse((await contents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
   expect(lockIn({ payload: text((await contents()).get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(1e9);
 });
 
-it("two files that belong together are one backup, in any order, and others are refused before anything is written", async () => {
+it("a restore accepts a full and a differential backup in any order, and rejects mismatched or corrupt files before writing", async () => {
   const { write, restore, contents, directory } = await started();
   const files = [await write("later", later, "whole"), await write("whole", whole)];
   const other = await write("other", whole);
@@ -137,12 +138,12 @@ it("two files that belong together are one backup, in any order, and others are 
   expect([...(await contents()).keys()]).toEqual(["kv/b", "kv/c", "time/fence", "time/lock/l"]);
 });
 
-it("a backup is read to its end before a directory is written to that is not quite empty, and what was there stays", async () => {
+it("a failed restore leaves the existing files of a non-empty directory unchanged", async () => {
   const { write, restore, contents, directory } = await started();
   const [file, full] = [await write("whole", whole), new Error("no room")];
   const bytes = await readFile(file);
   await writeFile(`${file}.cut`, bytes.subarray(0, -3));
-  // As the root of a file system has it, and as an earlier start left it.
+  // Simulate the root of a file system, and a LOG file left by an earlier start.
   await mkdir(join(directory, "lost+found"), { recursive: true });
   await writeFile(join(directory, "LOG"), "");
   await writeFile(join(directory, "lost+found", "#1"), "somebody's");
@@ -175,10 +176,10 @@ it("a backup is verified completely before an interrupted restore is repeated", 
   expect((await contents()).get("kv/b")).toBe("2");
 });
 
-it("of two that restore into one directory the later one is refused, and leaves the store of the other alone", async () => {
+it("the second of two concurrent restores into one directory fails with LOCKED and leaves the first intact", async () => {
   const { write, restore, contents, directory } = await started();
   const file = await write("whole", whole);
-  // Read only when somebody writes into it.
+  // Reading the FIFO blocks until the test writes to it.
   execFileSync("mkfifo", [`${file}.late`]);
   const late = restore([`${file}.late`]).catch((error: unknown) => error);
   await restore([file], async () => {
@@ -189,7 +190,7 @@ it("of two that restore into one directory the later one is refused, and leaves 
   expect((await contents()).get("kv/a")).toBe("1");
 });
 
-it("what fails on the way leaves a blank directory, and a member's is not touched", async () => {
+it("a restore can be repeated after a failure, and is ignored in a member's directory", async () => {
   const { write, restore, contents } = await started();
   const file = await write("whole", whole);
   await expect(restore([file], () => Promise.reject(new Error("stopped")))).rejects.toThrow("stopped");

@@ -42,7 +42,8 @@ export async function restoreIfAsked({ options, failpoint, log }: Restoring): Pr
   const { checkFiles } = await import("../../backup/backup-set.ts");
   let isOurs = false;
   const begin = async (): Promise<void> => {
-    // An existing store may turn out to be a member's, which needs no backup; so check the files only once it is open.
+    // An existing store may turn out to be a member's, which needs no backup, so the files are verified only once it is
+    // open.
     if (!hasNone) await checkFiles(restore);
     isOurs = true;
   };
@@ -72,7 +73,7 @@ async function removeAllBut(kept: readonly string[], directory: string): Promise
   }
 }
 
-/** Awaits `begin` once the store is open and known to be blank. */
+/** Writes the backup into the store as a new cluster. Awaits `begin` once the store is open and known to be blank. */
 async function found(
   restore: BackupFiles,
   begin: () => Promise<void>,

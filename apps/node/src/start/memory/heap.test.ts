@@ -13,20 +13,20 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** This process, as far as it is another one. */
+/** Replaces the global `process` with one that has these overrides. */
 function stubProcess(other: Readonly<Record<string, unknown>>): void {
   const constrainedMemory = (): number => 8_192 * mebibyte;
   const own = Object.getOwnPropertyDescriptors({ execve, constrainedMemory, ...other });
   vi.stubGlobal("process", Object.create(process, own));
 }
 
-describe("the heap of a node", () => {
+describe("heapFlags", () => {
   it.each([
     [128, ["--max-semi-space-size=4", "--no-allocation-site-pretenuring", "--max-old-space-size=51"]],
     [512, ["--max-semi-space-size=16", "--no-allocation-site-pretenuring", "--max-old-space-size=204"]],
     [1_500, ["--max-semi-space-size=32", "--no-allocation-site-pretenuring", "--max-old-space-size=750"]],
     [65_536, ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--initial-old-space-size=128"]],
-  ])("fits into %i MiB", (mebibytes, flags) => {
+  ])("sizes the heap for %i MiB of memory", (mebibytes, flags) => {
     expect(heapFlags(mebibytes * mebibyte, "")).toEqual(flags);
   });
 
@@ -34,17 +34,20 @@ describe("the heap of a node", () => {
     ["--max-semi-space-size=8", ["--max-old-space-size=204"]],
     ["--max_old_space_size=300", ["--max-semi-space-size=16", "--no-allocation-site-pretenuring"]],
     ["--max-semi-space-size=8 --max-heap-size=300", []],
-  ])("is the one that was chosen by %s", (chosen, flags) => {
+  ])("does not override the user's %s", (chosen, flags) => {
     expect(heapFlags(512 * mebibyte, chosen)).toEqual(flags);
   });
 
-  it.each(["--max-old-space-size=100", "--initial-heap-size=50"])("gets no initial size beside %s", (chosen) => {
-    expect(heapFlags(8_192 * mebibyte, chosen).join()).not.toContain("initial");
-  });
+  it.each(["--max-old-space-size=100", "--initial-heap-size=50"])(
+    "sets no initial heap size if the user passed %s",
+    (chosen) => {
+      expect(heapFlags(8_192 * mebibyte, chosen).join()).not.toContain("initial");
+    },
+  );
 });
 
-describe("a process whose heap is sized", () => {
-  it("becomes the same one with the flags, before its own", async () => {
+describe("sizeHeap", () => {
+  it("re-executes the process with the heap flags before its own flags", async () => {
     stubProcess({ execArgv: ["--inspect"], argv: ["node", "main.js", "start"] });
     await sizeHeap();
     const flags = [...heapFlags(8_192 * mebibyte, ""), "--inspect"];
@@ -52,16 +55,19 @@ describe("a process whose heap is sized", () => {
     expect(execve.mock.calls).toEqual([[execPath, [execPath, ...flags, "main.js", "start"], env]]);
   });
 
-  it.each(["--max-semi-space-size=8", "--max_semi_space_size=8"])("stays as it is with %s", async (flag) => {
-    stubProcess({ execArgv: [flag] });
-    await sizeHeap();
-    stubProcess({ execArgv: [] });
-    vi.stubEnv("NODE_OPTIONS", flag);
-    await sizeHeap();
-    expect(execve).not.toHaveBeenCalled();
-  });
+  it.each(["--max-semi-space-size=8", "--max_semi_space_size=8"])(
+    "does not re-execute a process that already has %s",
+    async (flag) => {
+      stubProcess({ execArgv: [flag] });
+      await sizeHeap();
+      stubProcess({ execArgv: [] });
+      vi.stubEnv("NODE_OPTIONS", flag);
+      await sizeHeap();
+      expect(execve).not.toHaveBeenCalled();
+    },
+  );
 
-  it("gives large blocks back where there is little memory, and is replaced once", async () => {
+  it("sets the malloc mmap threshold if memory is small, and re-executes only once", async () => {
     vi.stubEnv("MALLOC_MMAP_THRESHOLD_", undefined);
     vi.stubEnv("MALLOC_TRIM_THRESHOLD_", undefined);
     stubProcess({
@@ -76,9 +82,9 @@ describe("a process whose heap is sized", () => {
   });
 
   it.each([
-    ["cannot be replaced", { platform: "win32" }],
-    ["may not be replaced", { permission: { has: (scope: string) => scope !== "child" } }],
-  ])("stays as it is where it %s", async (_, other) => {
+    ["on Windows", { platform: "win32" }],
+    ["without the child process permission", { permission: { has: (scope: string) => scope !== "child" } }],
+  ])("does not re-execute the process %s", async (_, other) => {
     stubProcess(other);
     await sizeHeap();
     expect(execve).not.toHaveBeenCalled();

@@ -7,7 +7,7 @@ import { replaceProcess } from "./replace-process.ts";
 const mebibyte = 1024 * 1024;
 /** Below this, memory outside the heap takes a larger share. */
 const narrowMebibytes = 1024;
-/** From this on, the heap may grow to `oldMebibytesMin` between full collections. */
+/** From this much memory upwards, the heap may grow to `oldMebibytesMin` between full collections. */
 const roomyMebibytes = 2048;
 const oldMebibytesMin = 128;
 /** Above this, V8's default limit for the old generation leaves enough for the rest. */

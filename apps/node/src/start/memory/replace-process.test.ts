@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { expect, it } from "vitest";
 
 const url = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
-/** A process that takes its time to become another one. */
+/** A script whose execve call takes ten seconds. */
 const slow = `
   import { listenForSignals } from ${url("../signals.ts")};
   import { replaceProcess } from ${url("replace-process.ts")};
@@ -16,7 +16,7 @@ const slow = `
   await replaceProcess([]);
 `;
 
-it("a signal to stop is not lost while a process is replaced", async () => {
+it("SIGTERM still terminates a process while it is being re-executed", async () => {
   const child = spawn(process.execPath, ["--input-type=module", "--eval", slow], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { freeYoungBuffers } from "./unused.ts";
 
 const mebibyte = 1024 ** 2;
-/** A process in which 60 values come and go, and each lives long enough to be no young object any more. */
+/** A script that allocates 60 large values, each of which lives long enough to leave the young generation. */
 const busy = `
   import { setTimeout as sleep } from "node:timers/promises";
   import { freeUnused } from ${JSON.stringify(new URL("unused.ts", import.meta.url).href)};
@@ -21,9 +21,9 @@ const busy = `
   console.log(most);
 `;
 
-it("large values that are not used any more leave the memory soon", { timeout: 60_000 }, async () => {
+it("unreferenced large buffers are collected before they accumulate", { timeout: 60_000 }, async () => {
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", busy]);
-  // What may be unused, four that are used, and those of the moments until somebody looks.
+  // The bound covers the allowed garbage, the four live values, and those allocated between two checks.
   expect(Number(stdout)).toBeLessThan(24 * mebibyte);
 });
 

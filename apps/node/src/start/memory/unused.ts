@@ -1,7 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** Short enough that little data arrives between checks. */
+/** The polling interval. It is short, so that little data arrives between checks. */
 const lookMs = 20;
 
 /**

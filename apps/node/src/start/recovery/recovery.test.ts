@@ -22,7 +22,7 @@ async function scratch(): Promise<string> {
   return directory;
 }
 
-/** The directory of a member with a store that is not open. */
+/** Creates the data directory of a member, with a closed store. */
 async function memberDirectory(): Promise<string> {
   const directory = await scratch();
   const store = openLevelStore({ directory });
@@ -34,7 +34,7 @@ async function memberDirectory(): Promise<string> {
 }
 
 describe("a damaged store", () => {
-  it("is told by what was lost or changed, not by a disk that fails or a directory that is in use", () => {
+  it("is detected from lost or corrupt data, but not from I/O errors or a locked directory", () => {
     const coded = (code: StoreError["code"]) => new StoreError("d", { code, what: "" });
     const codes = [
       "CORRUPT",
@@ -51,7 +51,7 @@ describe("a damaged store", () => {
     expect(isDamage(new Error("CORRUPT"))).toBe(false);
   });
 
-  it("is put aside whole, also by the process after the one that found it", async () => {
+  it("is moved aside completely when recovery resumes, and only once", async () => {
     const directory = await memberDirectory();
     const before = (await readdir(directory)).filter((name) => !name.endsWith(".json") && !name.startsWith("LOG"));
     const { folder } = await noteDamage(directory, "bits flipped");
@@ -60,39 +60,43 @@ describe("a damaged store", () => {
     const store = openLevelStore({ directory });
     onTestFinished(() => store.close());
     expect((await store.open()).sequence).toBe(0);
-    // The new store stays where it is, however often the node is started before it is a member.
+    // The new store stays in place, however often the node restarts before it is a member.
     await store.close();
     expect(await resumeRecovery(directory)).toEqual(await damageNote.read(directory));
     expect(await readdir(directory)).toContain("CURRENT");
   });
 
   it.each([
-    ["nobody knows whose it is", async (directory: string) => memberNote.remove(directory), "quorate-member.json"],
     [
-      "no other member has its data",
+      "quorate-member.json is missing",
+      async (directory: string) => memberNote.remove(directory),
+      "quorate-member.json",
+    ],
+    [
+      "the cluster has no other member",
       async (directory: string) => memberNote.write(directory, { ...member, others: [], isDispensable: false }),
       "no other member",
     ],
     [
-      "the other of two is no majority",
+      "the other members have no majority",
       async (directory: string) => memberNote.write(directory, { ...member, isDispensable: false }),
       "no majority without n2",
     ],
     [
-      "it is the fourth",
+      "three stores were already replaced",
       async (directory: string) => {
         for (const number of [1, 2, 3]) await mkdir(join(directory, `damaged-${number}`));
       },
       "replace the disk",
     ],
-  ])("is left alone when %s", async (_what, prepare, why) => {
+  ])("is left in place if %s", async (_what, prepare, why) => {
     const directory = await memberDirectory();
     await prepare(directory);
     await expect(noteDamage(directory, "bits flipped")).rejects.toThrow(why);
     expect(await resumeRecovery(directory)).toBeUndefined();
   });
 
-  it("may be the one that was to take the place of another, and was a member without knowing", async () => {
+  it("that was itself a replacement is recorded with both store IDs that the cluster may have", async () => {
     const directory = await memberDirectory();
     await noteDamage(directory, "bits flipped");
     await resumeRecovery(directory);

@@ -24,10 +24,10 @@ it.each([
   ["one of two voters", "a", undefined],
   ["the witness", "w", undefined],
   ["a suspended voter", "b", "suspended"],
-] as const)("replaces the damaged store of %s", async (_, self, roleOfB) => {
+] as const)("recovery replaces the damaged store of %s", async (_, self, roleOfB) => {
   await expect(damage(self, roleOfB)).resolves.toMatchObject({ lost: { node: self } });
 });
 
-it("leaves the damaged store of the only voter in place", async () => {
+it("recovery leaves the damaged store of the only voter in place", async () => {
   await expect(damage("a", "suspended")).rejects.toThrow("was left in place");
 });

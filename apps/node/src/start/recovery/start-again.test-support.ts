@@ -4,7 +4,8 @@ import { MachineProcess } from "../../sandbox/machine-process.ts";
 import { noModules } from "../../sandbox/module-record.ts";
 import { startAgain } from "./start-again.ts";
 
-// Starts two processes for machines, then itself again, and says how many processes it had started before and after that.
+// This script starts two machine processes, re-executes itself, and prints the number of its child processes before and
+// after.
 
 const before = process.env["STARTED_BEFORE"];
 const started = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").split(" ").filter(Boolean);

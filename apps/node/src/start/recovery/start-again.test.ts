@@ -7,7 +7,7 @@ const patienceMs = 60_000;
 const program = fileURLToPath(new URL("start-again.test-support.ts", import.meta.url));
 
 it(
-  "leaves the next process nothing of those that ran machines",
+  "a process that restarts itself inherits no machine processes",
   async () => {
     const { stdout } = await promisify(execFile)(process.execPath, [...process.execArgv, program]);
     expect(stdout).toBe("2, then 0\n");

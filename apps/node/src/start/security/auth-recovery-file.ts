@@ -7,7 +7,7 @@ import type { UsersChange } from "@quorate/services/internal";
 // Recovery for an administrator who has lost all credentials but can access a data directory. One store is not
 // authoritative, so it is not edited: the node applies the changes from this file through a quorum at its next start.
 
-/** One JSON line per change. */
+/** The file holds one JSON line per change. */
 const fileName = "quorate-users.json";
 /** Older requests are ignored, because applying a forgotten one would surprise the operator. */
 const validMs = 24 * 60 * 60_000;

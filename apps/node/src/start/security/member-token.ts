@@ -32,8 +32,8 @@ export async function saveMemberToken(directory: string, { pass }: Pick<Services
 }
 
 /**
- * Registers a voter's token once authentication is enabled, and again whenever it is missing. A node that relays registers
- * its token in the directory instead, so it only saves it here.
+ * Registers a voter's token once authentication is enabled, and again whenever it is missing. A proxying node registers
+ * its token in the standby directory instead, so it only saves it here.
  */
 export function registerMemberToken(node: Services, directory: string): void {
   const { access, role, clock, requestTimeoutMs, leaseExpiry, log } = node;

@@ -18,7 +18,7 @@ async function expectStrangers(outcome: string, ...urls: readonly string[]): Pro
   for (const url of urls) await expect.poll(() => openPeerStream(url).outcome, { timeout: 10_000 }).toBe(outcome);
 }
 
-it("requires the peer key while authentication is enabled, of open streams too, and fails no write", async () => {
+it("enabling authentication requires the peer key on new and open peer streams, without failing any write", async () => {
   const { n1, n2, n3, directoryOf } = await threeNodes();
   const urls = [n1.url, n2.url, n3.url];
   let isLoading = true;
@@ -47,7 +47,7 @@ it("requires the peer key while authentication is enabled, of open streams too, 
   expect(statSync(join(directoryOf("n1"), peerKeyFileName)).mode & 0o777).toBe(0o600);
 });
 
-it("takes back a member that missed the first key, or a later one, and restarts without a quorum", async () => {
+it("a member that missed a peer key learns it from its peers, even after a restart without a quorum", async () => {
   const { n1, n2, n3, start, directoryOf } = await threeNodes();
   await n3.close();
   await n1.auth.change({ enabled: true });
@@ -63,7 +63,7 @@ it("takes back a member that missed the first key, or a later one, and restarts 
   await expectStrangers("UNAUTHENTICATED", n1.url, n3.url);
 });
 
-it("hands the key to newcomers, which a member that was away accepts without knowing them", async () => {
+it("joining nodes receive the peer key, and a member that was down accepts them by it", async () => {
   const { n1, n2, n3, start, token, logOf } = await threeNodes();
   await n1.auth.change({ enabled: true });
   await expectStrangers("UNAUTHENTICATED", n3.url);

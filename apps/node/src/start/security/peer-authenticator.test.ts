@@ -36,7 +36,7 @@ function authenticatorOf(stage: string, cluster: string | undefined, saved?: Pee
   return { access, status, authenticator, accepts, offer };
 }
 
-it("creates a key only at level 4, and never reuses one", () => {
+it("withPeerKeys creates a key only from format level 4, and never reuses one", () => {
   expect(withPeerKeys(enabled, { ...facts, level: 3 }, "a")).toBe(enabled);
   const first = withPeerKeys(enabled, facts, "a");
   expect(withPeerKeys(first, facts, "b")).toBe(first);
@@ -50,7 +50,7 @@ it("creates a key only at level 4, and never reuses one", () => {
   expect(restored.peerKeys).toEqual({ cluster: "new", current: "d", previous: [] });
 });
 
-it("bounds the history of keys by what a credential may hold", () => {
+it("withPeerKeys keeps at most 64 previous keys, so that they fit in a credential", () => {
   let users = enabled;
   for (let round = 0; round <= 200; round++) {
     users = withPeerKeys({ ...users, isEnabled: round % 2 === 0 }, facts, `key${round}`);
@@ -60,18 +60,18 @@ it("bounds the history of keys by what a credential may hold", () => {
   expect(keysIn(credentialOf(keys), "ours")).toEqual(keys);
 });
 
-it("leaves the keys out of a backup", () => {
+it("withoutPeerKeys removes the peer keys from a backup entry", () => {
   const payload = encodeUsers(withPeerKeys(enabled, facts, "a"));
   expect(decodeUsers(withoutPeerKeys({ key: accessRegister, payload, version: 1 }).payload)).toEqual(enabled);
 });
 
-it("accepts the current key and no earlier one", () => {
+it("PeerAuthenticator accepts a credential only if it contains the current key", () => {
   const { accepts } = authenticatorOf("member", "ours", { cluster: "ours", current: "b", previous: ["a"] });
   expect(["b", "b,a", "c,b,a", ",b,a"].map(accepts)).toEqual([true, true, true, true]);
   expect([undefined, "", ",", "a", "bb", "b;"].map(accepts)).toEqual([false, false, false, false, false, false]);
 });
 
-it("requires a key only once a quorum has confirmed it", () => {
+it("PeerAuthenticator requires a key only once a quorum has confirmed it", () => {
   const { access, accepts } = authenticatorOf("member", "ours");
   const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
   access.stored(current);
@@ -80,7 +80,7 @@ it("requires a key only once a quorum has confirmed it", () => {
   expect([accepts(), accepts("a")]).toEqual([false, true]);
 });
 
-it("has a newcomer use the offered key for that cluster only, and a member take none", () => {
+it("a joining node adopts an offered peer key only for that cluster, and a member adopts none", () => {
   const { status, authenticator, accepts, offer } = authenticatorOf("blank", undefined);
   offer("a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);

@@ -21,10 +21,10 @@ export interface PeerAuthenticatorOptions {
 }
 
 /**
- * Decides who may use the peer service (R27): with a peer CA a certificate that is not a restricted user's, and without
- * one a caller that presents the current peer key.
+ * Decides who may use the peer service (R27). With a peer CA, it accepts a certificate that is not a restricted user's.
+ * Without one, it accepts a caller that presents the current peer key.
  *
- * A member that lacks the current key is refused by the others, but accepts their streams, because they present the
+ * A member that lacks the current key is rejected by the others, but accepts their streams, because they present the
  * earlier keys too. It reads the users from a quorum over those streams, and so learns the key.
  */
 export class PeerAuthenticator implements PeerAuthentication {
@@ -102,7 +102,10 @@ export class PeerAuthenticator implements PeerAuthentication {
     return `the certificate belongs to the user ${JSON.stringify(user)}; if it is a node's, list it in --peer-cert-allowed-cn`;
   }
 
-  /** Adding a user with the name of a member's certificate must not cost the quorum that could undo it. */
+  /**
+   * Whether the caller is a member. Members are exempt, because adding a user with the name of a member's certificate
+   * must not break the quorum that could undo it.
+   */
   #isMember(caller: PeerCaller, name: string): boolean {
     const key = this.#ownKeys?.current;
     if (key !== undefined) return presentsKey(caller.credential, key);

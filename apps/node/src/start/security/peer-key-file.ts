@@ -9,8 +9,8 @@ export const peerKeyFileName = "quorate-peers.json";
 const retryMs = 1_000;
 
 /**
- * A node's copy of the peer keys, beside its store. After a restart the node needs them to reach a quorum, so it cannot
- * ask a quorum for them; and the copy in its store may be one that was never chosen.
+ * A node's copy of the peer keys, next to its store. After a restart the node needs them to reach a quorum, so it
+ * cannot read them from a quorum, and the copy in its store may never have been chosen.
  */
 export class PeerKeyFile {
   readonly #path: string;
@@ -28,7 +28,7 @@ export class PeerKeyFile {
     this.#log = log;
   }
 
-  /** Undefined if there are no keys. A file that cannot be read is reported, and counts as none. */
+  /** Returns undefined if there are no keys. An unreadable file is logged and treated as empty. */
   read(): PeerKeys | undefined {
     try {
       const { cluster, keys } = JSON.parse(readFileSync(this.#path, "utf8")) as Record<string, unknown>;

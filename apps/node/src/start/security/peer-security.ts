@@ -48,7 +48,7 @@ export class PeerSecurity {
     });
   }
 
-  /** To be called when the store is attached, and whenever it adopts a configuration. */
+  /** Call this when the store is attached, and whenever it adopts a configuration. */
   refresh(): void {
     this.#options.reauthenticate();
     // The replica reports an adoption before its status shows the new level.
@@ -64,7 +64,7 @@ export class PeerSecurity {
     return this.#file.close();
   }
 
-  /** After an upgrade or a restore, authentication is enabled without a key. */
+  /** Creates the peer key if authentication is enabled without one, as after an upgrade or a restore. */
   async #createKey(): Promise<void> {
     const { access, clock, leaseExpiry, log, requestTimeoutMs } = this.#node;
     const { cluster, configuration, stage } = this.#options.status() ?? {};

@@ -6,7 +6,7 @@ import { onTestFinished } from "vitest";
 import { peerKeyFileName } from "./peer-key-file.ts";
 
 export interface TestPeerStream {
-  /** `greeted`, or the status with which the node refused the stream. */
+  /** `greeted` if the node accepted the stream, otherwise the status with which it rejected it. */
   readonly outcome: Promise<string>;
   /** The status with which the stream ended. */
   readonly ended: Promise<string>;

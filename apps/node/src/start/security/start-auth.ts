@@ -20,7 +20,7 @@ async function applyQueuedChanges(node: Services, directory: string): Promise<vo
       log.warn(
         `ignoring changes that \`token add --data-dir\` or \`auth disable --data-dir\` saved in ${directory} more than a day ago; run the command again`,
       );
-    // Sequentially, in the order of the file.
+    // Apply the changes sequentially, in file order.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;
       if (role.relays) {

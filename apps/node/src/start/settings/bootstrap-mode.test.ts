@@ -21,14 +21,17 @@ const wrong: readonly (readonly [CommandLine, string])[] = [
   [{}, "does not belong to a cluster"],
 ];
 
-describe("the words that say how a node begins", () => {
-  it.each(wrong)("%o are read without complaint, and refused where a word is needed", (commandLine, message) => {
-    const options = read(commandLine);
-    expect(() => requireBootstrapMode(options)).toThrow(UsageError);
-    expect(() => requireBootstrapMode(options)).toThrow(message);
-  });
+describe("bootstrap flags", () => {
+  it.each(wrong)(
+    "%o are parsed without an error, and rejected only when a bootstrap mode is required",
+    (commandLine, message) => {
+      const options = read(commandLine);
+      expect(() => requireBootstrapMode(options)).toThrow(UsageError);
+      expect(() => requireBootstrapMode(options)).toThrow(message);
+    },
+  );
 
-  it("are needed before anything is opened on a directory that is empty, or the root of a file system", () => {
+  it("are required if the data directory is empty or contains only lost+found", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-word-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const options = read({ "data-dir": directory });
@@ -40,7 +43,7 @@ describe("the words that say how a node begins", () => {
   });
 });
 
-describe("where others reach a node", () => {
+describe("the advertised address", () => {
   const cluster = "n1=http://a:1,n2=http://b:2";
   const listen = "http://127.0.0.1:4270";
 
@@ -48,22 +51,27 @@ describe("where others reach a node", () => {
     [{ form: true }, listen],
     [{ "initial-cluster": cluster }, "http://b:2"],
     [{ form: true, "advertise-url": "http://c:3" }, "http://c:3"],
-  ])("before its birth with %o is %s", (flags, address) => {
+  ])("of a new node with the flags %o is %s", (flags, address) => {
     expect(initialAddress(read({ name: "n2", ...flags }))).toBe(address);
   });
 
   it.each<[string, CommandLine, string, string]>([
-    ["the listen URL", {}, "http://b:2", listen],
-    ["what was given", { "advertise-url": "http://c:3" }, "http://b:2", "http://c:3"],
-    ["the listen URL, if it moved since its initial cluster", { "initial-cluster": cluster }, "http://c:3", listen],
-    ["the initial cluster's, if it did not move", { "initial-cluster": cluster }, "http://b:2", "http://b:2"],
+    ["the listen URL by default", {}, "http://b:2", listen],
+    ["--advertise-url if it is given", { "advertise-url": "http://c:3" }, "http://b:2", "http://c:3"],
     [
-      "its member's, if it listens everywhere",
+      "the listen URL if it has moved from its --initial-cluster URL",
+      { "initial-cluster": cluster },
+      "http://c:3",
+      listen,
+    ],
+    ["its --initial-cluster URL if it has not moved", { "initial-cluster": cluster }, "http://b:2", "http://b:2"],
+    [
+      "its address in the configuration if it listens on a wildcard address",
       { "listen-url": "http://0.0.0.0:1", insecure: true },
       "http://b:2",
       "http://b:2",
     ],
-  ])("as a member is %s", (_, flags, address, expected) => {
+  ])("of a member is %s", (_, flags, address, expected) => {
     const member = { node: "n2", store: "s2", address };
     const status = {
       stage: { kind: "member" },

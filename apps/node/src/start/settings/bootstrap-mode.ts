@@ -106,7 +106,10 @@ function checkRole(role: StartRole | undefined, { kind }: BootstrapMode): void {
   }
 }
 
-/** The general message would suggest modes that these roles reject. */
+/**
+ * Returns the error for a standby or witness without a bootstrap mode. The general message would suggest modes that
+ * these roles reject.
+ */
 function missingModeProblem(role: StartRole | undefined): string | undefined {
   if (role === "standby") return standbyHelp;
   return role === "witness" ? `${witnessHelp}; a witness joins a running cluster` : undefined;

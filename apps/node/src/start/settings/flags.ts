@@ -34,7 +34,7 @@ export type FlagName =
 
 /** A server flag and its help text. */
 export interface Flag {
-  /** Without the dashes; also the key in the configuration file. */
+  /** The flag's name without the dashes, which is also its key in the configuration file. */
   readonly name: FlagName;
   /** The placeholder of the value in `--help`; undefined for a boolean flag. */
   readonly value: string | undefined;

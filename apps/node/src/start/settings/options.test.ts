@@ -20,8 +20,8 @@ function configFile(content: unknown): string {
 
 const withoutTls = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
 
-describe("the flags of a node", () => {
-  it("have the defaults that --help names", () => {
+describe("readOptions", () => {
+  it("applies the defaults that --help documents", () => {
     expect(read({})).toEqual({
       name: "host.example",
       dataDirectory: join(process.cwd(), "host.example.quorate"),
@@ -47,7 +47,7 @@ describe("the flags of a node", () => {
     });
   });
 
-  it("make a usable name of any host name", () => {
+  it("derives a valid node name from any host name", () => {
     expect(readOptions(new Map(), "-ä b_1").name).toBe("b_1");
     expect(readOptions(new Map(), "...").name).toBe("node");
     expect(readOptions(new Map(), `a${"b".repeat(99)}`).name).toHaveLength(64);
@@ -75,11 +75,11 @@ describe("the flags of a node", () => {
     ],
     [{ "listen-http-url": "http://10.0.0.1:1", insecure: true }, { insecure: true }],
     [{ insecure: true }, { insecure: false }],
-  ])("%o is read", (commandLine, expected) => {
+  ])("parses the flags %o", (commandLine, expected) => {
     expect(read(commandLine)).toMatchObject(expected);
   });
 
-  it("an initial cluster is read with its token", () => {
+  it("parses --initial-cluster with its token", () => {
     const options = read({
       name: "n2",
       "initial-cluster": "n1=http://a:1,n2=http://b:2",
@@ -119,14 +119,14 @@ describe("the flags of a node", () => {
     [{ "max-value-bytes": "1MB" }, `--max-value-bytes: "1MB" is not a size`],
     [{ "log-level": "loud" }, `--log-level: must be one of fatal, error`],
     [{ "log-format": "xml" }, `--log-format: must be one of json, console, got "xml"`],
-  ])("%o is refused, naming flag and value", (commandLine, message) => {
+  ])("rejects %o with a message that explains the problem", (commandLine, message) => {
     expect(() => read(commandLine)).toThrow(UsageError);
     expect(() => read(commandLine)).toThrow(message);
   });
 });
 
-describe("where a flag may be given", () => {
-  it("flags win over the environment, and both over the file", () => {
+describe("flag sources", () => {
+  it("flags override the environment, which overrides the config file", () => {
     const file = configFile({ name: "from-file", "log-level": "warn", "request-timeout": "1s" });
     const options = read(
       { "config-file": file, name: "from-flag" },
@@ -135,13 +135,13 @@ describe("where a flag may be given", () => {
     expect(options).toMatchObject({ name: "from-flag", logLevel: "debug", requestTimeoutMs: 1_000 });
   });
 
-  it("the environment may name the file, and an empty variable counts as none", () => {
+  it("QUORATE_CONFIG_FILE selects the config file, and empty variables are ignored", () => {
     const file = configFile({ name: "n7", standby: true, machines: ["/a.ts"] });
     const options = read({}, { QUORATE_CONFIG_FILE: file, QUORATE_NAME: "", QUORATE_JOIN: "" });
     expect(options).toMatchObject({ name: "n7", bootstrapMode: { kind: "standby" }, machineFiles: ["/a.ts"] });
   });
 
-  it("the lines of Windows are no part of a variable", () => {
+  it("a trailing carriage return in an environment variable is ignored", () => {
     const file = configFile({ "log-level": "warn" });
     const variables = { QUORATE_DATA_DIR: "/d\r", QUORATE_FORM: "true\r", QUORATE_CONFIG_FILE: `${file}\r` };
     expect(read({}, variables)).toMatchObject({
@@ -157,11 +157,11 @@ describe("where a flag may be given", () => {
     ["true", "form"],
     ["0", "none"],
     ["false", "none"],
-  ])("QUORATE_FORM=%s means %s", (text, kind) => {
+  ])("QUORATE_FORM=%s selects the bootstrap mode %s", (text, kind) => {
     expect(read({}, { QUORATE_FORM: text }).bootstrapMode.kind).toBe(kind);
   });
 
-  it("a problem names the variable, or the key and the file", () => {
+  it("an error names the environment variable, or the key and the config file", () => {
     expect(() => read({}, { QUORATE_REQUEST_TIMEOUT: "5" })).toThrow(`QUORATE_REQUEST_TIMEOUT: "5" is not a duration`);
     const file = configFile({ standby: "perhaps" });
     expect(() => read({ "config-file": file })).toThrow(`"standby" in ${file}: must be true or false, got "perhaps"`);
@@ -176,7 +176,7 @@ describe("where a flag may be given", () => {
     [{ "request-timeout": 5 }, `"5" is not a duration`],
     [{ "max-value-bytes": 3_000_000 }, "must be at most 2MiB"],
     [{ machines: 5 }, "must be a list, got 5"],
-  ])("a file with %o is refused", (content, message) => {
+  ])("a config file with %o is rejected", (content, message) => {
     const file = configFile(content);
     expect(() => read({ "config-file": file })).toThrow(UsageError);
     expect(() => read({ "config-file": file })).toThrow(message);
@@ -184,36 +184,36 @@ describe("where a flag may be given", () => {
 
   it.each<[string, (text: string) => Buffer]>([
     ["with a byte-order mark", (text) => Buffer.from(`\ufeff${text}`)],
-    ["with the lines of Windows", (text) => Buffer.from(text.replaceAll(",", ",\r\n"))],
+    ["with CRLF line endings", (text) => Buffer.from(text.replaceAll(",", ",\r\n"))],
     ["in UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
-    ["in the other UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-    ["in UTF-16 without a mark", (text) => Buffer.from(text, "utf16le")],
-    ["in the other UTF-16 without a mark", (text) => Buffer.from(text, "utf16le").swap16()],
-  ])("a file is read as it was saved: %s", (_, encode) => {
+    ["in big-endian UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
+    ["in UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le")],
+    ["in big-endian UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le").swap16()],
+  ])("a config file is decoded correctly %s", (_, encode) => {
     const file = configFile({});
     writeFileSync(file, encode('{"name":"n1","data-dir":"/münchen 😀"}'));
     expect(read({ "config-file": file })).toMatchObject({ name: "n1", dataDirectory: "/münchen 😀" });
   });
 
-  it("a file in a legacy encoding is refused with the place", () => {
+  it("a config file in Latin-1 is rejected with the position of the invalid byte", () => {
     const file = configFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
     const words = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
     expect(() => read({ "config-file": file })).toThrow(words);
   });
 
-  it("a file that names a flag twice is refused", () => {
+  it("a config file with a duplicate key is rejected", () => {
     const file = configFile('{"data-dir":"/a","data-dir":"/b"}');
     const words = `--config-file ${file} has the property "data-dir" twice in one object`;
     expect(() => read({ "config-file": file })).toThrow(words);
   });
 
-  it("a file may write sizes as numbers and switches as booleans", () => {
+  it("a config file may give sizes as numbers and switches as booleans", () => {
     const file = configFile({ "max-value-bytes": 65_536, standby: true, insecure: false });
     expect(read({ "config-file": file })).toMatchObject({ valueBytesMax: 65_536, bootstrapMode: { kind: "standby" } });
   });
 
-  it("relative paths in a file start from its folder", () => {
+  it("relative paths in a config file are resolved against its directory", () => {
     const list = configFile({ "data-dir": "d", machines: ["a.ts", "/b.ts"] });
     const paths = { dataDirectory: join(folder, "d"), machineFiles: [join(folder, "a.ts"), "/b.ts"] };
     expect(read({ "config-file": list })).toMatchObject(paths);
@@ -224,7 +224,7 @@ describe("where a flag may be given", () => {
     expect(read({ "config-file": backup })).toMatchObject({ restore });
   });
 
-  it("a word replaces the words of weaker sources, and a word that is off replaces only itself", () => {
+  it("a bootstrap flag overrides all bootstrap flags of lower-precedence sources, unless it is false", () => {
     const file = configFile({ join: "http://a:1" });
     const joining = { kind: "join", urls: ["http://a:1"] };
     expect(read({ standby: true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "standby" });
@@ -233,7 +233,7 @@ describe("where a flag may be given", () => {
     expect(read({ form: true, standby: true }).bootstrapMode).toMatchObject({ kind: "wrong" });
   });
 
-  it("a file that is not there is refused by name", () => {
+  it("a missing config file is rejected with its path", () => {
     expect(() => read({ "config-file": "/nowhere.json" })).toThrow("/nowhere.json cannot be read");
   });
 });

@@ -16,11 +16,11 @@ it.each([
   [{ role: "witness", standby: true, "leave-on-stop": true }, "--leave-on-stop requires a voter or a standby"],
   [{ role: "learner" }, "must be one of voter, standby, witness"],
   [{ zone: "eu west" }, "--zone: must be 1 to 63 letters"],
-])("rejects %j", (flags, message) => {
+])("readOptions rejects the role flags %j", (flags, message) => {
   expect(() => read(flags)).toThrow(message);
 });
 
-it.each(["standby", "witness"])("requires --join of a %s only for its first start", (role) => {
+it.each(["standby", "witness"])("--role %s without --join is an error only if the node needs to bootstrap", (role) => {
   expect(read({ role }).bootstrapMode).toMatchObject({
     kind: "wrong",
     problem: expect.stringContaining("--join"),

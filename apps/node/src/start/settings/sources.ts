@@ -7,7 +7,7 @@ import { readTextFile } from "./text-file.ts";
 /** A raw value and its source. */
 export interface Given {
   readonly value: unknown;
-  /** For messages: `--join`, `QUORATE_JOIN`, or `"join" in FILE`. */
+  /** The source as it appears in messages: `--join`, `QUORATE_JOIN`, or `"join" in FILE`. */
   readonly origin: string;
 }
 

@@ -7,8 +7,8 @@ const read = (commandLine: Readonly<Record<string, unknown>>) => readOptions(gat
 const pair = { "cert-file": "/n1.pem", "key-file": "/n1.key" };
 const everywhere = "0.0.0.0:4270";
 
-describe("the flags about TLS", () => {
-  it("make https the default, and the open network no matter of --insecure", () => {
+describe("TLS flags", () => {
+  it("make https the default scheme, which needs no --insecure on a public address", () => {
     const { listen, listenHttp } = read(pair);
     expect([listen.secure, listenHttp?.secure]).toEqual([true, true]);
     const open = { "listen-url": `https://${everywhere}`, "advertise-url": "https://n1:4270" };
@@ -16,11 +16,11 @@ describe("the flags about TLS", () => {
     expect(() => read({ ...pair, "listen-url": `http://${everywhere}` })).toThrow("or --insecure");
   });
 
-  it("leave a node with certificates where it is if its URLs say so", () => {
+  it("do not override an explicit http:// listen URL", () => {
     expect(read({ ...pair, "listen-url": "http://127.0.0.1:4270" }).listen.secure).toBeUndefined();
   });
 
-  it("say the same for nodes as for clients, unless they say more", () => {
+  it("default the peer settings to the client settings, and the client certificate to the peer certificate", () => {
     const { tls } = read({ ...pair, "trusted-ca-file": "/ca.pem" });
     expect([sideOfPeers(tls), knowsNodes(tls)]).toEqual([tls.clients, true]);
     const own = read({ ...pair, "peer-trusted-ca-file": "/nodes.pem" }).tls;
@@ -37,7 +37,7 @@ describe("the flags about TLS", () => {
     expect([sideOfClients(alone).certFile, knowsNodes(alone)]).toEqual(["/p.pem", false]);
   });
 
-  it("take a certificate of its own making beside any authority: that serves a node alone", () => {
+  it("allow --auto-tls together with a trusted CA", () => {
     expect(knowsNodes(read({ "auto-tls": true, "trusted-ca-file": "/ca.pem" }).tls)).toBe(true);
   });
 
@@ -57,7 +57,7 @@ describe("the flags about TLS", () => {
       "requires --peer-trusted-ca-file",
     ],
     [{ "tls-min-version": "TLS1.1" }, "must be one of tls1.2, tls1.3"],
-  ])("%o is refused", (commandLine, message) => {
+  ])("are rejected for the combination %o", (commandLine, message) => {
     expect(() => read(commandLine)).toThrow(UsageError);
     expect(() => read(commandLine)).toThrow(message);
   });

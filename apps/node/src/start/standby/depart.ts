@@ -18,7 +18,9 @@ interface Surroundings {
   readonly dataDirectory: string;
 }
 
-/** Tells the cluster that this node is stopping. A voter that will not return hands its vote to a standby (G7). */
+/**
+ * Notifies the cluster that this node is stopping. A voter that will not return transfers its vote to a standby (G7).
+ */
 export async function depart(services: Services, surroundings: Surroundings, isLeaving: boolean): Promise<void> {
   const { role, autopilot, clock, log, name } = services;
   if (role.current === undefined) return;
@@ -49,7 +51,7 @@ async function prepareReturn(
     .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-standby.json"));
 }
 
-/** Takes a standby off the list, so that nothing promotes it. */
+/** Unregisters a standby, so that it is not promoted. */
 async function withdraw({ relay, health, watchers, clock }: Services, { grpc, host }: Surroundings): Promise<void> {
   // Voters reject the calls of a standby that is not listed, so its clients must move first.
   health.stop();

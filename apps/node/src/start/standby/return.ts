@@ -6,7 +6,7 @@ import type { Contacts, StandbyNode } from "./serve.ts";
 
 // Turns a removed member into a standby with a new store (G8).
 
-/** The pause between two rounds of questions to the members. */
+/** The interval between polls of the members. */
 const retryMs = 500;
 /** How long the change that removed this node may take to report its end. */
 const coordinatingMsMax = 1_500;
@@ -18,11 +18,14 @@ export async function returnsAsStandby(node: Removed): Promise<boolean> {
   const { configuration } = node.replica.status();
   if (configuration === undefined || levelOf(configuration) < rolesLevel) return false;
   const { role, dataDirectory } = node.options;
-  // With that file, the node has decided to return, and stopped before it erased its store.
+  // If the standby file exists, the node had decided to return but stopped before it erased its store.
   return role === "standby" || (await standbyNote.read(dataDirectory)) !== undefined || (await ask(node)).isInvited;
 }
 
-/** Waits until the removed store is no longer needed, and erases it. Resolves with the way back to the cluster. */
+/**
+ * Waits until the removed store is no longer needed, and erases it. Resolves with the contacts for registering as a
+ * standby.
+ */
 export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
   const { replica, options, address, signal, log } = node;
   const { dataDirectory: directory, name } = options;
@@ -45,7 +48,7 @@ export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
   signal.throwIfAborted();
   const { cluster, members } = retirement.view;
   const seeds = [...new Set([...members.map((member) => member.address), ...seedsIn(node)])];
-  // Written first: with a blank store and without this file, a restart with --form would create another cluster.
+  // Write this file first: with a blank store and without it, a restart with --form would create another cluster.
   await standbyNote.write(directory, { cluster, url: address, seeds });
   await memberNote.remove(directory);
   await damageNote.remove(directory);

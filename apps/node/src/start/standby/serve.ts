@@ -35,7 +35,7 @@ export interface Contacts {
 }
 
 /**
- * Registers a node with a blank store and lets it relay calls (G1, G2). Calls `onReady` when it first can serve, and
+ * Registers a node with a blank store and lets it proxy calls (G1, G2). Calls `onReady` when it can first serve, and
  * resolves when a membership change has made it a member. Rejects with a {@link StartRefusal} if its first registration
  * can never succeed, or if its data directory is a copy.
  */
