@@ -5,7 +5,7 @@ import { type Plugin, defineConfig } from "vite";
 
 let folder = "";
 
-/** Lays a compressed copy beside each file of the page, so that a node needs not compress what never changes. */
+/** Writes a gzipped copy beside each built file, so that a node does not have to compress static files at run time. */
 const compressed: Plugin = {
   name: "compressed",
   apply: "build",
@@ -21,7 +21,7 @@ const compressed: Plugin = {
   },
 };
 
-// The page is served from the root of a file server and from /ui of every node: all its paths are relative.
+// All paths are relative, because the page is served both from the root of a file server and from /ui on every node.
 export default defineConfig({
   base: "./",
   plugins: [compressed],

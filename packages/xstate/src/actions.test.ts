@@ -42,14 +42,14 @@ const door = (world: World) =>
   } as never) as unknown as AnyStateMachine;
 const go = { type: "GO" };
 
-describe("a worker", () => {
-  it("runs named, inline and delayed actions in order, with the context and event that XState gives them", async () => {
+describe("XState actions run by a worker", () => {
+  it("run in order, named, inline or delayed, with the same context and event as in XState", async () => {
     const steps = [{ type: "OPEN", by: "key" }, 100];
     const { hosted, world } = await expectSameWithWorker(door, steps, { actions: "worker" });
     expect([world.notes.length, hosted.actions, hosted.effects.size]).toEqual([7, [], 0]);
   });
 
-  it("waits for an asynchronous action, and continues after one that throws", async () => {
+  it("are awaited if asynchronous, and continue after one throws", async () => {
     const done: string[] = [];
     const slow = async () => void done.push(await Promise.resolve("slow"));
     const broken = () => Promise.reject(new Error("broken"));
@@ -58,7 +58,7 @@ describe("a worker", () => {
     expect([done, hosted.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
   });
 
-  it("delivers the events that an action sends to its own and other actors", async () => {
+  it("can send events to their own actor and to other actors", async () => {
     const relay = (world: World) =>
       createMachine({
         invoke: { systemId: "child", src: createMachine({ on: { PING: { actions: world.note("child") } } }) },
@@ -70,7 +70,7 @@ describe("a worker", () => {
     expect((await expectSameWithWorker(relay, [go])).world.notes).toHaveLength(1);
   });
 
-  it("writes log actions to its console and passes emitted events to onEmit", async () => {
+  it("write log actions to the worker's console and pass emitted events to onEmit", async () => {
     const seen: unknown[] = [];
     const logged = vi.spyOn(console, "log").mockImplementation((...args) => seen.push(args));
     onTestFinished(() => logged.mockRestore());
@@ -81,7 +81,7 @@ describe("a worker", () => {
     expect(hosted.actions).toEqual([]);
   });
 
-  it("finds an inline action after states and other actions were added", async () => {
+  it("resolve an inline action after states and other actions were added to the machine", async () => {
     const world = new World();
     const before = createMachine({ id: "m", initial: "a", states: { a: { entry: world.note("old") } } });
     const after = createMachine({
@@ -97,19 +97,19 @@ describe("a worker", () => {
   });
 });
 
-describe("by default", () => {
+describe("default handling of XState actions", () => {
   const notify = () => undefined;
   const actions = ["ship", "unimplemented", notify, log("sent"), emit({ type: "went" })] as never;
   const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
 
-  it("a machine without invoke returns its actions and starts no effect, as in release 0.2.0", () => {
+  it("returns the actions of a machine without invoke and starts no effect, as in release 0.2.0", () => {
     const hosted = new Hosted(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run("send", go);
     const types = hosted.actions.map(({ type }) => type);
     expect(types).toEqual(["ship", "unimplemented", "notify", "xstate.log", "xstate.emit"]);
     expect(hosted.effects.size).toBe(0);
   });
 
-  it("a machine with invoke returns only the actions that no worker runs", () => {
+  it("returns only the actions that no worker runs for a machine with invoke", () => {
     const machine = shipping.createMachine({ id: "m", invoke: { src: "load" }, on: { GO: { actions } } });
     const hosted = new Hosted(fromXState(machine)).run("send", go);
     expect(hosted.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);

@@ -4,7 +4,7 @@ import { Hosted, virtualClock } from "./hosted.test-support.ts";
 import type { SentAction } from "./work.ts";
 import { fromXState } from "./xstate.ts";
 
-/** An event, or a number of milliseconds that pass. */
+/** An event to send, or a number of milliseconds by which to advance the clock. */
 export type Happening = { readonly type: string; readonly value?: string } | number;
 
 function shown({ value, context, status, output }: AnyMachineSnapshot, actions: readonly SentAction[]): object {

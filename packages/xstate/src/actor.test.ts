@@ -4,9 +4,9 @@ import { and, assign, cancel, createMachine, enqueueActions, not, raise, setup }
 import { expectSame } from "./actor.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-// All as the documentation of XState teaches it.
-describe("a machine of XState does what its actor does", () => {
-  it("with parallel states, each with its delays", () => {
+// These machines follow the examples in the XState documentation.
+describe("fromXState compared with an XState actor", () => {
+  it("matches for parallel states that each have delayed transitions", () => {
     const player = createMachine({
       id: "player",
       type: "parallel",
@@ -28,7 +28,7 @@ describe("a machine of XState does what its actor does", () => {
     expectSame(player, [play, mute, 60, 60, play, 10, stop, mute, 500]);
   });
 
-  it("with a history, shallow and deep", () => {
+  it("matches for shallow and deep history states", () => {
     const payment = createMachine({
       id: "payment",
       initial: "method",
@@ -50,7 +50,7 @@ describe("a machine of XState does what its actor does", () => {
     expectSame(payment, happenings);
   });
 
-  it("with guards, and actions that are chosen", () => {
+  it("matches for guards and conditionally enqueued actions", () => {
     const feedback = setup({
       types: {
         context: {} as { readonly feedback: string; readonly tries: number },
@@ -88,7 +88,7 @@ describe("a machine of XState does what its actor does", () => {
     expectSame(feedback, [submit, 10, 20, submit, { type: "update", value: "very good" }, submit]);
   });
 
-  it("with delays by name and by function, in nested states", () => {
+  it("matches for named and computed delays in nested states", () => {
     const connection = setup({
       types: { context: {} as { readonly attempts: number } },
       delays: { timeout: 1_000, backoff: ({ context }) => context.attempts * 500 },
@@ -116,7 +116,7 @@ describe("a machine of XState does what its actor does", () => {
     expect(hosted.alarms.size).toBe(0);
   });
 
-  it("with final states that have an output", () => {
+  it("matches for final states with output", () => {
     const quiz = createMachine({
       id: "quiz",
       initial: "asking",
@@ -134,7 +134,7 @@ describe("a machine of XState does what its actor does", () => {
     expectSame(quiz, [{ type: "ANSWER" }]);
   });
 
-  it("in a final state, where it ignores events of the root", () => {
+  it("ignores root-level events after reaching a final state", () => {
     const order = createMachine({
       id: "order",
       initial: "open",
@@ -148,7 +148,7 @@ describe("a machine of XState does what its actor does", () => {
     expect(expectSame(order, [{ type: "PAY" }, { type: "CANCEL" }, 100]).state.value).toBe("paid");
   });
 
-  it("with self.getSnapshot()", () => {
+  it("matches for an assign that calls self.getSnapshot()", () => {
     const counter = createMachine({
       context: { count: 0 },
       on: { ADD: { actions: assign({ count: ({ self }): number => self.getSnapshot().context.count + 1 }) } },
@@ -156,7 +156,7 @@ describe("a machine of XState does what its actor does", () => {
     expect(expectSame(counter, [{ type: "ADD" }, { type: "ADD" }]).state.context).toEqual({ count: 2 });
   });
 
-  it("with two pending events of the same id", () => {
+  it("delivers two pending delayed events that have the same id", () => {
     const counter = createMachine({
       context: { count: 0 },
       on: {
@@ -169,7 +169,7 @@ describe("a machine of XState does what its actor does", () => {
     expect(hosted.state).not.toHaveProperty("timers");
   });
 
-  it("with events that it raises later, with and without an id, and cancels", () => {
+  it("matches for delayed raises with and without an id, and for cancel", () => {
     const note = assign({
       heard: ({ context, event }: { context: { heard: readonly string[] }; event: { type: string } }) => [
         ...context.heard,
@@ -197,7 +197,7 @@ describe("a machine of XState does what its actor does", () => {
   });
 });
 
-it("a machine whose states have other names today reads those of before", () => {
+it("migrates a stored snapshot after the machine's states were renamed", () => {
   const renamed = createMachine({ id: "door", initial: "shut", states: { shut: { on: { OPEN: "open" } }, open: {} } });
   const machine = fromXState(renamed, { version: 2, migrate: (state) => ({ ...state, value: "shut" }) });
   const before = JSON.stringify({ ...machine.initial, value: "closed", isStarted: true });

@@ -44,7 +44,8 @@ const typeLengthMax = 128;
 
 /**
  * Names the actors and actions of a machine, so that a node and a worker in different processes agree on them. A name
- * depends only on the function's place in the definition. `InlineCode` verifies those that an edit can give to other code.
+ * depends only on the function's position in the definition. `InlineCode` verifies the names that an edit could
+ * reassign to other code.
  */
 export class Chart {
   readonly machine: AnyStateMachine;
@@ -73,7 +74,7 @@ export class Chart {
     for (const node of this.nodes) {
       this.#addInvoked(node);
       for (const [place, listed] of actionLists(node)) {
-        // Only inline functions are counted, so that adding any other action renames none.
+        // Only inline functions are counted, so that adding any other kind of action does not change their names.
         for (const [index, action] of listed.filter(isCustom).entries()) {
           this.#addAction(`${node.id}:${place}:${index}`, action, true);
         }
@@ -196,7 +197,10 @@ export class Chart {
     }
   }
 
-  /** A machine may start itself or one of its ancestors. */
+  /**
+   * Finds this chart or an ancestor whose machine is `logic`, because a machine may start itself or one of its
+   * ancestors.
+   */
   #enclosing(logic: AnyActorLogic): Chart | undefined {
     if (this.machine === logic) return this;
     return this.#parent === undefined ? undefined : this.#parent.#enclosing(logic);
@@ -241,7 +245,7 @@ function delaysOf(node: AnyStateNode): Delay[] {
   });
 }
 
-/** The lists of actions in a state, by their place in it. */
+/** The action lists of a state, each with its location, such as `entry` or `on.EVENT`. */
 export function actionLists(node: AnyStateNode): (readonly [place: string, actions: readonly unknown[]])[] {
   const of = (transitions: readonly { readonly actions: readonly unknown[] }[]) =>
     transitions.flatMap(({ actions }) => actions);

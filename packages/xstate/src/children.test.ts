@@ -65,25 +65,25 @@ const kitchen = (world: World) =>
     },
   });
 
-describe("a child machine behaves as under createActor", () => {
-  it("with its own promises, delays and output, and events in both directions", async () => {
+describe("child machine, compared with createActor", () => {
+  it("runs its own promises and delays, exchanges events with its parent and returns its output", async () => {
     const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 500, { type: "OPEN" }, 500, 100]);
     expect(hosted.state).toMatchObject({ value: "serving", children: {} });
     expect(hosted.alarms.size).toBe(0);
   });
 
-  it("when it is stopped, which cancels its alarms and effects", async () => {
+  it("cancels its alarms and effects when it is stopped", async () => {
     const [close, reopen] = [{ type: "CLOSE" }, { type: "REOPEN" }];
     const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 100, close, reopen, close]);
     expect(hosted.alarms.size + hosted.effects.size).toBe(0);
   });
 
-  it("when it does not handle an error", async () => {
+  it("passes an unhandled promise error to its parent", async () => {
     const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread", error: new Error("no power") }]);
     expect(hosted.state.value).toBe("closed");
   });
 
-  it("when its code throws", async () => {
+  it("passes an exception in its own code to its parent's onError", async () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
@@ -103,7 +103,7 @@ describe("a child machine behaves as under createActor", () => {
     expect(world.notes).toMatchObject([{ label: "early" }, { label: "late" }]);
   });
 
-  it("with references to its parent and siblings, in the context and in delayed events", async () => {
+  it("can use references to its parent and siblings in its context and in delayed events", async () => {
     const library = (world: World) => {
       const desk = createMachine({
         on: {
@@ -147,7 +147,7 @@ describe("a child machine behaves as under createActor", () => {
     expect(world.notes).toHaveLength(1);
   });
 
-  it("when it is spawned, kept in the context and stopped", async () => {
+  it("can be spawned, kept in the parent's context and stopped", async () => {
     const bakery = (world: World) =>
       setup({ types: { context: {} as { ovens: AnyActorRef[] } }, actors: { oven: oven(world) } }).createMachine({
         context: { ovens: [] },
@@ -172,7 +172,7 @@ describe("a child machine behaves as under createActor", () => {
     expect(world.notes.at(-1)).toMatchObject({ event: { output: "baked tart" } });
   });
 
-  it("when it is a reducer from fromTransition", async () => {
+  it("can be a reducer created by fromTransition", async () => {
     const tally = fromTransition((sum: number, event: { type: string; by: number }) => sum + (event.by ?? 0), 0);
     const till = () =>
       createMachine({
@@ -191,7 +191,7 @@ describe("a child machine behaves as under createActor", () => {
     expect(hosted.state.context).toEqual({ sum: 5 });
   });
 
-  it("when it invokes itself", async () => {
+  it("can invoke itself recursively", async () => {
     const countdown = (world: World) => {
       const actors: Record<string, AnyStateMachine> = {};
       const machine = createMachine(
@@ -262,8 +262,8 @@ it("restores an inline child with an id after its state's invoke list was reorde
   expect(() => removed.run("send", { type: "GO" })).toThrow(/the child "by1" .* no longer defines/);
 });
 
-describe("nothing remains in the state or pending", () => {
-  it("of a reducer that was stopped", () => {
+describe("cleanup of child actors", () => {
+  it("removes a stopped reducer from the stored state", () => {
     const machine = createMachine({
       initial: "counting",
       states: { counting: { invoke: { src: fromTransition(() => 0, 0) }, on: { GO: "over" } }, over: {} },
@@ -271,7 +271,7 @@ describe("nothing remains in the state or pending", () => {
     expect(new Hosted(fromXState(machine)).run("start").run("send", { type: "GO" }).state.children).toEqual({});
   });
 
-  it("of the children of a machine whose code threw", () => {
+  it("cancels the effects of the children of a machine whose code threw", () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
@@ -284,7 +284,7 @@ describe("nothing remains in the state or pending", () => {
     expect([hosted.effects.size, hosted.run("send", { type: "GO" }).effects.size]).toEqual([1, 0]);
   });
 
-  it("of a child's alarm that has fired", () => {
+  it("removes a child's alarm from the stored state once it has fired", () => {
     const child = createMachine({ entry: raise({ type: "LATER" }, { delay: 10 }) });
     const hosted = new Hosted(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
     expect(hosted.state.children["c"]).toHaveProperty("alarms");

@@ -20,13 +20,16 @@ export interface StoredDelay extends StateName, Reaction {
   readonly alarm?: string | undefined;
   readonly hasFired?: true | undefined;
   /**
-   * Set if a release before 0.4.0 entered the state, so that the name of the alarm is a guess. The entry outlasts the
-   * state, because an alarm with another name could not be cancelled.
+   * Set if a release before 0.4.0 entered the state, so that the name of the alarm is a guess. The entry is kept after
+   * the state is exited, because an alarm with another name could not be cancelled.
    */
   readonly inherited?: "active" | "exited" | undefined;
 }
 
-/** What a fired alarm leads to: the type of the event to deliver, or alarms to set. Neither if it is obsolete. */
+/**
+ * The outcome of a fired alarm: the type of the event to deliver, or alarms to set. Both are absent if the alarm is
+ * obsolete.
+ */
 export interface Firing {
   readonly type?: string;
   readonly remaining?: readonly (readonly [alarm: string, afterMs: number])[];
@@ -80,7 +83,7 @@ export class Delays {
     });
   }
 
-  /** To be stored with the actor. */
+  /** The timer entries to store with the actor. */
   get stored(): readonly StoredDelay[] | undefined {
     return this.#entries.length === 0 ? undefined : this.#entries.map(({ stored }) => stored);
   }
@@ -95,25 +98,28 @@ export class Delays {
     return alarm;
   }
 
-  /** Forgets a timer, and returns the alarms to cancel. */
+  /** Removes a timer, and returns the alarms to cancel. */
   cancel(type: string): string[] {
     const names = this.#end(({ stored, current }) => (current?.type ?? typeOf(stored)) === type);
     return names.length > 0 || this.#live().some(({ stored }) => alarmOf(stored) === type) ? names : [type];
   }
 
-  /** Forgets the timers of states that were exited, including those that the chart no longer cancels. */
+  /**
+   * Removes the timers of states that were exited, including those that the chart no longer cancels. Returns the alarms
+   * to cancel.
+   */
   keepOnly(active: readonly AnyStateNode[]): string[] {
     return this.#end(({ node }) => node !== undefined && !active.includes(node));
   }
 
-  /** Forgets everything about an actor that has stopped, and returns the alarms to cancel. */
+  /** Removes all timers of an actor that has stopped, and returns the alarms to cancel. */
   clear(): string[] {
     const names = this.#end(() => true);
     this.#entries = [];
     return names;
   }
 
-  /** Notes that an alarm has fired. Throws a TypeError if the chart has no transition for it. */
+  /** Records that an alarm has fired. Throws a TypeError if the chart has no transition for it. */
   fire(alarm: string): Firing {
     const named = this.#entries.filter(({ stored }) => alarmOf(stored) === alarm);
     const entry = named.find(({ stored }) => stored.inherited !== "exited");
@@ -123,7 +129,9 @@ export class Delays {
     return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireInherited(alarm);
   }
 
-  /** An alarm of an earlier release and an earlier chart. Its name is all that is known about it. */
+  /**
+   * Handles an alarm that an earlier release set for an earlier version of the chart. Only the alarm's name is known.
+   */
   #fireInherited(alarm: string): Firing {
     const { delay, ...name } = parsed(alarm, this.#chart.nodes);
     const { nodes } = this.#chart;
@@ -172,8 +180,9 @@ export class Delays {
 type Old = StoredDelay & { readonly node: AnyStateNode | undefined };
 
 /**
- * What a timer does identifies it better than its delay: after `{ 1: a, 4: b }` becomes `{ 4: a, 8: b }`, the delay 4 is
- * another timer. A state that still exists was left by `migrate`, so only an identical timer continues its own.
+ * The criteria that match a stored timer to a current delay, strongest first. A timer's transitions identify it better
+ * than its delay: after `{ 1: a, 4: b }` becomes `{ 4: a, 8: b }`, the delay 4 is a different timer. If the timer's
+ * state still exists but is inactive, `migrate` has left it, so only an identical timer in another state matches.
  */
 const criteria: readonly ((old: Old, now: Delay) => boolean)[] = [
   (old, now) => old.node === now.node && old.hash === now.hash && old.delay === now.delay,
@@ -204,7 +213,7 @@ function alarmOf(stored: StoredDelay): string {
   return stored.alarm ?? typeOf(stored);
 }
 
-/** Both the delay and the id of the state may contain dots. */
+/** Splits the event type of an `after` into its delay and state. Both may contain dots. */
 function parsed(type: string, nodes: readonly AnyStateNode[]): StateName & { readonly delay: string } {
   const rest = type.slice(prefix.length);
   const [, delay = "", state = ""] = /^(\d+\.\d+|[^.]*)\.(.*)$/s.exec(rest) ?? [];

@@ -20,7 +20,7 @@ const waiting = (after: object) => ({
   waiting: { after, on: { PAY: "paid", AGAIN: { target: "waiting", reenter: true } } },
 });
 
-describe.each(["this release", "an earlier release"])("in an instance of %s", (release) => {
+describe.each(["this release", "an earlier release"])("editing the chart of an instance started by %s", (release) => {
   const isOld = release !== "this release";
   const started = (states: object): Hosted => {
     const hosted = new Hosted(order(states)).run("start");
@@ -42,7 +42,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
       ),
     ],
     ["another machine id and delay", order(waiting({ 5000: "expired" }), { id: "purchase" })],
-  ])("a timer survives %s", (_, edited) => {
+  ])("a timer survives an edit that introduces %s", (_, edited) => {
     const hosted = started(waiting({ 4000: "expired" })).deploy(edited);
     hosted.pass(3_999);
     expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
@@ -50,7 +50,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
   });
 
-  it("a timer survives two edits in a row", () => {
+  it("a timer survives two consecutive edits", () => {
     const hosted = started(waiting({ 4000: "expired" })).deploy(order(waiting({ 3000: "expired" })));
     hosted
       .run("send", { type: "OTHER" })
@@ -59,7 +59,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     expect(hosted.state.value).toBe("expired");
   });
 
-  it("an edited timer ends with its state, and does not shorten the next visit", () => {
+  it("cancels an edited timer when its state is exited, and uses the full new delay on re-entry", () => {
     const edited = order(waiting({ 5000: "expired" }));
     const paid = started(waiting({ 4000: "expired" }))
       .deploy(edited)
@@ -73,7 +73,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     expect(again.state.value).toBe("expired");
   });
 
-  it("a removed timer does not fire another one early", () => {
+  it("does not fire another timer early when a timer was removed", () => {
     const hosted = started(waiting({ 1000: "reminded", 4000: "expired" })).deploy(order(waiting({ 4000: "expired" })));
     if (isOld) hosted.pass(3_999);
     else expect(() => hosted.pass(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
@@ -88,7 +88,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
       "is in a state that migrate has left",
       order({ ...waiting({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
     ],
-  ])("a timer that %s fails, and a retry works after the chart is restored", (_, edited) => {
+  ])("fails a timer that %s, and accepts its retry after the chart is restored", (_, edited) => {
     const hosted = started(waiting({ 4000: "expired" }))
       .deploy(edited)
       .run("send", { type: "OTHER" });
@@ -104,7 +104,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
   it.each([
     ["a named actor", () => "charge"],
     ["an inline actor", () => fromPromise(async () => "charged inline")],
-  ])("the result of %s survives a renamed state and another machine id", async (_, src) => {
+  ])("delivers the result of %s after its state or the machine id was renamed", async (_, src) => {
     const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
     for (const edited of [
       order({ paying: invoke() }, { value: "paying" }),
@@ -115,7 +115,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     }
   });
 
-  it("results reach their own transitions after the invokes were reordered or given ids", async () => {
+  it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
     const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
     for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
       const hosted = await started({ busy: { invoke } })
@@ -125,13 +125,13 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     }
   });
 
-  it("a renamed state cancels its promise when it is exited", () => {
+  it("cancels a promise when its renamed state is exited", () => {
     const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
     const hosted = started({ charging: state }).deploy(order({ paying: state }, { value: "paying" }));
     expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
   });
 
-  it("the result of a removed invoke fails instead of reaching another, until the invoke is restored", () => {
+  it("fails the result of a removed invoke, instead of routing it to another, until the invoke is restored", () => {
     const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
     const hosted = started(states).deploy(order({ busy: { invoke: { src: "quote", onDone: "expired" } } }));
     const effect = { name: "x:1", id: "e" };
@@ -142,7 +142,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
     expect(hosted.deploy(order(states)).run("resolved", 1, effect).state.value).toBe("paid");
   });
 
-  it("an inline child machine keeps its timer and its promise when it and its parent are edited", async () => {
+  it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
     const child = (id: string, ms: number) => {
       const states = {
         a: { after: { [ms]: "b" } },
@@ -158,7 +158,7 @@ describe.each(["this release", "an earlier release"])("in an instance of %s", (r
   });
 });
 
-it("tells timers apart by their transitions when one takes the delay of another", () => {
+it("matches timers by their transitions when an edit gives one timer the delay of another", () => {
   const remind = { actions: assign({ isReminded: true }) };
   const hosted = new Hosted(order(waiting({ 1000: remind, 4000: "expired" }))).run("start");
   hosted.deploy(order(waiting({ 4000: remind, 8000: "expired" }))).pass(1_000);
@@ -167,14 +167,14 @@ it("tells timers apart by their transitions when one takes the delay of another"
   expect(hosted.state.value).toBe("expired");
 });
 
-it("fails a timer of an earlier release that could be either of two delays", () => {
+it("fails a timer set by an earlier release if it could match either of two delays", () => {
   const hosted = new Hosted(order(waiting({ 4000: "reminded", 9000: "expired" }))).run("start").asRelease();
   hosted.deploy(order(waiting({ 3000: "reminded", 9000: "expired" })));
   expect(() => hosted.pass(4_000)).toThrow("send the event that replaces it (xstate.after.3000.order.waiting or");
   expect(hosted.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
 });
 
-it("tells inline actors apart by their source, and the same actor by its transitions", async () => {
+it("matches reordered invokes by inline source, or by transitions if they use the same actor", async () => {
   const invoke = [
     { src: fromPromise(async () => "a"), onDone: save("a") },
     { src: fromPromise(async () => "b"), onDone: save("b") },
@@ -193,7 +193,7 @@ it("fails a delayed event whose transitions were all removed", () => {
   expect(() => hosted.pass(10)).toThrow('no state handles the delayed event "LATE"');
 });
 
-it("keeps history when the machine's id changes", () => {
+it("keeps history states when the machine's id changes", () => {
   const states = {
     form: {
       initial: "a",
@@ -206,7 +206,7 @@ it("keeps history when the machine's id changes", () => {
   expect(hosted.deploy(order(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({ form: "b" });
 });
 
-it("does not give a spawned actor to an invoke that was added", async () => {
+it("does not attach a spawned actor to an invoke that was added later", async () => {
   const entry = spawnChild("charge", { id: "10.0.0.1" });
   const hosted = new Hosted(order({ busy: { entry } })).run("start");
   await hosted.deploy(order({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).work();

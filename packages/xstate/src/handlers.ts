@@ -73,7 +73,10 @@ export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<neve
   return Object.fromEntries(handlers);
 }
 
-/** Runs the inline function that an effect names, wherever it is now. Never runs another one (R30). */
+/**
+ * Runs the inline function that an effect names, even if it has moved in the chart. Never runs a different function
+ * (R30).
+ */
 function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandler>): EffectHandler<InlineCall> {
   return async ({ code, attempts, input }, effect) => {
     const all = (effect as { readonly [handlersKey]?: typeof own })[handlersKey] ?? own;
@@ -81,7 +84,8 @@ function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandle
     const handler = type === undefined ? undefined : all.get(type);
     if (handler !== undefined) return await handler(input, effect);
     const message = `the inline function ${code.type} was changed or removed, so this attempt did not run it; retry with a worker that has its source`;
-    // During a deployment, another worker may have it. The last attempt must not reach the machine's `onError`.
+    // During a deployment, another worker may have the function. The failure of the last attempt must not reach the
+    // machine's `onError`.
     if (effect.attempt < attempts) throw Object.assign(new Error(message), { code: "CODE_CHANGED" });
     return [{ [failureKey]: { code: "CODE_CHANGED", message } }];
   };
@@ -102,7 +106,10 @@ function storable(output: unknown): unknown {
   }
 }
 
-/** Returns the output of an effect. Throws for the reserved one that reports a failure, which a 0.3.0 node passes on. */
+/**
+ * Returns the output of an effect. Throws if it is the reserved output that reports a failure, which a 0.3.0 node
+ * passes through.
+ */
 export function checkedOutput<Output>(output: Output): Output {
   const first = (Array.isArray(output) && output.length === 1 ? output[0] : undefined) as Reported | null | undefined;
   if (first?.[failureKey] !== undefined) throw new TypeError(first[failureKey].message);

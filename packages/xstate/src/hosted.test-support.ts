@@ -42,7 +42,10 @@ export function virtualClock() {
   return { clock, schedule };
 }
 
-/** An instance as a cluster runs it: from one stored state to the next, with alarms that fire on time, and a worker. */
+/**
+ * Simulates an instance as a cluster runs it: each transition starts from the stored state, alarms fire on a virtual
+ * clock, and a worker runs the effects.
+ */
 export class Hosted {
   /** The actions that were returned to callers. */
   readonly actions: SentAction[] = [];
@@ -74,7 +77,7 @@ export class Hosted {
     return this;
   }
 
-  /** Removes from the state what releases before 0.4.0 did not store. */
+  /** Removes the fields that releases before 0.4.0 did not store. */
   asRelease(): this {
     const added = ["delays", "invoke"];
     this.#state = JSON.stringify(this.state, (key, value: unknown) => (added.includes(key) ? undefined : value));

@@ -1,15 +1,15 @@
 import type { AnyStateNode, AnyTransitionDefinition } from "xstate";
 
-// Recognizes a state, a transition or a function after its chart was edited. Pure.
+// Pure functions that recognize a state, a transition or a function after its chart was edited.
 
 /** A state, as it was named when work was started in it. */
 export interface StateName {
   readonly state: string;
-  /** The keys from the root to the state, which outlast a change of its id or of the machine's. */
+  /** The keys from the root to the state. They stay the same when the id of the state or of the machine changes. */
   readonly path?: string | undefined;
 }
 
-/** What happens when a timer fires or an actor ends. */
+/** A fingerprint of the transitions that are taken when a timer fires or an actor ends. */
 export interface Reaction {
   /** The keys of the target states. */
   readonly targets?: string | undefined;
@@ -52,7 +52,7 @@ export function haveSameTargets(one: Reaction, other: Reaction): boolean {
 
 /**
  * Pairs stored items with those of the current chart, by each criterion in turn. A criterion pairs two remaining items
- * only if it holds for neither of them with any other.
+ * only if neither of them also matches another item.
  */
 export function pair<Old, New>(
   olds: readonly Old[],
@@ -94,7 +94,7 @@ const importPrefix = /(?:\(\s*0\s*,\s*)?\b(?:\w+_\d+|import_\w+|_\w+_\d+__)\.(?=
 const syntax = /=>|\b(?:async|await|const|function|let|return|undefined|var|void(?: 0)?)\b/g;
 const word = /(\.?\d[\d_]*(?:\.\d+)?(?:e[+-]?\d+)?)(?![\p{L}\p{N}])|[\p{L}\p{N}_$]+|[-+*/%<>!&|?]/gu;
 
-/** The names, literals and operators of a function, without what formatters and compilers change. */
+/** Reduces a function's source to its names, literals and operators, omitting what formatters and compilers change. */
 export function wordsOf(code: unknown): string {
   const text = String(code).replace(stringOrComment, "$1 ").replace(importPrefix, " ").replace(syntax, " ");
   const words = [...text.matchAll(word)].map(([all, digits]) => (digits ? Number(digits.replaceAll("_", "")) : all));

@@ -26,7 +26,7 @@ describe.each([
   const pending = (list: (() => unknown)[]) => new Hosted(order({ paid: stateOf(list) })).run("start");
 
   it.each([
-    ["another was inserted before it", [ship], { paid: stateOf([refund, ship]) }],
+    ["another function was inserted before it", [ship], { paid: stateOf([refund, ship]) }],
     ["its state was renamed", [ship], { settled: stateOf([ship]), paid: stateOf([refund]) }],
     [
       "a closure with the same source was added elsewhere",
@@ -38,7 +38,7 @@ describe.each([
     expect(ran).toEqual(["ship"]);
   });
 
-  it("keeps its order after a swap", async () => {
+  it("runs in the original order after two functions were swapped", async () => {
     await pending([ship, refund]).work(order({ paid: stateOf([refund, ship]) }));
     expect(ran).toEqual(["ship", "refund"]);
   });
@@ -46,7 +46,7 @@ describe.each([
   it.each([
     ["was replaced", [ship], [refund]],
     ["was removed", [ship], []],
-    ["cannot be told from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
+    ["cannot be distinguished from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
   ])("fails if its function %s", async (_edit, before, after) => {
     await expect(pending(before).work(order({ paid: stateOf(after) }))).rejects.toThrow("was changed or removed");
     expect(ran).toEqual([]);
@@ -60,7 +60,7 @@ describe.each([
   });
 });
 
-it("leaves an effect whose function it lacks to other workers, until the last attempt", async () => {
+it("fails an effect whose inline function is missing as retryable, except on the last attempt", async () => {
   const { effects } = new Hosted(order({ paid: { entry: ship } }, { effects: {} })).run("start");
   const handler = order({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
   const attempt = async (number: number) =>
@@ -69,7 +69,7 @@ it("leaves an effect whose function it lacks to other workers, until the last at
   expect(await attempt(5)).toMatchObject([{ "quorate.failure": { code: "CODE_CHANGED" } }]);
 });
 
-it("recognizes a function in the output of different compilers", () => {
+it("normalizes the output of different compilers for one function to the same text", () => {
   const builds = [
     "async ({ context }          ) => { /* why */ await send('http://a', { rate }, 1_000, undefined) // later\n }",
     'async({context})=>{await (0, mail_1.send)("http://a",{rate:mail_1.rate},1e3,void 0);}',

@@ -8,10 +8,13 @@ import type { StoredChild, StoredInvoke } from "./snapshots.ts";
 
 type Children = Readonly<Record<string, StoredChild>>;
 
-/** The children to restore, and those that the chart has no place for. */
+/** The children to restore, and those that match no invoke of the current chart. */
 export interface Rebound {
   readonly children: Children;
-  /** They stay in the state but do not run, so their results and timers become failures that can be retried. */
+  /**
+   * Detached children stay in the state but do not run, so their results and timers become failures that can be
+   * retried.
+   */
   readonly detached: Children;
 }
 
@@ -33,12 +36,12 @@ export function rebind(chart: Chart, stored: Children, active: readonly AnyState
   }
   for (const { key, id, child, isInvoked, isDefined } of olds.filter((old) => !pairs.has(old))) {
     const isStateful = "value" in child.snapshot || "context" in child.snapshot;
-    // Restoring a machine or a reducer without its logic fails with advice, rather than losing its state.
+    // Restoring a machine or a reducer without its logic fails with an explanatory error, instead of losing its state.
     if (!child.isDetached && (isDefined ? !isInvoked : isStateful) && !children.has(key)) children.set(key, child);
     else if (child.snapshot.status === "active")
       detached.set(String(child.sessionId), { ...child, id, isDetached: true });
   }
-  // The order of the children decides that of their events.
+  // The order of the children determines the order of their events.
   const order = new Map(Object.values(stored).map(({ sessionId }, index) => [sessionId, index]));
   const rank = ([, { sessionId }]: readonly [string, StoredChild]): number => order.get(sessionId) ?? 0;
   return {
@@ -118,7 +121,10 @@ const sameLogic: readonly Criterion[] = [
   () => true,
 ];
 
-/** The logic was edited or renamed, or `migrate` has given the child the names of its new place. */
+/**
+ * Criteria for a child whose logic was edited or renamed, or to which `migrate` has given the names of its new
+ * location.
+ */
 const otherLogic: readonly Criterion[] = [
   (old, now) => old.id === now.id && !defaultId.test(now.id),
   (old, now) => old.node === now.node && old.hash === now.hash && old.id === now.id,

@@ -39,8 +39,8 @@ const quote = (world: World) =>
   });
 const input = { parcel: "box" };
 
-describe("a promise actor behaves as under createActor", () => {
-  it.each([12, null, undefined])("when it resolves with %s", async (output) => {
+describe("promise actor, compared with createActor", () => {
+  it.each([12, null, undefined])("takes onDone when it resolves with %s", async (output) => {
     const { hosted } = await expectSameWithWorker(quote, [{ settle: "box#1", output }], { input });
     expect(hosted.state).toMatchObject({ status: "done", value: "quoted" });
     expect(hosted.alarms.size + hosted.effects.size).toBe(0);
@@ -55,19 +55,19 @@ describe("a promise actor behaves as under createActor", () => {
     { status: 503 },
     null,
     undefined,
-  ])("when it rejects with %s, which the context keeps", async (error) => {
+  ])("takes onError and stores the error in the context when it rejects with %s", async (error) => {
     const steps = [{ settle: "box#1", error }, { type: "EXPLAIN" }, { type: "AGAIN" }, { settle: "box#2", output: 3 }];
     const { hosted } = await expectSameWithWorker(quote, steps, { input });
     expect(hosted.state.context).toMatchObject({ reason: expect.any(String), price: 3 });
   });
 
-  it("when its state is left or re-entered, and a cancelled promise resolves later", async () => {
+  it("ignores a late result after its state was exited or re-entered", async () => {
     const steps = [{ type: "STAY" }, { type: "AGAIN" }, { settle: "box#1", output: 1 }, 5_000, { settle: "box#2" }];
     const { hosted } = await expectSameWithWorker(quote, steps, { input });
     expect([hosted.state.value, hosted.effects.size]).toEqual(["failed", 0]);
   });
 
-  it("when several run inline, in one state and in parallel states", async () => {
+  it("runs alongside other inline promises in the same state and in parallel states", async () => {
     const trip = (world: World) => {
       const booking = (what: string) => ({
         initial: "booking",
@@ -95,7 +95,7 @@ describe("a promise actor behaves as under createActor", () => {
     expect([hosted.state.value, world.pending]).toEqual(["paid", []]);
   });
 
-  it("when nothing handles its error, which ends the machine and cancels the rest", async () => {
+  it("ends the machine and cancels the other promises if its error is not handled", async () => {
     const careless = (world: World) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
     const { hosted } = await expectSameWithWorker(careless, [{ settle: "a", error: new Error("no") }]);
@@ -162,7 +162,7 @@ describe("the effect of a promise actor", () => {
     expect(hosted.state.context.error).toEqual({ name: "Error", message: "down", status: 502, "quorate.error": true });
   });
 
-  it("is known to the promise through effectOf", async () => {
+  it("is available to the promise through effectOf", async () => {
     const machine = invoking(fromPromise(async ({ self }) => effectOf(self)?.effectId));
     expect((await new Hosted(fromXState(machine)).run("start").work()).state.context).toEqual({ output: "effect-x:1" });
   });

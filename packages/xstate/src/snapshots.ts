@@ -14,9 +14,9 @@ export interface Member {
   readonly systemId: string | undefined;
   readonly syncSnapshot: boolean | undefined;
   timers: Timers;
-  /** The stored children that the chart has no place for. */
+  /** The stored children that match no invoke of the current chart. */
   detached: Readonly<Record<string, StoredChild>>;
-  /** "restored" and "started" both mean running: since before this transition, or since during it. */
+  /** "restored" means running since before this transition, and "started" means started during it. */
   phase: "created" | "restored" | "started" | "stopped";
   /** Whether the actor was running before this transition. */
   wasRunning: boolean;
@@ -51,7 +51,10 @@ export interface StoredInvoke extends StateName, Reaction {
   readonly code?: string | undefined;
 }
 
-/** Whether an actor can still receive events. XState leaves the children of a failed machine running; these stop. */
+/**
+ * Whether an actor can still receive events. XState leaves the children of a failed machine running, but this adapter
+ * stops them.
+ */
 export function isRunning({ actor, phase, parent }: Member): boolean {
   if (phase === "created" || phase === "stopped" || actor.getSnapshot().status !== "active") return false;
   return parent === undefined || isRunning(parent);

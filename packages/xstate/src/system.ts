@@ -60,7 +60,7 @@ interface Internals {
 /** The built-in actions that only affect the actor system, and therefore run within the transition. */
 const systemActions = new Set(["raise", "cancel", "sendTo", "spawnChild", "stopChild"].map((name) => `xstate.${name}`));
 const rootSessionId = "x:0";
-/** Ends an exchange between a parent and a child that would never finish. */
+/** The maximum number of events in one transition, which stops an endless exchange between a parent and a child. */
 const eventsMax = 10_000;
 
 /**
@@ -166,7 +166,10 @@ export class System {
     return { state, alarms: this.#alarms };
   }
 
-  /** An actor that stops cancels its work. If it is missing, an edit or `migrate` has removed it, and the work must fail. */
+  /**
+   * Returns the running actor that a timer or result belongs to. A stopping actor cancels its work, so a missing one
+   * was removed by an edit or by `migrate`, and the work must fail.
+   */
   #awaited(sessionId: string, work: string): Member {
     const member = this.#members.get(sessionId);
     if (member !== undefined && isRunning(member)) return member;
@@ -214,7 +217,7 @@ export class System {
       return stub;
     });
 
-  /** Takes over a new actor, while its constructor runs. */
+  /** Registers a new actor and wraps its logic, while its constructor runs. */
   #adopt(actor: AnyActorRef, rootChart: Chart): void {
     const internals = actor as unknown as Internals;
     const parent = this.#byActor.get(internals._parent);
@@ -247,7 +250,10 @@ export class System {
     internals.logic = this.#recording(member);
   }
 
-  /** Release 0.2.0 let `spawn` create any named actor, and never started it. */
+  /**
+   * Returns unsupported logic that may be spawned but never starts, because release 0.2.0 let `spawn` create any named
+   * actor without starting it.
+   */
   #inert(chart: Chart, src: unknown): Source | undefined {
     const source = chart.sources.find(({ reference }) => reference === src);
     if (source?.kind !== "unsupported" || this.#onInert === undefined) return undefined;
@@ -371,7 +377,7 @@ export class System {
     };
   }
 
-  /** Runs code on behalf of `member`. Without one, any exception fails the transition. */
+  /** Runs code on behalf of an actor. Without an actor, any exception fails the transition. */
   #guarded<Result>(member: Member | undefined, run: () => Result): Result {
     try {
       return run();
@@ -388,7 +394,7 @@ export class System {
   }
 }
 
-/** Whether the receiver's chart knows an event; undefined unless it is a machine. */
+/** Whether the receiver's chart has a transition for an event; undefined unless the receiver is a machine. */
 function handles(receiver: Member | undefined, { type }: AnyEventObject): boolean | undefined {
   return receiver?.source.kind === "machine" ? receiver.source.chart.handles(type) : undefined;
 }

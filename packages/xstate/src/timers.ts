@@ -65,7 +65,7 @@ export class Timers {
     this.#child = child;
   }
 
-  /** To be stored with the actor. */
+  /** The timer state to store with the actor. */
   get stored(): StoredTimers {
     return {
       timers: this.#pending.size === 0 ? undefined : Object.fromEntries(this.#pending),
@@ -99,7 +99,7 @@ export class Timers {
     this.#release(id);
   }
 
-  /** Cancels the `after` timers of all other states. */
+  /** Cancels the `after` timers of all states that are not in `active`. */
   keepOnly(active: readonly AnyStateNode[]): void {
     for (const alarm of this.#delays?.keepOnly(active) ?? []) this.#remove(alarm);
   }
@@ -111,7 +111,9 @@ export class Timers {
     this.#pending.clear();
   }
 
-  /** Notes that an alarm has fired, and returns the event as the current chart would have raised it, if one is due. */
+  /**
+   * Records that an alarm has fired, and returns the event as the current chart would have raised it, if one is due.
+   */
   received(delayed: DelayedEvent): AnyEventObject | undefined {
     const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, "quorate.handled": _, ...event } = delayed;
     if (id !== undefined) this.#release(id);

@@ -22,7 +22,7 @@ const never = (): never => {
 const load = fromPromise(never);
 const ticker = fromCallback(never);
 
-describe("fromXState rejects", () => {
+describe("fromXState with unsupported features", () => {
   it.each([
     ["m.a starts a fromCallback actor", { invoke: { src: ticker } }],
     ["m.a starts a fromCallback actor", { invoke: { src: "ticker" } }],
@@ -33,7 +33,7 @@ describe("fromXState rejects", () => {
     ["m.a starts custom logic with a start function", { invoke: { src: { transition: never, start: never } } }],
     ['m.a starts the actor "missing", which has no implementation', { invoke: { src: "missing" } }],
     ["m.a spawns inline logic", { exit: spawnChild(load) }],
-  ])("a definition where %s", (message, a) => {
+  ])("rejects a definition where %s", (message, a) => {
     const config = { id: "m", initial: "idle", states: { idle: {}, a } };
     expect(() => fromXState(createMachine(config as never, { actors: { ticker } }), { actions: "return" })).toThrow(
       message,
@@ -44,12 +44,12 @@ describe("fromXState rejects", () => {
     ["an instance of Date at initial.context.at", { at: new Date(0) }],
     ["an instance of Map at initial.context.byId", () => ({ byId: new Map() })],
     ["spawns inline logic", ({ spawn }: { spawn: (logic: unknown) => unknown }) => ({ child: spawn(load) })],
-  ])("an initial context with %s", (message, context) => {
+  ])("rejects an initial context with the error: %s", (message, context) => {
     expect(() => fromXState(createMachine({ context } as never))).toThrow(message);
   });
 });
 
-describe.each(["the root", "a child with onError"])("an event to %s fails", (where) => {
+describe.each(["the root", "a child with onError"])("an unsupported operation in %s", (where) => {
   const outsider = createActor(createMachine({}), { id: "outsider" });
   const cycle: Record<string, unknown> = {};
   cycle["again"] = [cycle, cycle];
@@ -65,7 +65,7 @@ describe.each(["the root", "a child with onError"])("an event to %s fails", (whe
     ["a function at args.params", { type: "note", params: () => never }],
     ["an instance of Set at state", assign({ tags: new Set() })],
     ["a cycle at state", assign({ cycle })],
-  ])("with the cause: %s", (message, actions) => {
+  ])("fails the event with the error: %s", (message, actions) => {
     const inner = setup({ actors: { load, ticker }, actions: { note: never } }).createMachine({
       on: { GO: { actions: actions as never } },
     });

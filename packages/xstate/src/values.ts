@@ -11,7 +11,7 @@ const actorKey = "quorate.actor";
 const errorKey = "quorate.error";
 /** Deeper values are left as they are, for `encodeJson` to report. This also ends cycles. */
 const depthMax = 200;
-/** Errors of HTTP clients carry whole requests and responses. */
+/** Limits the stored size of an error, because errors of HTTP clients carry entire requests and responses. */
 const errorLengthMax = 4_096;
 const errorClasses = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
 
@@ -50,7 +50,7 @@ function isReference(part: Fields): boolean {
 
 /** Keeps an error's name and message, and those of its own fields that are JSON and fit. */
 function encodeError(error: Error): Fields {
-  // Nothing prevents code from assigning other types to these two.
+  // User code can assign values of any type to `name` and `message`.
   const given: { readonly name: unknown; readonly message: unknown } = error;
   const message = String(given.message).slice(0, errorLengthMax / 4);
   const fields: [string, unknown][] = [];

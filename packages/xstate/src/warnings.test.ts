@@ -50,7 +50,7 @@ describe("a machine written for release 0.2.0", () => {
   });
 });
 
-describe("an action that no caller receives", () => {
+describe("warning about an action that is neither run nor returned", () => {
   it.each([
     ["a delayed transition", { after: { 10: { actions: "mail" } } }, {}],
     ["the exit of its state", { exit: "mail", after: { 10: "b" } }, {}],
@@ -58,19 +58,19 @@ describe("an action that no caller receives", () => {
     ["a state below its target", { after: { 10: "b" } }, { initial: "x", states: { x: { entry: "mail" } } }],
     ["an eventless transition after it", { after: { 10: "b" } }, { always: "c" }],
     ["a delayed raise", { entry: raise(go, { delay: 10 }), on: { GO: "c" } }, {}],
-  ])("is named at load if it is in %s", (_, a, b) => {
+  ])("is logged at load if the action is in %s", (_, a, b) => {
     expect(load(a, b).warnings).toEqual([expect.stringMatching(/"mail" in m\..*\{ actions: "worker" \}/)]);
     expect(load(a, b, { actions: "worker" }).warnings).toEqual([]);
   });
 
-  it("is named when it is chosen, if the definition does not show it", () => {
+  it("is logged at run time if the action is enqueued dynamically", () => {
     const { hosted, warnings } = load({ after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } } });
     expect(warnings).toEqual([]);
     hosted.run("start").pass(10);
     expect(warnings).toEqual([expect.stringContaining('"mail" follow a delay')]);
   });
 
-  it("is not one of an event, or a built-in one", () => {
+  it("is not logged for the actions of a client's event or for built-in actions", () => {
     expect(load({ on: { GO: "c" }, after: { 10: { target: "b", actions: assign({ late: true }) } } }).warnings).toEqual(
       [],
     );

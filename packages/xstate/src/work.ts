@@ -152,7 +152,7 @@ function json(value: unknown, name: string, owner: string): unknown {
   return JSON.parse(encoded.text);
 }
 
-/** The event of `onSnapshot` holds a live snapshot, of which a worker gets the data. */
+/** Replaces the live snapshot in an `onSnapshot` event with its plain data, which can be passed to a worker. */
 function withPlainSnapshot(event: AnyEventObject): AnyEventObject {
   if (!event.type.startsWith("xstate.snapshot.") || !isMachineSnapshot(event["snapshot"])) return event;
   const { status, value, context, output } = event["snapshot"];

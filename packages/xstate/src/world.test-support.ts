@@ -7,7 +7,7 @@ import { type FromXStateOptions, fromXState } from "./xstate.ts";
 /** Settles a pending promise, chosen by its input or by its index among the sorted inputs. */
 export type Settling = { readonly settle: string | number; readonly output?: unknown; readonly error?: unknown };
 
-/** An event, a number of milliseconds that pass, or the end of a promise. */
+/** An event to send, a number of milliseconds by which to advance the clock, or the settlement of a promise. */
 export type Step = { readonly type: string; readonly [field: string]: unknown } | number | Settling;
 
 type Args = { readonly context: unknown; readonly event: unknown };
@@ -55,7 +55,7 @@ export class World {
   }
 }
 
-/** Brings live and stored values to one form. */
+/** Converts live and stored values to a common form for comparison. */
 function plain(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(plain);

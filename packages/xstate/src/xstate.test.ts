@@ -4,7 +4,7 @@ import { type MachineContext, assign, createMachine, fromCallback, setup } from 
 import { Hosted } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-/** As the documentation of XState teaches it. */
+/** A traffic light, as in the XState documentation. */
 const light = createMachine({
   id: "light",
   initial: "green",
@@ -32,8 +32,8 @@ function run(...events: readonly object[]) {
   });
 }
 
-describe("a machine of XState", () => {
-  it("has its id for a name, and begins where it says", () => {
+describe("fromXState", () => {
+  it("uses the machine's id as the default name, and exposes its initial state", () => {
     expect(machine.name).toBe("light");
     expect(machine.initial).toMatchObject({
       value: "green",
@@ -44,7 +44,7 @@ describe("a machine of XState", () => {
     expect(fromXState(light, { name: "other" }).name).toBe("other");
   });
 
-  it("takes events, and sets and takes back alarms for its delays", () => {
+  it("processes events, and sets and cancels alarms for delayed transitions", () => {
     const [stopped, gone, ended] = run({ type: "STOP" }, { type: "GO" }, { type: "STOP" });
     const wake = "xstate.after.1000.light.green";
     expect(stopped).toMatchObject({ state: { value: "red", context: { cycles: 1 } }, alarms: { [wake]: null } });
@@ -52,7 +52,7 @@ describe("a machine of XState", () => {
     expect(ended?.output).toMatchObject({ value: "red", context: { cycles: 2 }, actions: [] });
   });
 
-  it("starts with its delays, goes on by them, and hands its actions to the caller", () => {
+  it("sets alarms on start, takes delayed transitions when they fire, and returns actions to the caller", () => {
     const after = (ms: number, where: string) => ({ transition: "delayed", type: `xstate.after.${ms}.light.${where}` });
     const [started, yellow, red] = run({ transition: "start" }, after(1_000, "green"), after(500, "yellow"));
     expect(started).toMatchObject({
@@ -63,7 +63,7 @@ describe("a machine of XState", () => {
     expect(red?.output).toMatchObject({ value: "red", actions: [{ type: "beep", params: { times: 2 } }] });
   });
 
-  it("ends with an output, and takes no event after it", () => {
+  it("returns the output in a final state and ignores later events", () => {
     const [, ended, after] = run({ type: "STOP" }, { type: "END" }, { type: "GO" });
     expect(ended?.output).toMatchObject({ status: "done", value: "off", output: 1 });
     expect(after?.state).toEqual(ended?.state);
@@ -73,7 +73,7 @@ describe("a machine of XState", () => {
     expect(checkTransition(machine, "send", "STOP")).toMatchObject({ kind: "invalid-input" });
   });
 
-  it("with an error in its code changes nothing", () => {
+  it("rejects the transition if the machine's code throws", () => {
     const broken = createMachine({
       id: "broken",
       context: {},
@@ -90,7 +90,7 @@ describe("a machine of XState", () => {
   });
 });
 
-describe("input", () => {
+describe("XState machine input", () => {
   const greeter = createMachine({
     id: "greeter",
     types: { input: {} as { readonly name: string } },
@@ -99,7 +99,7 @@ describe("input", () => {
     states: { waiting: { on: { GO: "gone" } }, gone: {} },
   });
 
-  it("is given per instance, and the machine loads without one", () => {
+  it("is passed per instance to start, and is not needed to load the machine", () => {
     const definition = fromXState(greeter);
     expect(definition.initial).toEqual({ status: "active", value: "waiting", context: {}, isStarted: false });
     for (const name of ["Ada", "Bo"]) {
@@ -109,7 +109,7 @@ describe("input", () => {
     expectTypeOf<InputOf<typeof definition, "start">>().toEqualTypeOf<{ readonly name: string } | undefined>();
   });
 
-  it("defaults to the option", () => {
+  it("defaults to the input option of fromXState", () => {
     const definition = fromXState(greeter, { input: { name: "all" } });
     expect(new Hosted(definition).run("start", null).state.context).toEqual({ greeting: "Hello, all" });
     expect(new Hosted(definition).run("start", { name: "Ada" }).state.context).toEqual({ greeting: "Hello, Ada" });
@@ -123,22 +123,22 @@ describe("input", () => {
     expect(hosted.try("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
   });
 
-  it("may be needed to compute a number", () => {
+  it("is not needed at load even if the initial context would be NaN without it", () => {
     const doubling = createMachine({ context: ({ input }) => ({ twice: Number(input) * 2 }) });
     expect(new Hosted(fromXState(doubling)).run("start", 0).state.context).toEqual({ twice: 0 });
   });
 });
 
-describe("data of release 0.2.0", () => {
+describe("an XState instance stored by release 0.2.0", () => {
   const stored = { status: "active", historyValue: {}, children: {}, isStarted: true };
 
-  it("continues with its alarms", () => {
+  it("still processes its pending alarms", () => {
     const state = JSON.stringify({ ...stored, value: "green", context: { cycles: 3 } });
     const hosted = new Hosted(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
     expect(hosted.state).toMatchObject({ ...stored, value: "yellow", context: { cycles: 3 } });
   });
 
-  it("may hold spawned actors that never ran", () => {
+  it("is restored even if it contains spawned actors that never ran", () => {
     const ticker = fromCallback(() => undefined);
     const chart = setup({ actors: { ticker } }).createMachine({ on: { GO: { actions: assign({ went: true }) } } });
     const children = { "x:7": { src: "ticker", snapshot: { status: "active" } } };
@@ -204,9 +204,12 @@ it.each(sharedContexts)("does not share %s between instances whose first event m
   expect(carts).toEqual([{ items: ["tea"] }, { items: ["jam"] }]);
 });
 
-it.each([undefined, { id: "light" }, fromCallback(() => {}), machine])("rejects %# as the machine", (given) => {
-  expect(() => fromXState(given as never)).toThrow("machine must be the result of XState's createMachine");
-});
+it.each([undefined, { id: "light" }, fromCallback(() => {}), machine])(
+  "rejects a value that is not an XState machine (case %#)",
+  (given) => {
+    expect(() => fromXState(given as never)).toThrow("machine must be the result of XState's createMachine");
+  },
+);
 
 it.each([
   [{ retryErrors: "no" }, 'effects.retryErrors must be a boolean, got "no"'],

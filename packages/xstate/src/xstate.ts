@@ -136,13 +136,13 @@ export function fromXState<Machine extends AnyStateMachine>(
   const chart = new Chart(machine);
   const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
   const warnings = new Warnings(name, policy);
-  // Release 0.2.0 loaded such a machine whatever it spawned.
+  // Release 0.2.0 loaded a machine without `invoke` regardless of what it spawned, so its problems are only warnings.
   const problems = chart.invokes || options.actions !== undefined ? undefined : [];
   warnings.check(chart.check(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));
   const handlers = handlersOf(chart, policy, onEmit);
   const step: Step = (state, context, act, input = options.input) => {
-    // A copy, because reading `id` throws if the caller has none.
+    // The context is copied because reading its `id` throws if the caller has none.
     const { id = name, random } = { ...context };
     const work = new Work(policy);
     // A machine that has ended ignores everything.
@@ -172,7 +172,10 @@ type Step = (
   input?: unknown,
 ) => TransitionStep<StoredSystem>;
 
-/** A `migrate` that builds a new state usually omits the bookkeeping, without which pending work would be lost. */
+/**
+ * Wraps `migrate` to keep the adapter's bookkeeping. A `migrate` that builds a new state usually omits it, and pending
+ * work would be lost.
+ */
 function keepingWork(migrate: (state: StoredSystem, version: number) => unknown): unknown {
   if (typeof migrate !== "function") return migrate;
   return (state: StoredSystem, version: number) => {
@@ -302,7 +305,8 @@ function transitionsOf(
     start: { input: anyValue, apply: start },
     delayed: {
       ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)),
-      // Release 0.2.0 let clients call it. Unless there are actors to address, it allows no more than `send`.
+      // Release 0.2.0 let clients call `delayed`. Unless there are actors to address, it allows no more than `send`
+      // does.
       internal: hasActors,
       input: typed("event"),
       migrateInput: migrateEvent && keepingRoute(migrateEvent),

@@ -8,8 +8,8 @@ async function opened(): Promise<Controller> {
   return controller;
 }
 
-describe("the controller of the page", () => {
-  it("lets time run until what was under way has ended, then stops", async () => {
+describe("cluster page Controller", () => {
+  it("stops playback when the pending operation has finished", async () => {
     const controller = await opened();
     const startMs = controller.view.value?.nowMs ?? 0;
     await controller.act(put);
@@ -23,7 +23,7 @@ describe("the controller of the page", () => {
     expect((ticks * 16 * speeds.normal) / 1000).toBeGreaterThan(virtualMs - 2);
   });
 
-  it("draws time evenly where nothing happens, and never behind what happened", async () => {
+  it("advances the displayed time steadily while idle, never lagging behind the simulation", async () => {
     const controller = await opened();
     const startMs = controller.view.value?.nowMs ?? 0;
     controller.toggle();
@@ -37,7 +37,7 @@ describe("the controller of the page", () => {
     expect(last).toBeGreaterThan(startMs + (200 * 16 * speeds.normal) / 1000 - 5);
   });
 
-  it("says in words what cannot be done, and takes it back when something can", async () => {
+  it("shows a message for a rejected command and clears it after the next valid one", async () => {
     const controller = await opened();
     expect(await controller.act({ kind: "resume", node: "n1" })).toBe(false);
     expect(controller.message.value).toContain("n1 is not paused");
@@ -45,7 +45,7 @@ describe("the controller of the page", () => {
     expect(controller.message.value).toBe("");
   });
 
-  it("makes a link to what was asked for a moment ago, also while time runs", async () => {
+  it("creates a link that includes queued commands, even during playback", async () => {
     const controller = await opened();
     void controller.act(put);
     const link = await controller.link();
@@ -61,7 +61,7 @@ describe("the controller of the page", () => {
     expect(other.view.value).toEqual(controller.view.value);
   });
 
-  it("opens the link that it made, and a fresh cluster for a bad one", async () => {
+  it("restores the view from its own link, and starts a new cluster if the link is invalid", async () => {
     const controller = await opened();
     await controller.act(put);
     await controller.advance({ kind: "quiet" });

@@ -46,7 +46,7 @@ export class Controller {
   #wasBusy = false;
   #credit = 0;
 
-  /** The playback, which provides the chronicle; undefined until the cluster has been created. */
+  /** The playback, which provides the run's history; undefined until the cluster has been created. */
   get playback(): Playback | undefined {
     return this.#playback;
   }

@@ -3,8 +3,8 @@ import { rowsOf } from "../ui/space-time/model.ts";
 import { diagramOf, rowOfStep } from "./diagram.ts";
 import { played, put } from "./view.test-support.ts";
 
-describe("the diagram of a run", () => {
-  it("has a row for each step in which something is seen, and the arrows of all frames", async () => {
+describe("space-time diagram of a cluster run", () => {
+  it("has a row for each step with a visible event and an arrow for each frame", async () => {
     const playback = await played([put]);
     const { diagram, steps } = diagramOf(playback.chronicle, playback.view.nodes);
     expect(steps.length).toBeLessThanOrEqual(playback.at);
@@ -17,7 +17,7 @@ describe("the diagram of a run", () => {
     expect(new Set(durable)).toEqual(new Set(["n1", "n2", "n3"]));
   });
 
-  it("tells what waits from what never arrives", async () => {
+  it("distinguishes frames that are still in flight from lost frames", async () => {
     const playback = await played([], { mode: "held" });
     await playback.do(put);
     await playback.advance({ kind: "consequences" });
@@ -30,7 +30,7 @@ describe("the diagram of a run", () => {
     ]);
   });
 
-  it("finds the row of a step, or the last one before it", () => {
+  it("maps a step to its row, or to the nearest earlier row", () => {
     const steps = [2, 5, 9];
     expect([0, 2, 4, 5, 8, 9, 99].map((step) => rowOfStep(steps, step))).toEqual([0, 0, 0, 1, 1, 2, 2]);
     expect(rowOfStep([], 4)).toBe(0);

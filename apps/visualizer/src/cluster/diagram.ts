@@ -33,7 +33,7 @@ export interface RunDiagram {
   readonly steps: readonly number[];
 }
 
-/** Draws what happened in a run. */
+/** Builds the space-time diagram of a run. */
 export function diagramOf({ entries, paths }: Chronicle, nodes: StageView["nodes"]): RunDiagram {
   const names = new Set(nodes.map(({ name }) => name));
   const seen = entries.filter(({ kind, where }) => marked.has(kind) && names.has(where));

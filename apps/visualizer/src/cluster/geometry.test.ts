@@ -41,8 +41,8 @@ function distance({ from, to }: Line, place: Point): number {
   return Math.hypot(place.x - x, place.y - y);
 }
 
-describe("the drawing of a cluster", () => {
-  it("puts every number of nodes inside and none on another", () => {
+describe("cluster drawing geometry", () => {
+  it("positions 1 to 9 nodes inside the drawing without overlap", () => {
     for (let count = 1; count <= 9; count++) {
       const places = [...placesOf(names(count)).values()];
       for (const { x, y } of places) {
@@ -55,7 +55,7 @@ describe("the drawing of a cluster", () => {
     }
   });
 
-  it("moves a frame from its sender to its receiver as time goes on, on its own lane", () => {
+  it("moves a frame from sender to receiver over time, in a separate lane for each direction", () => {
     const places = placesOf(names(3));
     const at = (ms: number, way: FrameView) => first(placedFrames([way], places, { ms, isHeld: false })).place;
     const [n1, n2] = [places.get("n1") as Point, places.get("n2") as Point];
@@ -68,7 +68,7 @@ describe("the drawing of a cluster", () => {
     expect(Math.hypot(at(105, there).x - back.x, at(105, there).y - back.y)).toBeGreaterThan(15);
   });
 
-  it("queues held frames of one way so that each can be seen", () => {
+  it("spaces out held frames on the same link so that they do not overlap", () => {
     const frames = [1, 2, 3, 4].map((id) => frame(id, "n1", "n2"));
     const placed = placedFrames(frames, placesOf(names(3)), { ms: 999, isHeld: true }).map(({ place }) => place);
     for (const [index, place] of placed.entries()) {
@@ -77,7 +77,7 @@ describe("the drawing of a cluster", () => {
     }
   });
 
-  it("parts the nodes by a drawn line, and by none that has all on one side", () => {
+  it("splits the nodes into two groups by a line, unless all are on one side", () => {
     const places = placesOf(names(4));
     const middle = stageSize.width / 2;
     expect(partedBy({ from: { x: middle - 60, y: 0 }, to: { x: middle - 60, y: 500 } }, places)).toEqual({
@@ -87,7 +87,7 @@ describe("the drawing of a cluster", () => {
     expect(partedBy({ from: { x: 1, y: 0 }, to: { x: 1, y: 500 } }, places)).toBeUndefined();
   });
 
-  it("draws a wall between neighbours as one line that touches no node and parts the same ones", () => {
+  it("draws a partition between contiguous groups as one line that separates them and touches no node", () => {
     for (let count = 3; count <= 7; count++) {
       const places = placesOf(names(count));
       for (let size = 1; size < count; size++) {
@@ -102,14 +102,14 @@ describe("the drawing of a cluster", () => {
     }
   });
 
-  it("draws any other wall as a bar across each way, and a wall between two nodes too", () => {
+  it("draws a partition between non-contiguous groups or two single nodes as a bar across each link", () => {
     const places = placesOf(names(4));
     expect(wallLines({ from: ["n1", "n3"], to: ["n2", "n4"] }, places).length).toBe(4);
     expect(wallLines({ from: ["n1"], to: ["n3"] }, places).length).toBe(1);
     expect(wallLines({ from: ["n1"], to: ["n9"] }, places)).toEqual([]);
   });
 
-  it("finds the place of a pointer in a drawing that lies in the middle of a wider box", () => {
+  it("converts a pointer position when the drawing is centred in a wider box", () => {
     const box = { left: 100, top: 50, width: 1000, height: stageSize.height };
     const margin = (1000 - stageSize.width) / 2;
     expect(placeOfPointer({ clientX: 100 + margin + 30, clientY: 70 }, box)).toEqual({ x: 30, y: 20 });

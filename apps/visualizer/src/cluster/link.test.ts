@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { packed, unpacked } from "./link.ts";
 import { played, put } from "./view.test-support.ts";
 
-describe("a link to a run", () => {
-  it("holds all of it, in letters that stand in an address as they are", async () => {
+describe("link to a cluster run", () => {
+  it("round-trips a run using only URL-safe characters", async () => {
     const { run, at } = await played([put, { kind: "kill", node: "n2" }, put]);
     const text = await packed({ run, at });
     expect(text).toMatch(/^[A-Za-z0-9_-]+$/);
@@ -11,7 +11,7 @@ describe("a link to a run", () => {
     expect(await unpacked(text)).toEqual({ run, at });
   });
 
-  it("is refused in words where it is cut, or holds no run", async () => {
+  it("rejects a truncated, oversized or invalid link with a descriptive error", async () => {
     const { run } = await played([]);
     const text = await packed({ run, at: 0 });
     await expect(unpacked(text.slice(0, -9))).rejects.toThrow(/link is damaged/);

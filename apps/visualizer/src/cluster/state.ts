@@ -12,7 +12,7 @@ export interface Looks {
   /** The frame that is selected; 0 for none. */
   readonly frame: Signal<number>;
   readonly tab: Signal<Tab>;
-  /** Whether a wall is being drawn. */
+  /** Whether the user is drawing a partition. */
   readonly isDrawing: Signal<boolean>;
 }
 

@@ -7,15 +7,15 @@ const change = (node: string, target: readonly string[], replace: readonly strin
   command: { kind: "change", node, target, replace },
 });
 
-describe("what may be wished for", () => {
-  it("is asked of the preferred member, else of the first that is up", async () => {
+describe("membership commands of the cluster page", () => {
+  it("sends a change to the preferred member, or to the first running member if that one is down", async () => {
     const { view } = await played([{ kind: "kill", node: "n1" }]);
     expect(askedNode(view, "n3")).toBe("n3");
     expect(askedNode(view, "n1")).toBe("n2");
     expect(askedNode(view, undefined)).toBe("n2");
   });
 
-  it("goes through the selected node, or through another while that one is down", async () => {
+  it("sends a client request through the selected node, or through another node if that one is down", async () => {
     const { view } = await played([{ kind: "kill", node: "n1" }]);
     expect(throughNode(view, "n3")).toBe("n3");
     expect(throughNode(view, "n1")).toBe("n2");
@@ -23,7 +23,7 @@ describe("what may be wished for", () => {
     expect(throughNode(none, "n1")).toBe("n1");
   });
 
-  it("adds a new node, or one that was removed before", async () => {
+  it("adds a new node, or reuses a node that was removed earlier", async () => {
     const playback = await played([put]);
     expect(adding(playback.view, "n1")).toEqual(change("n1", ["n1", "n2", "n3", "n4"]));
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2"], replace: [] });
@@ -32,7 +32,7 @@ describe("what may be wished for", () => {
     expect(adding(playback.view, "n1")).toEqual(change("n1", ["n1", "n2", "n3"]));
   });
 
-  it("removes and replaces members only", async () => {
+  it("removes or replaces a member, but does not remove a non-member or the last member", async () => {
     const { view } = await played([]);
     expect(removing(view, "n1", "n3")).toEqual(change("n1", ["n1", "n2"]));
     expect(replacing(view, "n1", "n3")).toEqual(change("n1", ["n1", "n2", "n4"]));
@@ -49,7 +49,7 @@ describe("what may be wished for", () => {
     expect(replacing(view, "n1", "n3")).toEqual(change("n1", ["n1", "n2", "n3"], ["n3"]));
   });
 
-  it("waits for the change under way, which may be aborted", async () => {
+  it("offers abort only during a change, and offers no second change meanwhile", async () => {
     const playback = await played([]);
     expect(isChanging(playback.view)).toBe(false);
     expect(aborting(playback.view, "n1")).toEqual({ kind: "refused", why: "No membership change is in progress." });
@@ -61,7 +61,7 @@ describe("what may be wished for", () => {
     expect(aborting(playback.view, "n1")).toEqual({ kind: "command", command: { kind: "abort", node: "n1" } });
   });
 
-  it("says so where nobody can be asked", async () => {
+  it("reports that add and abort are unavailable when no member is up", async () => {
     const { view } = await played([]);
     expect(adding(view, undefined)).toEqual({ kind: "refused", why: "No member is up." });
     expect(aborting(view, undefined)).toEqual({ kind: "refused", why: "No member is up." });

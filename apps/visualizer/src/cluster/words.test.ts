@@ -13,8 +13,8 @@ import {
   textProblem,
 } from "./words.ts";
 
-describe("the words of the cluster page", () => {
-  it("tell a whole change without a raw name of a step", async () => {
+describe("cluster page labels", () => {
+  it("describe a complete membership change without exposing internal step names", async () => {
     const playback = await played([put, { kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] }]);
     const feed = playback.chronicle.entries.map(feedText);
     expect(feed.join("\n")).not.toMatch(/reconfig-|link\/|undefined/);
@@ -25,14 +25,14 @@ describe("the words of the cluster page", () => {
     for (const path of playback.chronicle.paths) expect(`${lookOf(path)} ${frameText(path)}`).not.toMatch(/undefined/);
   });
 
-  it("call a read a read, also where it only has to be confirmed", async () => {
+  it("classify the confirm message of a read as a read, not as a membership change", async () => {
     const playback = await played([put, { kind: "operate", node: "n1", operation: "get", key: "colour", value: "" }]);
     const looks = playback.chronicle.paths.map((path) => `${lookOf(path)} ${frameText(path)}`);
     expect(looks.some((look) => look.startsWith("read confirm"))).toBe(true);
     expect(looks.some((look) => look.startsWith("change confirm"))).toBe(false);
   });
 
-  it("explain every rule that they name, and every phase of a change", async () => {
+  it("include an explanation of every cited rule and every membership change phase", async () => {
     const playback = await played([put]);
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] });
     const phases = new Set<string>();
@@ -47,19 +47,19 @@ describe("the words of the cluster page", () => {
     for (const rule of named) expect(rules).toHaveProperty(rule);
   });
 
-  it("say which letter cannot be used", () => {
+  it("name the first non-ASCII character in an invalid key or value", () => {
     expect(textProblem("Key", "colour ~ 1")).toBeUndefined();
     expect(textProblem("Key", "città")).toMatch(/^Key: .*“à”/);
     expect(textProblem("Value", "blu ✓")).toMatch(/^Value: .*“✓”/);
   });
 
-  it("never call an operation lost that may have been applied", () => {
+  it("distinguish an unknown outcome from an operation that was not applied", () => {
     const operation = { id: 1, node: "n1", key: "k", asked: "put a", answer: "the node died" } as const;
     expect(outcomeText({ ...operation, state: "unknown" })).toBe("outcome unknown: the node died");
     expect(outcomeText({ ...operation, state: "not-applied" })).toMatch(/^not applied/);
   });
 
-  it("give every key one meaning", () => {
+  it("bind each shortcut key to one command, and ignore Ctrl combinations", () => {
     const keys = clusterKeys.flatMap((binding) => binding.keys);
     expect(new Set(keys).size).toBe(keys.length);
     const press = { altKey: false, ctrlKey: false, metaKey: false };

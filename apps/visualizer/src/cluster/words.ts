@@ -160,7 +160,7 @@ export function keyText(key: string): string {
   return key.startsWith("\u0000") ? words.configurationKey : key;
 }
 
-/** A configuration as a line of the legend. */
+/** Formats a configuration as one line of the legend. */
 export function configurationText({ epoch, kind, members, old, roles, oldRoles }: ConfigurationView): string {
   if (kind === "stable") return `epoch ${epoch}, stable: ${setText(members, roles)}`;
   return `epoch ${epoch}, joint: ${setText(old, oldRoles)} and ${setText(members, roles)}`;
@@ -201,10 +201,10 @@ export function frameText({ messages, isCopy }: Pick<FrameView, "messages" | "is
   return `${isCopy ? "copy of " : ""}${first === undefined ? "an empty frame" : messageText(first)}${more}`;
 }
 
-/** How a frame is drawn, and what letter it has. */
+/** The category of a frame, which determines its colour and letter. */
 export type FrameLook = "prepare" | "accept" | "read" | "answer" | "refusal" | "change";
 
-/** The look of a frame, by its first message. */
+/** The style of a frame, determined by its first message. */
 export function lookOf({ messages: [first] }: Pick<FrameView, "messages">): FrameLook {
   if (first === undefined) return "change";
   const { what, isAnswer } = first;
@@ -213,7 +213,7 @@ export function lookOf({ messages: [first] }: Pick<FrameView, "messages">): Fram
   return what === "prepare" || what === "accept" || what === "read" ? what : "change";
 }
 
-/** The letter on a frame of each look. */
+/** The letter drawn on a frame of each style. */
 export const letters: Readonly<Record<FrameLook, string>> = {
   prepare: "P",
   accept: "A",

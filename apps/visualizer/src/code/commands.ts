@@ -46,7 +46,9 @@ export class Commands {
     else this.#session.actAll(actions);
   }
 
-  /** Runs a general's next operation to completion, including all of its messages. */
+  /**
+   * Runs the next operation of a general (a client with its own proposer) to completion, including all of its messages.
+   */
   finishCall(general: number): void {
     this.#pressed(general, words.finishCall);
     this.#player.stop();
@@ -96,7 +98,7 @@ export class Commands {
     if (kind !== "duplicate") messageId.value = (network[place] ?? network.at(-1))?.id;
   }
 
-  /** Delivers or loses everything that is in flight now, in the order of the list. */
+  /** Delivers or drops every message that is currently in flight, in list order. */
   all(kind: "deliver" | "lose"): void {
     const { network } = this.#session.world.peek();
     this.#player.stop();
@@ -113,13 +115,13 @@ export class Commands {
     this.#do({ kind: "move", message, before: rest[place]?.id });
   }
 
-  /** Moves a message by `by` positions. */
+  /** Moves a message by `offset` positions in the list. */
   moveBy(message: number, by: number): void {
     const { network } = this.#session.world.peek();
     this.moveTo(message, network.findIndex(({ id }) => id === message) + by);
   }
 
-  /** Moves the selection by `by` positions. */
+  /** Moves the selection by `offset` positions in the list. */
   selectMessage(by: number): void {
     const { world, message, messageId } = this.#session;
     const { network } = world.peek();
@@ -127,7 +129,7 @@ export class Commands {
     messageId.value = network[Math.min(network.length - 1, Math.max(0, place + by))]?.id;
   }
 
-  /** Moves the cursor by `by` moments along the branch. */
+  /** Moves the cursor by `offset` steps along the current branch of the run. */
   go(by: number): void {
     this.#player.stop();
     this.#session.move(by);
@@ -138,7 +140,7 @@ export class Commands {
     this.#session.jump(id);
   }
 
-  /** Shows the moment at an index of the branch. */
+  /** Moves the cursor to the given index of the current branch. */
   showMoment(place: number): void {
     this.jump(this.#session.branch.peek()[place] ?? 0);
   }

@@ -13,8 +13,8 @@ function takeFirst(): Page {
   return page;
 }
 
-describe("a lesson", () => {
-  it("hints at one instruction after the other, and ends with its goal", () => {
+describe("LessonProgress", () => {
+  it("reaches the goal when each hinted instruction is followed in order", () => {
     const page = takeFirst();
     const { course } = page;
     for (let count = 0; count < 100 && course.hint.value !== undefined; count++) follow(page, course.hint.value);
@@ -23,7 +23,7 @@ describe("a lesson", () => {
     expect(course.next.value).toBe(lessons[1]);
   });
 
-  it("is done by one press for each step, too", () => {
+  it("reaches the goal when each step is performed with a single button press", () => {
     const page = takeFirst();
     for (const id of ["one-proposer", "lost-accept", "swaps"]) {
       page.beginLesson(id);
@@ -53,7 +53,7 @@ describe("a lesson", () => {
     }
   });
 
-  it("keeps a step done after stepping back", () => {
+  it("keeps a step completed after the user steps back", () => {
     const page = takeFirst();
     const { course } = page;
     while (course.done.value === 0 && course.hint.value !== undefined) follow(page, course.hint.value);
@@ -62,7 +62,7 @@ describe("a lesson", () => {
     expect(course.done.value).toBe(1);
   });
 
-  it("does not take something else for what it said", () => {
+  it("advances only on a command that matches the next instruction", () => {
     const page = takeFirst();
     page.commands.crash(0);
     expect(page.course.followed.value).toBe(0);
@@ -71,13 +71,13 @@ describe("a lesson", () => {
     expect(page.course.followed.value).toBe(1);
   });
 
-  it("has nothing to say about a run with other generals", () => {
+  it("does not report the goal as reached in a run with a different number of proposers", () => {
     const page = takeFirst();
     page.begin({ ...page.session.run.value.scenario, generals: 3 });
     expect(page.course.isReached.value).toBe(false);
   });
 
-  it("gives back the run and the typing that it took the place of, and keeps its own run for Undo", () => {
+  it("restores the previous run and edits on leaving a lesson, and keeps the lesson's run for Undo", () => {
     const page = new Page(() => {});
     const { session } = page;
     session.act({ kind: "start", general: 1 });
@@ -100,7 +100,7 @@ describe("a lesson", () => {
     expect(session.run.value).toBe(taken);
   });
 
-  it("stays where one leaves it, if nothing was there before", () => {
+  it("keeps the lesson's run on leaving if there is no previous run to restore", () => {
     const page = takeFirst();
     page.commands.start(0);
     const taken = page.session.run.value;

@@ -28,7 +28,7 @@ export class Course {
   readonly hint: ReadonlySignal<Instruction | undefined> = computed(() =>
     this.isReached.value ? undefined : this.lesson.value?.steps[this.done.value]?.instructions[this.followed.value],
   );
-  /** How many actions of the whole lesson are done. */
+  /** The number of completed actions, counted over the whole lesson. */
   readonly position: ReadonlySignal<number> = computed(() => {
     const steps = this.lesson.value?.steps.slice(0, this.done.value) ?? [];
     return steps.reduce((sum, { instructions }) => sum + instructions.length, this.followed.value);

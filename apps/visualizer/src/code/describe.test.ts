@@ -8,8 +8,8 @@ function said({ world }: Play): readonly string[] {
   return world.network.map(messageSentence);
 }
 
-describe("a message", () => {
-  it("speaks as the paper does", () => {
+describe("messageSentence", () => {
+  it("describes prepare, promise, accept and rejection messages in the terms of the CASPaxos paper", () => {
     const play = new Play(stageWith({}, 2, "plain")).start(0).start(1);
     play.deliver("prepare 100 · Lee → A0");
     expect(said(play).at(-1)).toBe("A0 promises 100, has accepted nothing");
@@ -23,7 +23,7 @@ describe("a message", () => {
     expect(said(play).at(-1)).toBe("A1 refuses: it has promised 101");
   });
 
-  it("tells what is promised ahead, where the engine does that", () => {
+  it("mentions the next ballot when an accept carries a piggybacked prepare", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
     expect(said(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }, and requests a promise for 200');
     play.deliver("accept 100 · Lee → A0");
@@ -31,14 +31,14 @@ describe("a message", () => {
   });
 });
 
-describe("a general", () => {
+describe("proposer status text", () => {
   const phaseOf = ({ stage, world, happenings }: Play, index: number): string => {
     const general = world.generals[index] ?? expect.unreachable();
     const last = happenings.findLast((each) => each.kind === "decided" && each.general === index);
     return phaseWords(stage, world, general, last);
   };
 
-  it("says what an answer means", () => {
+  it("describes the prepare quorum, the wait for accepts and the accept quorum", () => {
     const play = new Play(stageWith({}, 2, "plain")).start(0).exchange("prepare 100", "Lee", "A0", "A1");
     expect(phaseOf(play, 0)).toBe("A0 and A1 promised: Lee may propose");
     expect(phaseOf(play.run(0), 0)).toBe("waiting for 2 more to accept");
@@ -47,7 +47,7 @@ describe("a general", () => {
     );
   });
 
-  it("says that nothing can bring what it waits for", () => {
+  it("reports that no message in flight can complete the quorum", () => {
     const play = new Play(stageWith()).start(0).act({ kind: "crash-acceptor", acceptor: 2 });
     play.act({ kind: "lose", message: play.message("prepare 100 · Lee → A1") });
     play.exchange("prepare 100", "Lee", "A0");
@@ -57,8 +57,8 @@ describe("a general", () => {
   });
 });
 
-describe("a ballot", () => {
-  it("says whose attempt it is", () => {
+describe("ballot description", () => {
+  it("names the attempt, the proposer and, if there is one, the epoch", () => {
     const { world } = new Play(stageWith());
     expect(ballotWords(301, [0, 1], world)).toBe("attempt 3 of proposer 1 (Ross); the higher ballot wins");
     const { world: changing } = new Play(stageWith({}, 2, "joint"));

@@ -15,7 +15,7 @@ import {
 import { nextOfGeneral } from "./drive.ts";
 import { words } from "./words.ts";
 
-/** Whether an answer is a refusal. */
+/** Whether a message is a response that rejects its request. */
 export function isRefusal({ kind, body }: Pick<Message, "kind" | "body">): boolean {
   return kind === "answer" && typeof fieldsOf(body)["refused"] === "number";
 }
@@ -56,7 +56,7 @@ function answersMissing(stage: Stage, general: General, question: Question): num
   return undefined;
 }
 
-/** A general's status. `last` is its latest call or quorum decision. */
+/** Describes the status of a general (a client with its own proposer). `last` is its latest call or quorum decision. */
 export function phaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
   switch (general.phase) {
     case "idle":
@@ -79,7 +79,7 @@ export function phaseWords(stage: Stage, world: World, general: General, last: H
   }
 }
 
-/** As `phaseWords`, but short enough for a caption in the lesson diagram. */
+/** Like `describePhase`, but short enough for a caption in the lesson diagram. */
 export function briefPhaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
   if (general.phase === "crashed") return words.isDown;
   if (general.phase === "ready" && last?.kind === "decided") return words.brief[last.as];
@@ -92,7 +92,7 @@ function waitingFor(count: number, handler: string): string {
   return (sentences[handler as keyof typeof sentences] ?? sentences.other)(count, questionOf(handler));
 }
 
-/** Explains what the outcome of a request means for its general. */
+/** Describes the outcome of a request (quorum, rejection or timeout) from the proposer's point of view. */
 function meaningOf({ name }: General, { handler, names, as }: Happening & { readonly kind: "decided" }): string {
   const who = words.list(names);
   const { meanings } = words;

@@ -11,8 +11,8 @@ function storeOf(kept: Map<string, string> = new Map()): DraftStore {
   };
 }
 
-describe("a draft", () => {
-  it("is kept while it differs from the text of the run, and forgotten once it does not", () => {
+describe("editor draft storage", () => {
+  it("saves a draft that differs from the running source, and removes it once they are equal", () => {
     const store = storeOf();
     const texts = { ...base, engine: "const const" };
     keepDraft({ base, texts }, store);
@@ -21,14 +21,14 @@ describe("a draft", () => {
     expect(keptDraft(store)).toBeUndefined();
   });
 
-  it("takes the place of the one before also where it is too long to be kept", () => {
+  it("removes the previous draft when the new one is too long to save", () => {
     const store = storeOf();
     keepDraft({ base, texts: { ...base, engine: "const const" } }, store);
     keepDraft({ base, texts: { ...base, engine: "x".repeat(100_001) } }, store);
     expect(keptDraft(store)).toBeUndefined();
   });
 
-  it("is none where the store holds something else, or is forbidden", () => {
+  it("loads no draft if the stored value is malformed or storage access throws", () => {
     expect(keptDraft(storeOf(new Map([["quorate-draft", "[1"]])))).toBeUndefined();
     expect(keptDraft(storeOf(new Map([["quorate-draft", '{"base":{},"texts":3}']])))).toBeUndefined();
     const forbidden = (): never => {

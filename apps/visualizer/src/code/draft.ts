@@ -6,7 +6,7 @@ export interface Draft {
   readonly texts: Texts;
 }
 
-/** Where drafts are kept: the part of `Storage` that they need. */
+/** The subset of `Storage` that is needed to save drafts. */
 export type DraftStore = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 const name = "quorate-draft";

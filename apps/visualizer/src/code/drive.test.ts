@@ -11,8 +11,8 @@ function launched(): Session {
   return new Session(scenarioOf(preset));
 }
 
-describe("several steps at once", () => {
-  it("lead over a call, to the next line of the same function", () => {
+describe("multi-step debugger commands", () => {
+  it("step over stops inside a call that waits for messages", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     const lines: number[] = [];
@@ -27,7 +27,7 @@ describe("several steps at once", () => {
     expect(lines.at(-1)).toBe(3);
   });
 
-  it("lead to the next message, and nowhere from there", () => {
+  it("run to next message stops once the requests are sent, and does nothing while waiting", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     const actions = toNextMessage(session.stage.value, session.world.value, 0);
@@ -38,8 +38,8 @@ describe("several steps at once", () => {
   });
 });
 
-describe("a whole call", () => {
-  it("is brought to its end with all of its messages, and the general stands behind it", () => {
+describe("running an operation to completion", () => {
+  it("delivers all of the operation's messages and leaves the client ready for its next statement", () => {
     const session = launched();
     session.actAll(toAnswer(session.stage.value, session.world.value, 0));
     expect(session.world.value.operations).toMatchObject([{ general: 0, result: { signed: ["Lee"] } }]);
@@ -47,7 +47,7 @@ describe("a whole call", () => {
     expect(session.world.value.generals[0]?.phase).toBe("ready");
   });
 
-  it("stays where a majority is down", () => {
+  it("leaves the operation pending when a majority of acceptors is down", () => {
     const session = launched();
     session.actAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
     session.actAll(toAnswer(session.stage.value, session.world.value, 0));
@@ -56,15 +56,15 @@ describe("a whole call", () => {
   });
 });
 
-describe("a general that runs alone", () => {
-  it("comes to its end while the others stay", () => {
+describe("running a single client", () => {
+  it("runs the client to its end while the other stays idle", () => {
     const session = launched();
     session.actWhile(1000, (world) => nextOfGeneral(world, 1));
     expect(session.world.value.generals.map(({ phase }) => phase)).toEqual(["idle", "ended"]);
     expect(session.world.value.generals[1]?.result).toBe("signed off");
   });
 
-  it("stops where a majority is down: only giving up is left", () => {
+  it("stops in the waiting state when a majority of acceptors is down", () => {
     const session = launched();
     session.actAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
     session.actWhile(1000, (world) => nextOfGeneral(world, 0));
@@ -72,19 +72,19 @@ describe("a general that runs alone", () => {
   });
 });
 
-describe("an automatic run", () => {
+describe("random run", () => {
   const play = (seed: number, hasFaults: boolean): Session => {
     const session = launched();
     session.actWhile(3000, (world) => randomChoice(world, seed, hasFaults));
     return session;
   };
 
-  it("is the same for the same seed, and another one for another", () => {
+  it("is identical for the same seed and differs for another seed", () => {
     expect(play(7, true).run.value.moments).toEqual(play(7, true).run.value.moments);
     expect(play(7, true).run.value.moments).not.toEqual(play(8, true).run.value.moments);
   });
 
-  it("without faults comes to an end with every general launched or signed off", () => {
+  it("finishes every client program when faults are disabled", () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const { world } = play(seed, false);
       expect(world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
@@ -92,19 +92,19 @@ describe("an automatic run", () => {
     }
   });
 
-  it("with faults comes to an end too", () => {
+  it("finishes every client program and drains the network when faults are enabled", () => {
     const { world, run } = play(7, true);
     expect(world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
     expect(world.value.network).toEqual([]);
     expect(run.value.moments.length).toBeLessThan(3000);
   });
 
-  it("takes whole numbers from 0 to 999999 as seeds, and nothing else", () => {
+  it("accepts only integers from 0 to 999999 as seeds", () => {
     expect(["0", "7", "999999", "1e3"].map(seedOf)).toEqual([0, 7, 999_999, 1000]);
     for (const text of ["", "-3", "1e9", "1.5", "seven"]) expect(seedOf(text)).toBeUndefined();
   });
 
-  it("draws numbers that fill their range evenly", () => {
+  it("draws uniformly distributed random numbers", () => {
     const tenths = Array.from({ length: 10 }, () => 0);
     for (let count = 0; count < 10_000; count++) {
       const tenth = Math.floor((mixed(42, count) / 2 ** 32) * 10);

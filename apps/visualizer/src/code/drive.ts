@@ -32,7 +32,7 @@ export function toAnswer(stage: Stage, world: World, general: number): readonly 
   return actions;
 }
 
-/** The delivery of a late message to or from a general. */
+/** The action that delivers a remaining message to or from a general whose operation has returned. */
 function lateOf({ generals, network }: World, index: number): Action | undefined {
   const name = generals[index]?.name;
   const message = network.find(({ from, to }) => from === name || to === name);
@@ -135,7 +135,7 @@ function isPointless({ generals }: World, action: Action): boolean {
   return isOver && action.kind !== "deliver";
 }
 
-/** With no message in flight, a waiting general would wait forever. */
+/** Whether an action is a timeout while no message is in flight, without which the proposer would wait forever. */
 function mustGiveUp({ network }: World, { kind }: Action): boolean {
   return kind === "give-up" && network.length === 0;
 }

@@ -58,7 +58,7 @@ function edit(session: Session): void {
   session.takeDrafts();
 }
 
-describe("the search on the page", () => {
+describe("ViolationSearch", () => {
   beforeEach(() => {
     vi.stubGlobal("Worker", FakeWorker);
     vi.stubGlobal("requestAnimationFrame", () => 1);
@@ -66,7 +66,7 @@ describe("the search on the page", () => {
   });
   afterEach(() => vi.unstubAllGlobals());
 
-  it("ends where a text is edited: what it would find is about another text", () => {
+  it("terminates the worker when the source is edited during a search", () => {
     const { session, hunt, worker } = begun();
     expect(hunt.state.value.kind).toBe("running");
     edit(session);
@@ -74,7 +74,7 @@ describe("the search on the page", () => {
     expect(hunt.state.value).toEqual({ kind: "idle" });
   });
 
-  it("says nothing more about a text that was edited after it ended", async () => {
+  it("discards a finished result when the source is edited, but not when the run advances", async () => {
     const { session, hunt, worker } = begun();
     worker.report({ kind: "result", result: none });
     await vi.waitFor(() => expect(hunt.state.value.kind).toBe("ended"));
@@ -84,7 +84,7 @@ describe("the search on the page", () => {
     expect(hunt.state.value).toEqual({ kind: "idle" });
   });
 
-  it("shows the counter-example in the place of the run, which stops and is kept", async () => {
+  it("replaces the current run with the counter-example, stops playback and keeps the run for Undo", async () => {
     const { session, hunt, player, worker } = begun();
     player.toggle({ kind: "all" });
     session.act({ kind: "start", general: 1 });
@@ -99,7 +99,7 @@ describe("the search on the page", () => {
     expect(session.run.value).toBe(earlier);
   });
 
-  it("says so where nothing was found and not everything was judged", async () => {
+  it("reports that some histories could not be checked when no violation was found", async () => {
     const { hunt, worker } = begun();
     worker.report({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
     await vi.waitFor(() => expect(hunt.state.value.kind).toBe("ended"));

@@ -17,7 +17,7 @@ export type Hunting =
       /** A description of the violation. */
       readonly detail: string | undefined;
       readonly isViolation: boolean;
-      /** The first moment of the counter-example at which a correct engine would have acted differently. */
+      /** The first step of the counter-example at which a correct engine would have acted differently. */
       readonly wrongAt?: number | undefined;
     };
 
@@ -29,7 +29,7 @@ export class Hunt {
   readonly #rightEngine: () => string;
   #cancel: (() => void) | undefined;
 
-  /** `rightEngine` is the correct source that a broken engine is compared with. */
+  /** `correctEngine` returns the correct source that a broken engine is compared with. */
   constructor(
     session: Session,
     player: Player,

@@ -41,7 +41,7 @@ export class Page {
   readonly #chosen: Signal<Preset>;
   /** The default run, which needs no URL hash. */
   readonly #first: Run;
-  /** The run that a lesson replaced, if it was worth keeping. */
+  /** The run that a lesson replaced; undefined if that was the unmodified default run. */
   #beforeLesson: Earlier | undefined;
   #draft: Draft | undefined = keptDraft();
 
@@ -60,7 +60,7 @@ export class Page {
     this.chosen = computed(() => chosenIn(session.stage.value, session.history.value));
     const operations = computed(() => session.world.value.operations);
     this.verdict = computed(() => {
-      // Most moments change no operation, so the verdict can be reused.
+      // Most steps change no operation, so the verdict can be reused.
       const judged = operations.value;
       return verdictOf(session.stage.peek(), { operations: judged, generals: session.world.peek().generals });
     });
@@ -211,7 +211,7 @@ export class Page {
     return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
   }
 
-  /** Selects a general, if there is one of this index. */
+  /** Selects the general at this index, if it exists. */
   select(general: number): void {
     if (general in this.session.world.peek().generals) this.session.selected.value = general;
   }

@@ -13,7 +13,7 @@ beforeEach(() => {
   nowMs = 0;
   vi.stubGlobal("requestAnimationFrame", (frame: (nowMs: number) => void) => frames.push(frame));
   vi.stubGlobal("cancelAnimationFrame", () => (frames.length = 0));
-  // Each clock read advances time by 10 ms, so a slice lasts a few moments.
+  // Each clock read advances time by 10 ms, so a slice lasts a few steps.
   vi.stubGlobal("performance", { now: () => (nowMs += 10) });
 });
 afterEach(() => {
@@ -37,8 +37,8 @@ function draw(): number {
   return count;
 }
 
-describe("a run to the end", () => {
-  it("goes on frame after frame, to where nothing is left to do", () => {
+describe("Player: run to the end", () => {
+  it("continues across animation frames until no action is left", () => {
     const session = sessionOf();
     const player = new Player(session);
     player.toTheEnd();
@@ -48,7 +48,7 @@ describe("a run to the end", () => {
     expect(toast.value).toBe("The run has finished.");
   });
 
-  it("stops between two frames when it is pressed again", () => {
+  it("stops between two animation frames when the button is pressed again", () => {
     const session = sessionOf();
     const player = new Player(session);
     player.toTheEnd();
@@ -61,7 +61,7 @@ describe("a run to the end", () => {
     expect(session.run.value.moments).toHaveLength(length);
   });
 
-  it("stops at the first moment in which a text fails, says so, and goes on when it is pressed again", () => {
+  it("stops and reports the first runtime error, and resumes when the button is pressed again", () => {
     const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& while (true) {}"));
     const player = new Player(session);
     player.toTheEnd();
@@ -74,7 +74,7 @@ describe("a run to the end", () => {
     expect(session.run.value.moments.length).toBeGreaterThan(length);
   });
 
-  it("says how far it went where it comes to no end", () => {
+  it("stops at the step limit and reports it if the run does not terminate", () => {
     const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& return { refused: 0 };"));
     const player = new Player(session);
     player.toTheEnd();

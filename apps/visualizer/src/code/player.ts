@@ -11,10 +11,10 @@ export type Playing =
   | { readonly kind: "nothing" | "all" | "end" | "branch" }
   | { readonly kind: "general"; readonly general: number };
 
-/** Speeds that can be chosen, in moments per second. */
+/** The selectable speeds, in steps per second. */
 export const speeds: readonly number[] = [1, 2, 5, 10, 30, 60];
 
-/** The moment limit of "run to the end", and the time slice that keeps the page responsive. */
+/** The step limit of "run to the end", and the time slice that keeps the page responsive. */
 const momentsMax = 3000;
 const sliceMs = 30;
 /** Limits catch-up after the page has been in the background. */
@@ -32,14 +32,14 @@ export class Player {
   #frame: number | undefined;
   #lastMs: number | undefined;
   #owed = 0;
-  /** The number of moments that "run to the end" has executed. */
+  /** The number of steps that "run to the end" has executed. */
   #made = 0;
 
   constructor(session: Session) {
     this.#session = session;
   }
 
-  /** Starts playback and executes the first moment immediately, or stops it if this mode is already active. */
+  /** Starts playback and executes the first step immediately, or stops playback if this mode is already active. */
   toggle(playing: Playing): void {
     const now = this.playing.peek();
     const isSame = JSON.stringify(now) === JSON.stringify(playing);
@@ -92,7 +92,7 @@ export class Player {
     }
     const passedMs = Math.min(catchUpMs, nowMs - (this.#lastMs ?? nowMs));
     this.#lastMs = nowMs;
-    // Tolerate slightly early frames, so that a speed of 60 yields 60 moments per second.
+    // Tolerate slightly early frames, so that a speed of 60 yields 60 steps per second.
     this.#owed += (passedMs * this.speed.peek()) / 1000;
     while (this.#owed >= 0.95) {
       this.#owed -= 1;

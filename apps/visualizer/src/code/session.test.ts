@@ -10,8 +10,8 @@ function launched(): Session {
   return new Session(scenarioOf(preset));
 }
 
-describe("a session", () => {
-  it("keeps the branch that one leaves by stepping back and doing something else", () => {
+describe("code page Session", () => {
+  it("keeps the old branch when the user steps back and takes a different action", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     session.act({ kind: "step", general: 0 });
@@ -24,13 +24,13 @@ describe("a session", () => {
     expect(session.world.value.generals[1]?.phase).toBe("idle");
   });
 
-  it("does nothing where an action is not possible, and says why", () => {
+  it("returns false and leaves the run unchanged if an action is not possible", () => {
     const session = launched();
     expect(session.act({ kind: "step", general: 0 })).toBe(false);
     expect(session.run.value.moments).toHaveLength(1);
   });
 
-  it("goes on with its texts while those in the editor have problems", () => {
+  it("keeps running the previous source while the edited source has errors", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     session.drafts.value = { ...session.drafts.value, engine: "function (" };
@@ -43,7 +43,7 @@ describe("a session", () => {
     expect(session.run.value.moments).toHaveLength(3);
   });
 
-  it("begins anew with a text that changed and is right, and brings the earlier run back", () => {
+  it("restarts the run when a valid edit is applied, and restores the previous run on Undo", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     const earlier = session.run.value;
@@ -57,7 +57,7 @@ describe("a session", () => {
     expect(session.drafts.value).toEqual(earlier.scenario.texts);
   });
 
-  it("keeps what was typed and has problems where a run begins anew, or other texts take its place", () => {
+  it("preserves invalid edits across a restart, and restores them on Undo after switching presets", () => {
     const session = launched();
     const { scenario } = session.run.value;
     const typed = { ...scenario.texts, engine: "function (" };
@@ -78,7 +78,7 @@ describe("a session", () => {
     expect(session.problems.value).toHaveLength(1);
   });
 
-  it("keeps the present run where the run of a link takes its place", () => {
+  it("keeps the current run for Undo when a run from a link replaces it", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     const earlier = session.run.value;
@@ -89,7 +89,7 @@ describe("a session", () => {
     expect(session.run.value).toBe(earlier);
   });
 
-  it("shows a run that cannot happen up to the moment before", () => {
+  it("opens a run that contains an impossible action at the step before that action", () => {
     const session = launched();
     const start = newRun(session.run.value.scenario);
     const broken = extended(extended(start, { kind: "start", general: 0 }), { kind: "deliver", message: 99 });
@@ -99,7 +99,7 @@ describe("a session", () => {
     expect(session.move(1)).toBe(false);
   });
 
-  it("knows whose ballots are whose after restarts", () => {
+  it("maps the new proposer id of a restarted client to that client", () => {
     const session = launched();
     session.act({ kind: "crash-general", general: 1 });
     session.act({ kind: "restart-general", general: 1 });

@@ -40,7 +40,7 @@ export class Session {
   /** The editor contents. While they have errors, the run continues with its own source. */
   readonly drafts: Signal<Texts>;
   readonly problems: Signal<readonly Problem[]> = signal([]);
-  /** The index of the general that keys and the phone's bar act on. */
+  /** The index of the general that keyboard shortcuts and the phone toolbar act on. */
   readonly selected: Signal<number> = signal(0);
   readonly messageId: Signal<number | undefined> = signal(undefined);
 
@@ -50,7 +50,7 @@ export class Session {
     const { run, film } = this.loaded.value;
     return film.worldAt(run, run.cursor);
   });
-  /** The world one moment earlier, used to detect changes. */
+  /** The simulation state one step earlier, used to detect changes. */
   readonly before: ReadonlySignal<World> = computed(() => {
     const { run, film } = this.loaded.value;
     return film.worldAt(run, run.moments[run.cursor]?.parent ?? run.cursor);
@@ -59,14 +59,14 @@ export class Session {
     const { run, film } = this.loaded.value;
     return film.happeningsAt(run, run.cursor);
   });
-  /** Ids from the start to the cursor. */
+  /** The ids of the run tree's nodes from the start to the cursor. */
   readonly path: ReadonlySignal<readonly number[]> = computed(() => pathTo(this.run.value, this.run.value.cursor));
   /** All events from the start to the cursor, in order. */
   readonly history: ReadonlySignal<readonly Happening[]> = computed(() => {
     const { run, film } = this.loaded.value;
     return this.path.value.flatMap((id) => film.happeningsAt(run, id));
   });
-  /** Ids from the start through the cursor to the end of its branch. */
+  /** The ids of the run tree's nodes from the start, through the cursor, to the end of its branch. */
   readonly branch: ReadonlySignal<readonly number[]> = computed(() => branch(this.run.value));
   /** The general of each proposer id. */
   readonly owners: ReadonlySignal<readonly number[]> = computed(() => {
@@ -123,8 +123,8 @@ export class Session {
   }
 
   /**
-   * Applies the actions that `choose` returns, at most `most` times, until it returns none. `choose` also receives the
-   * events of the moment that produced the world.
+   * Applies the actions that `choose` returns, at most `maxCount` times, until it returns none. `choose` also receives
+   * the events of the previous step.
    */
   actWhile(most: number, choose: (world: World, happenings: readonly Happening[]) => Action | undefined): void {
     const { stage, film } = this.loaded.peek();
@@ -153,7 +153,7 @@ export class Session {
     announce(words.momentOf(this.path.peek().length - 1, this.branch.peek().length - 1));
   }
 
-  /** Moves `by` moments along the branch. Returns false at its end. */
+  /** Moves the cursor `by` steps along the branch. Returns false if it cannot move. */
   move(by: number): boolean {
     const way = this.branch.peek();
     const at = this.path.peek().length - 1;
@@ -163,7 +163,7 @@ export class Session {
     return this.run.peek().cursor === id;
   }
 
-  /** How many moments lie between the start and this one. */
+  /** The number of steps from the start of the run to this node. */
   depthOf(id: number): number {
     return pathTo(this.run.peek(), id).length - 1;
   }
@@ -250,7 +250,7 @@ export class Session {
   }
 }
 
-/** Whether both texts are the same. */
+/** Whether the engine and state machine sources are both equal. */
 export function areSame(texts: Texts, others: Texts): boolean {
   return texts.engine === others.engine && texts.machine === others.machine;
 }
@@ -264,7 +264,7 @@ function tryExtend(run: Run, action: Action): Run | string {
   }
 }
 
-/** The run with its cursor moved before the first impossible moment, if there is one. */
+/** The run with its cursor moved before the first action that cannot be applied, if there is one. */
 function possiblePart(run: Run, film: Film): { readonly run: Run; readonly why?: string } {
   try {
     film.worldAt(run, run.cursor);

@@ -77,7 +77,7 @@ export const words = {
     refused: "was refused",
     "gave-up": "timed out",
   },
-  /** Explanations of what the outcome of a request means for its general. */
+  /** Explanations of a request's outcome (quorum, rejection or timeout) from the proposer's point of view. */
   meanings: {
     promised: (names: string, name: string): string => `${names} promised: ${name} may propose`,
     accepted: (names: string, name: string): string => `${names} accepted: ${name} considers the value chosen`,
@@ -146,7 +146,7 @@ export const words = {
   stageLabel: (generals: number, acceptors: number, messages: number): string =>
     `${one(generals, "general", "generals")}, ${acceptors} acceptors, ` +
     `${one(messages, "message", "messages")} in flight. The Network and Acceptors panels list them as text.`,
-  /** The letters of the two phases on the stage: prepare and accept. */
+  /** The letters that abbreviate the two Paxos phases, prepare and accept, in the diagram. */
   phasesOfPaper: [
     { handler: "promise", phase: "P" },
     { handler: "accept", phase: "A" },

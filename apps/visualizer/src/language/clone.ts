@@ -38,7 +38,8 @@ export function cloneThread(thread: Thread): Thread {
 }
 
 /**
- * A mutable copy of a value that preserves internal aliasing. `reach` is called for each object before it is copied.
+ * Returns a mutable copy of a value that preserves internal aliasing. `onVisit` is called for each object before it is
+ * copied.
  */
 export function cloneValue(value: Value, reach: (object: object) => void): Value {
   if (!isContainer(value)) return value;

@@ -4,7 +4,7 @@ import { outcomeOf, programOf } from "./language.test-support.ts";
 import { limits } from "./limits.ts";
 import { advance, start } from "./threads.ts";
 
-describe("errors while running", () => {
+describe("interpreter runtime errors", () => {
   it.each([
     ["const x = 1; return x.y.z;", "Cannot read `z` of undefined.", "1:47"],
     ["const x = null; x.y = 1;", "Cannot set `y` of null.", undefined],
@@ -39,7 +39,7 @@ describe("errors while running", () => {
     ["let n = 0; const { name, ...rest } = () => n; return rest;", "Only objects can be spread", undefined],
     ["return (7).toString(40);", "`toString` requires a radix from 2 to 36, got 40.", undefined],
     ["return structuredClone({ f: () => 1 });", "Cannot send or copy the function f", undefined],
-  ])("tell what is wrong and where: %s", (body, message, place) => {
+  ])("report the cause and the source position: %s", (body, message, place) => {
     const before = body.includes("later()") ? "const alias = later; " : "";
     const code = body.replace("later()", "alias()");
     const outcome = outcomeOf(
@@ -54,14 +54,14 @@ describe("errors while running", () => {
     if (place !== undefined) expect(outcome).toContain(`(${place})`);
   });
 
-  it("are errors that a text can catch, as objects with a message", () => {
+  it("can be caught by the program as objects with a name and a message", () => {
     expect(outcomeOf("function run() { try { return run.x.y; } catch (e) { return e; } }")).toStrictEqual({
       name: "Error",
       message: "Cannot read `y` of undefined.",
     });
   });
 
-  it("never reach what the platform's objects inherit", () => {
+  it("do not expose members inherited from JavaScript prototypes", () => {
     expect(
       outcomeOf(
         `function run(given) {
@@ -83,7 +83,7 @@ describe("errors while running", () => {
 
 const tenThousand = "const l = Array.from({ length: 10000 }, () => 1);";
 
-describe("limits", () => {
+describe("interpreter resource limits", () => {
   it.each([
     ["[1].map(() => { while (true) { } });", "This statement runs too long."],
     ["run();", "exceeds 200 frames"],
@@ -118,7 +118,7 @@ describe("limits", () => {
     [`${tenThousand} const s = 'x'.repeat(9999); l.map(() => { const [a] = s; });`, "This statement runs too long."],
     ["let o = {}; for (;;) o = { o };", "limit of 50000 values"],
     ["let o = {}; for (let i = 0; ; i++) o['k' + i] = [i];", "limit of 50000 values"],
-  ])("end a run that needs too much: %s", (body, message) => {
+  ])("fail a program that exceeds a limit: %s", (body, message) => {
     const program = programOf(
       `function run() { try { ${body} } catch (e) { if (!e.message.includes("nested")) return "caught"; throw e; } }`,
     );
@@ -128,7 +128,7 @@ describe("limits", () => {
     expect(result.kind === "failed" && result.message).toContain(message);
   });
 
-  it("leave a thread with a long chain of objects that can still be copied", () => {
+  it("allow cloning a thread that holds a long chain of objects", () => {
     const program = programOf("function run() { let o = {}; for (let i = 0; i < 12000; i++) o = { o }; return o; }");
     const thread = start(program, "run", [], {});
     expect(advance(program, thread, limits.threadSize).kind).toBe("returned");

@@ -78,7 +78,7 @@ export function looksSame(left: Value, right: Value): boolean {
   }
 }
 
-/** Like `keyOf`, for a single value of any size, including the variables that its functions capture. */
+/** Like `threadKey`, for a single value of any size, including the variables that its functions capture. */
 export function graphKey(value: Value): string {
   return keyOf({ frames: [], stack: [value], globals: [], state: { kind: "paused" }, made: 0 });
 }

@@ -1,19 +1,19 @@
 /** Resource limits of a thread. A program that exceeds one fails with a message instead of freezing the page. */
 export const limits = {
-  /** Instructions, and elements that natives touch, between two statement boundaries. */
+  /** The maximum work between two statement boundaries: instructions, plus elements processed by built-in functions. */
   instructionsPerStep: 1_000_000,
-  /** Compiled instructions in the whole program. */
+  /** The maximum number of compiled instructions in a program. */
   instructions: 200_000,
-  /** Calls in progress. */
+  /** The maximum call stack depth. */
   frames: 200,
-  /** Elements of one array. */
+  /** The maximum length of an array. */
   arrayLength: 10_000,
-  /** Characters of one string. */
+  /** The maximum length of a string. */
   textLength: 100_000,
-  /** Values that one thread keeps. */
+  /** The maximum number of values that one thread retains. */
   threadSize: 50_000,
-  /** Values allocated before the size of a thread is measured again. */
+  /** The number of values allocated between two measurements of a thread's size. */
   madeUntilMeasured: 50_000,
-  /** Nesting of a value that is copied, compared as a key or turned into text. */
+  /** The maximum nesting depth of a value that is copied, compared or converted to text. */
   valueDepth: 200,
 } as const;

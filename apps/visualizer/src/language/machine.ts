@@ -17,7 +17,7 @@ export interface Machine {
   frame: Frame;
   instructions: Int32Array;
   running: boolean;
-  /** Statements that may begin before the machine stops at a boundary. */
+  /** The number of statements that may still begin before the interpreter pauses. */
   steps: number;
   /** Instructions left for this step. */
   budget: number;
@@ -27,24 +27,27 @@ export interface Machine {
   floor: number;
   result: Value;
   readonly trace: SourceLine[] | undefined;
-  /** Calls of the function with this code are reported to the watch. */
+  /** The observer to notify of calls to the function with this code index. */
   watched: { readonly code: number; readonly watch: Watch } | undefined;
 }
 
-/** Charges for `count` elements that an operation reads or allocates. Throws LimitReached. */
+/**
+ * Deducts `count` elements that an operation reads or allocates from the step's budget. Throws LimitReached if the
+ * budget is exhausted.
+ */
 export function charge(machine: Machine, count: number): void {
   machine.budget -= count;
   machine.thread.made += count;
   if (machine.budget < 0) throw new LimitReached(words.tooLongStep);
 }
 
-/** Checks the length of a new list and charges for it. */
+/** Checks the length of a new array against the limit, and deducts it from the step's budget. */
 export function chargeList(machine: Machine, length: number): void {
   if (length > limits.arrayLength) throw new LimitReached(words.listTooLong(limits.arrayLength));
   charge(machine, length);
 }
 
-/** Checks the length of a new string and charges for it. */
+/** Checks the length of a new string against the limit, and deducts it from the step's budget. */
 export function chargeText(machine: Machine, length: number): void {
   if (length > limits.textLength) throw new LimitReached(words.textTooLong(limits.textLength));
   charge(machine, length >> 4);

@@ -5,15 +5,15 @@ import { constant, hasFunction } from "./program.ts";
 
 const inFunction = (body: string): readonly string[] => problemsOf(`async function run(given) {\n${body}\n}`);
 
-describe("problems of texts", () => {
-  it("are a syntax error at its place, for every text that has one", () => {
+describe("compile errors", () => {
+  it("report the position of the syntax error in each source text", () => {
     expect(problemsOf("const a = ;", "function f( {", "const fine = missing;")).toStrictEqual([
       "text0.ts:1:11 Unexpected token.",
       "text1.ts:1:14 Unexpected token.",
     ]);
   });
 
-  it("are all unknown names and all wrong assignments at once, with what was meant", () => {
+  it("report all undefined names and invalid assignments together, with spelling suggestions", () => {
     expect(
       problemsOf(
         `function run(answers) {
@@ -38,7 +38,7 @@ describe("problems of texts", () => {
     ]);
   });
 
-  it("are names declared twice, in one text or across texts, and names of the host", () => {
+  it("report a name that is declared twice or collides with a host name", () => {
     expect(problemsOf("function a() {}\nconst b = 1;", "\nconst b = 2;\nfunction ask() {}")).toStrictEqual([
       "text1.ts:2:7 `b` is already declared in text0.ts, line 2. Rename one of the declarations.",
       "text1.ts:3:10 `ask` is already declared in the runtime. Rename one of the declarations.",
@@ -48,7 +48,7 @@ describe("problems of texts", () => {
     ]);
   });
 
-  it("are uses before the declaration, also where an outer variable has the same name", () => {
+  it("report use before declaration, even if an outer variable has the same name", () => {
     expect(
       inFunction("given();\n{ given(); let given = 1; }\nconst x = x;\nconst again = () => again();"),
     ).toStrictEqual([
@@ -57,7 +57,7 @@ describe("problems of texts", () => {
     ]);
   });
 
-  it("are host calls and async functions without await", () => {
+  it("report an asynchronous call without await, and await outside an async function", () => {
     expect(inFunction("ask(1);\nconst f = ask;\nawait ask(2);\nreturn ask(3);")).toStrictEqual([
       "text0.ts:2:1 `ask` is asynchronous: write `await ask(…)`.",
       "text0.ts:3:11 `ask` is asynchronous: write `await ask(…)`.",
@@ -97,11 +97,11 @@ describe("problems of texts", () => {
     ["return [1, , 2];", "Arrays with holes are not supported; write `undefined`."],
     ["return { get a() { return 1; } };", "`get` and `set` are not supported; use a function."],
     ["return given instanceof given;", "`instanceof` is not supported; check a field such as `kind`."],
-  ])("are parts that the language does not have: %s", (body, message) => {
+  ])("report unsupported syntax: %s", (body, message) => {
     expect(inFunction(body)[0]).toContain(message);
   });
 
-  it("are statements and changing variables outside of functions, and imports", () => {
+  it("report imports, mutable variables and statements at the top level", () => {
     expect(problemsOf('import { a } from "./a.ts";\nlet n = 1;\nfor (;;) {}\nexport default 4;')).toStrictEqual([
       "text0.ts:1:1 Imports are not supported; the engine and the machine share one scope.",
       "text0.ts:2:1 Top-level variables must be declared with `const`.",
@@ -110,7 +110,7 @@ describe("problems of texts", () => {
     ]);
   });
 
-  it("are constants that cannot be computed", () => {
+  it("report a top-level constant whose initializer fails", () => {
     expect(
       problemsOf("const a = 1;\nconst b = first();\nfunction first() {\n  return c.x;\n}\nconst c = {};"),
     ).toStrictEqual(["text0.ts:4:10 Error in a top-level constant: `c` is used before it is initialized."]);
@@ -119,14 +119,14 @@ describe("problems of texts", () => {
     expect(problemsOf("const f = () => f();\nconst x = f();")[0]).toContain("exceeds 200 frames");
   });
 
-  it("are texts that are too large, or nested too deep", () => {
+  it("report source that is too large or too deeply nested", () => {
     const finals = `${"try {} finally { ".repeat(40)}${"}".repeat(40)}`;
     for (const body of [`return given${".b".repeat(50_000)};`, finals, "given();".repeat(60_000)]) {
       expect(inFunction(body)).toStrictEqual(["text0.ts:1:1 The code is too large or too deeply nested."]);
     }
   });
 
-  it("never make compile throw, whatever the text is", () => {
+  it("are returned instead of thrown for malformed source", () => {
     for (const text of [
       "",
       "\u0000",
@@ -146,8 +146,8 @@ describe("problems of texts", () => {
   });
 });
 
-describe("a program", () => {
-  it("has the functions and constants of all texts, which see each other", () => {
+describe("compiled program", () => {
+  it("shares top-level functions and constants between all source texts", () => {
     const program = programOf(
       "export const limit = two() + 1;\nconst { a, b: [c] } = { a: 1, b: [2] };",
       "function two() { return 2; }\nconst three = () => limit;",

@@ -61,8 +61,8 @@ const { statement } = fc.letrec<{ statement: string; body: string }>((tie) => {
   };
 });
 
-describe("random programs give what JavaScript gives", () => {
-  it("for calculations", () => {
+describe("interpreter on random programs", () => {
+  it("evaluates expressions as JavaScript does", () => {
     fc.assert(
       fc.property(fc.array(expression, { minLength: 1, maxLength: 5 }), (expressions) => {
         const body = `let a = 3; let b = -2; const list = [4, 1]; const o = { x: 5 };
@@ -74,7 +74,7 @@ describe("random programs give what JavaScript gives", () => {
     );
   });
 
-  it("for loops, closures, exceptions and jumps", () => {
+  it("executes loops, closures, exceptions and jumps as JavaScript does", () => {
     fc.assert(
       fc.property(fc.array(statement, { minLength: 1, maxLength: 4 }), (statements) => {
         const body = `let a = 1; let b = 2; let left = 20; const lines = []; const kept = []; const list = [1]; const o = {};

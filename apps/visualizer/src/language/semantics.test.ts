@@ -101,9 +101,9 @@ const bodies: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-describe("the language gives what JavaScript gives", () => {
+describe("interpreter semantics", () => {
   for (const [topic, texts] of Object.entries(bodies)) {
-    it.each(texts)(`for ${topic}: %s`, (body) => {
+    it.each(texts)(`matches JavaScript for ${topic}: %s`, (body) => {
       const real = realOutcomeOf(body);
       const ours = outcomeOf(`function run() { ${body} }`);
       if (typeof real === "object" && real !== null && "threw" in real) {
@@ -115,7 +115,7 @@ describe("the language gives what JavaScript gives", () => {
   }
 });
 
-describe("types are read and ignored", () => {
+describe("TypeScript syntax in interpreted programs", () => {
   it("runs annotated functions, casts, interfaces and declarations as if the types were not there", () => {
     const text = `
       interface Ballot { readonly number: number; owner?: string }

@@ -34,8 +34,8 @@ const asking = programOf(`export async function general(count) {
 }
 const double = (x) => x * 2;`);
 
-describe("stepping", () => {
-  it("stops before every statement, in called functions too, and at heads of loops for each test", () => {
+describe("interpreter stepping", () => {
+  it("pauses before every statement, inside called functions and at each loop test", () => {
     expect(linesOf(asking, start(asking, "general", [1], {}), 4)).toStrictEqual([
       "2",
       "3",
@@ -51,7 +51,7 @@ describe("stepping", () => {
     ]);
   });
 
-  it("stops at while, for-of, do, switch, throw and jumps where they stand", () => {
+  it("pauses on the lines of while, for-of, do, switch, throw, break and continue", () => {
     const program = programOf(`function run() {
       for (const x of [1, 2]) {
         switch (x) {
@@ -83,7 +83,7 @@ describe("stepping", () => {
     );
   });
 
-  it("gives the host's name and arguments while it waits, and the answer to the statement that waited", () => {
+  it("exposes the pending host call while waiting, and resumes the statement with its result", () => {
     const thread = start(asking, "general", [1], {});
     expect(advance(asking, thread, 100)).toStrictEqual({
       kind: "waiting",
@@ -99,7 +99,7 @@ describe("stepping", () => {
     expect(advance(asking, thread, 100)).toStrictEqual({ kind: "returned", value: 44 });
   });
 
-  it("runs exactly as many statements as it is asked to", () => {
+  it("executes exactly the requested number of statements", () => {
     const thread = start(asking, "general", [2], {});
     advance(asking, thread, 2);
     expect(positionOf(asking, thread)?.line).toBe(4);
@@ -109,7 +109,7 @@ describe("stepping", () => {
     expect(positionOf(asking, thread)?.line).toBe(13);
   });
 
-  it("lets the text catch what the host rejects, and fails the thread where it does not", () => {
+  it("throws a rejected host call into the program, and fails the thread if it is not caught", () => {
     const program = programOf(`async function run(careful) {
       if (!careful) await ask(1);
       try {
@@ -132,7 +132,7 @@ describe("stepping", () => {
     });
   });
 
-  it("refuses answers for a thread that does not wait", () => {
+  it("throws when resuming a thread that is not waiting, or starting an undefined function", () => {
     const thread = start(asking, "general", [1], {});
     expect(() => resume(asking, thread, 1)).toThrow("must be waiting, but is paused");
     expect(() => reject(asking, thread, "x")).toThrow("must be waiting, but is paused");
@@ -140,8 +140,8 @@ describe("stepping", () => {
   });
 });
 
-describe("watching", () => {
-  it("tells of every call of one function and of its end, by a value or by an error that was caught", () => {
+describe("interpreter thread inspection", () => {
+  it("notifies a watch of each call of its function, and of each return or exception", () => {
     const program = programOf(`function run() {
       const first = work(1);
       try {
@@ -163,7 +163,7 @@ describe("watching", () => {
     expect(seen).toStrictEqual([[1], 10, [2], undefined, [3], 30]);
   });
 
-  it("shows the frames innermost first, with the variables that are in scope at their lines", () => {
+  it("lists frames innermost first, with the variables that are in scope", () => {
     const program = programOf(`function run(a, { b }) {
       { const gone = 1; }
       const c = [a];
@@ -193,7 +193,7 @@ describe("watching", () => {
     expect(bottom?.variables.slice(0, 4).map(([, value]) => value)).toStrictEqual([1, 2, [1], 1]);
   });
 
-  it("keeps the frames of a thread that failed, and tells the exact place", () => {
+  it("keeps the frames of a failed thread and reports the exact error position", () => {
     const program = programOf(`function run() {
       const state = {};
       return first(state);
@@ -231,7 +231,7 @@ const sharing = programOf(`async function run() {
 }
 const limits = { list: [1] };`);
 
-describe("copies of threads", () => {
+describe("cloned interpreter threads", () => {
   const beginning = (): Thread => start(sharing, "run", [], { self: { list: [] } });
   const play = (thread: Thread, answers: readonly Value[]): Value => {
     for (const answer of answers) {
@@ -242,7 +242,7 @@ describe("copies of threads", () => {
     return globalOf(sharing, thread, "self");
   };
 
-  it("go on without touching each other, and keep what they share inside", () => {
+  it("run independently of the original and preserve internal aliasing", () => {
     const original = beginning();
     play(original, [2]);
     const copy = cloneThread(original);
@@ -253,13 +253,13 @@ describe("copies of threads", () => {
     expect(play(original, [])).toStrictEqual({ list: [1, 2, 3], last: [1] });
   });
 
-  it("keep constants as the same frozen objects", () => {
+  it("share frozen constants with the original", () => {
     const copy = cloneThread(beginning());
     const self = play(copy, [1]) as { readonly last: Value };
     expect(self.last).toBe((constant(sharing, "limits") as { readonly list: Value }).list);
   });
 
-  it("survive structuredClone, also while they wait with a function", () => {
+  it("survive structuredClone while waiting in a host call with a function argument", () => {
     const original = beginning();
     play(original, []);
     const sent = structuredClone(original);
@@ -269,7 +269,7 @@ describe("copies of threads", () => {
     expect(play(sent, [])).toMatchObject({ list: [1, 9] });
   });
 
-  it("have other keys where a text could tell a constant from its equal: by `===`, or by changing it", () => {
+  it("have different state keys if one holds a constant and the other an equal copy", () => {
     const program = programOf(
       `const nobody = { signed: [] };
        const next = make(); function make() { let n = 0; return () => (n += 1); }
@@ -287,7 +287,7 @@ describe("copies of threads", () => {
     expect(keyOf(cloneThread(thread))).toBe(keyOf(thread));
   });
 
-  it("have the key of the original at every step, and threads in other states have other keys", () => {
+  it("have the same state key as the original at each step, and a new key after each step", () => {
     const thread = beginning();
     const keys = new Set<string>();
     for (let count = 0; count < 40; count += 1) {
@@ -299,7 +299,7 @@ describe("copies of threads", () => {
     expect(keys.size).toBe(40);
   });
 
-  it("have equal keys when only variables that are out of scope differ", () => {
+  it("have equal state keys if only out-of-scope variables differ", () => {
     const program = programOf(
       "function run(given) { { const gone = given; } for (const x of [given]) x; given = 0; return 1; }",
     );
@@ -312,7 +312,7 @@ describe("copies of threads", () => {
     expect(keyBeforeReturn(1)).toMatch(/^86 /);
   });
 
-  it("let functions that wait outside change the variables of their thread", () => {
+  it("hold closures that modify the clone's variables, not the original's", () => {
     const thread = beginning();
     advance(sharing, thread, 100);
     const copy = cloneThread(thread);
@@ -323,7 +323,7 @@ describe("copies of threads", () => {
   });
 });
 
-describe("calls in one go", () => {
+describe("callFunction", () => {
   const program = programOf(`function promise(acceptor, { ballot }) {
     if (ballot <= acceptor.promised)
       return { ok: false };
@@ -332,7 +332,7 @@ describe("calls in one go", () => {
   }
   async function waits() { return await ask(1); }`);
 
-  it("change the arguments that they are given, and tell the lines they ran", () => {
+  it("mutates its arguments in place and reports the executed lines", () => {
     const acceptor = { promised: 0 };
     expect(callFunction(program, "promise", [acceptor, { ballot: 5 }])).toStrictEqual({
       kind: "returned",
@@ -346,7 +346,7 @@ describe("calls in one go", () => {
     });
   });
 
-  it("fail where they would have to wait", () => {
+  it("fails if the function awaits a host call", () => {
     expect(callFunction(program, "waits", [])).toMatchObject({
       kind: "failed",
       message: "`ask` is asynchronous and cannot be called from synchronous code.",

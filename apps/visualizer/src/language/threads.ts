@@ -50,12 +50,12 @@ export function advance(program: Program, thread: Thread, steps: number, watch?:
   const machine = newMachine(program, thread, steps, undefined);
   machine.watched = watch && watchedBy(program, watch);
   enterTopFrame(machine);
-  // The rest of a statement that waited is a step of its own.
+  // Finishing a statement that was suspended in a host call counts as one step.
   if (machine.instructions[machine.frame.pc] !== numberOf.statement) machine.steps -= 1;
   return guarded(machine, () => run(machine));
 }
 
-/** Gives a waiting thread its answer; the next step runs the rest of the statement that waited. */
+/** Passes the result of the host call to a waiting thread. The next step finishes the suspended statement. */
 export function resume(_program: Program, thread: Thread, value: Value): void {
   if (thread.state.kind !== "waiting")
     throw new Error(`resume: the thread must be waiting, but is ${thread.state.kind}`);

@@ -81,8 +81,8 @@ export type StepResult =
   | { readonly kind: "failed"; readonly message: string; readonly position: Position };
 
 /**
- * A run in progress as plain data, which survives `structuredClone`; the program is passed beside it. Read it with the
- * functions of this folder only.
+ * The state of a running program as plain data, which survives `structuredClone`. The program itself is passed
+ * separately. Access it only through the functions of this folder.
  */
 export interface Thread {
   frames: Frame[];

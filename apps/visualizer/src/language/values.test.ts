@@ -7,8 +7,8 @@ import { copyValue, describeValue, ValueError } from "./values.ts";
 const loop: Value[] = [];
 loop.push(loop);
 
-describe("values", () => {
-  it("are copied to the bottom, without sharing", () => {
+describe("interpreter values", () => {
+  it("are deep-copied without shared references", () => {
     const inner = { ballot: 1 };
     const copy = copyValue({ a: inner, b: [inner, undefined, null] }) as { a: Value; b: Value[] };
     expect(copy).toStrictEqual({ a: { ballot: 1 }, b: [{ ballot: 1 }, undefined, null] });
@@ -16,7 +16,7 @@ describe("values", () => {
     expect(copy.a).not.toBe(copy.b[0]);
   });
 
-  it("cannot be copied with functions, in themselves, or too large", () => {
+  it("cannot be copied if they contain a function, are cyclic or are too large", () => {
     const f = outcomeOf("function run() { return run; }");
     expect(() => copyValue({ f })).toThrow("Cannot send or copy the function run");
     expect(() => copyValue(loop)).toThrow(ValueError);
@@ -25,7 +25,7 @@ describe("values", () => {
     expect(() => copyValue(shared.map(() => shared))).toThrow("more than 50000 values");
   });
 
-  it("have equal keys only when they are equal", () => {
+  it("have equal keys only if they are structurally equal", () => {
     const values: readonly Value[] = [
       undefined,
       null,
@@ -65,7 +65,7 @@ describe("values", () => {
     expect(() => valueKey(shared)).toThrow("more than 50000 values");
   });
 
-  it("look the same or not, also those that contain themselves", () => {
+  it("can be compared structurally even if they are cyclic", () => {
     const ring = (inside: Value): Value => {
       const made: Value[] = [inside];
       made.push(made);
@@ -77,7 +77,7 @@ describe("values", () => {
     expect(looksSame({ a: [1] }, { a: [1] })).toBe(true);
   });
 
-  it("are described in short text that never exceeds the limit", () => {
+  it("are formatted as text that never exceeds the length limit", () => {
     const f = outcomeOf("function promise() {} function run() { return [promise, () => 1]; }");
     expect(describeValue({ ballot: 101, value: undefined, "a b": [null, "x\n", -0], f, none: {} })).toBe(
       '{ ballot: 101, value: undefined, "a b": [null, "x\\n", -0], f: [promise(), function()], none: {} }',

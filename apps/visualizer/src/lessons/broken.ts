@@ -123,5 +123,5 @@ const ballotReused: Lesson = {
     "A ballot must never be used for two different values. After a failed attempt, the proposer must take a new ballot.",
 };
 
-/** The lessons in which something is broken. */
+/** The lessons whose engine contains a deliberate bug. */
 export const brokenLessons: readonly Lesson[] = [quorumOfOne, noComparison, ballotReused];

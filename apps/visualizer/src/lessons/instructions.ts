@@ -28,12 +28,15 @@ const generalActions: Readonly<Record<string, (name: string) => string>> = {
   "Time out": (name) => `Time out ${name}'s request`,
 };
 
-/** Presses buttons of a general's card, one after the other. */
+/** The instructions to press buttons on the card of a general (a proposer), in order. */
 export function press(general: string, ...buttons: readonly string[]): readonly Instruction[] {
   return buttons.map((button) => ({ kind: "general", general, press: button }));
 }
 
-/** Delivers a request to each given acceptor, and each response back. `question` has the form `prepare 100`. */
+/**
+ * The instructions to deliver a request to each given acceptor, and each response back. `request` has the form `prepare
+ * 100`.
+ */
 export function exchange(question: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
     ...deliver(`${question} · ${general} → ${acceptor}`),

@@ -3,10 +3,10 @@ import { type Instruction, lessonOf, lessons } from "./index.ts";
 import { acceptor } from "./instructions.ts";
 import { Learner } from "./perform.test-support.ts";
 
-describe("a lesson", () => {
+describe("lessons", () => {
   // The results of "Find a violation" are tested in a real browser.
   it.each(lessons.filter(({ steps }) => steps.every((step) => step.instructions.every(({ kind }) => kind !== "page"))))(
-    "$id comes to its goal by its own words, one step after the other",
+    "$id reaches its goal when its instructions are followed step by step",
     (lesson) => {
       const learner = new Learner(lesson);
       expect(lesson.goal.isReached(learner.view)).toBe(false);
@@ -19,7 +19,7 @@ describe("a lesson", () => {
     },
   );
 
-  it("is there for everything that the page teaches, under a name of its own", () => {
+  it("are listed in the expected order with unique ids", () => {
     expect(lessons.map(({ id }) => id)).toStrictEqual([
       "one-proposer",
       "conflict",
@@ -40,7 +40,7 @@ describe("a lesson", () => {
   });
 });
 
-describe("the goal of a lesson", () => {
+describe("lesson goal", () => {
   const followed = (id: string, change: (instructions: readonly Instruction[]) => readonly Instruction[]) => {
     const lesson = lessonOf(id) ?? expect.unreachable();
     const learner = new Learner(lesson);
@@ -53,7 +53,7 @@ describe("the goal of a lesson", () => {
   const renamed = (instructions: readonly Instruction[], from: RegExp, to: string): readonly Instruction[] =>
     instructions.map((each) => (each.kind === "message" ? { ...each, title: each.title.replace(from, to) } : each));
 
-  it("is not that the dead general or acceptor is there again", () => {
+  it("is not reached if the crashed proposer or acceptor was restarted", () => {
     const restart: Instruction = { kind: "general", general: "Lee", press: "Restart" };
     expect(followed("lost-accept", (all) => all).isReached).toBe(true);
     expect(followed("lost-accept", (all) => [...all, restart]).isReached).toBe(false);
@@ -61,7 +61,7 @@ describe("the goal of a lesson", () => {
     expect(followed("minority", (all) => [...all.slice(0, 3), ...again, ...all.slice(3)]).isReached).toBe(false);
   });
 
-  it("is reached with other acceptors than those that are named, too", () => {
+  it("is also reached with a quorum of other acceptors than those in the instructions", () => {
     const others = followed("joint", (all) =>
       renamed(
         all,

@@ -159,5 +159,5 @@ const log: Lesson = {
     "A log grows until it is compacted, and a lagging replica must replay the entries that it missed. The register in the earlier lessons stores only the latest state, so it needs neither log compaction nor replay.",
 };
 
-/** The lessons about what is built on the register. */
+/** The lessons about features built on registers: watches, transactions, locks and logs. */
 export const serviceLessons: readonly Lesson[] = [learner, swaps, fence, log];

@@ -2,10 +2,10 @@ import type { Verdict } from "../search/verdict.ts";
 import type { Happening, World } from "../world/index.ts";
 import type { Instruction } from "./instructions.ts";
 
-/** The state from which a lesson determines progress: the current moment and its history. */
+/** The state from which a lesson determines progress: the current simulation state and its history. */
 export interface LessonView {
   readonly world: World;
-  /** The events of all actions up to this moment, in order. */
+  /** The events of all actions so far, in order. */
   readonly happenings: readonly Happening[];
   readonly verdict: Verdict;
   /** Whether "Find a violation" found one, and its counter-example is loaded. */

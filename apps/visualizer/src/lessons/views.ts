@@ -1,14 +1,14 @@
 import { type General, type Operation, slotsOf } from "../world/index.ts";
 import type { LessonView } from "./types.ts";
 
-/** The general with this name. Lessons refer only to generals that exist. */
+/** The general (a proposer) with this name. Lessons refer only to generals that exist. */
 export function generalOf({ world }: LessonView, name: string): General {
   const found = world.generals.find((general) => general.name === name);
   if (found === undefined) throw new Error(`there is no general ${name}`);
   return found;
 }
 
-/** Whether a general waits for answers to `promise` or `accept`, for the n-th time or a later one. */
+/** Whether a proposer has broadcast at least `times` requests for the given handler, such as `promise` or `accept`. */
 export function asks(view: LessonView, name: string, handler: string, times = 1): boolean {
   const index = view.world.generals.indexOf(generalOf(view, name));
   const questions = new Set(
@@ -21,7 +21,7 @@ export function asks(view: LessonView, name: string, handler: string, times = 1)
   return index >= 0 && questions.size >= times;
 }
 
-/** The number of a general's requests that ended with the given outcome: quorum, rejection or giving up. */
+/** The number of a proposer's requests that ended with the given outcome: quorum, rejection or timeout. */
 export function decided(view: LessonView, name: string, handler: string, as: "quorum" | "refused" | "gave-up"): number {
   const index = view.world.generals.indexOf(generalOf(view, name));
   return view.happenings.filter(
@@ -29,7 +29,7 @@ export function decided(view: LessonView, name: string, handler: string, as: "qu
   ).length;
 }
 
-/** Whether the program of a general is over. */
+/** Whether a general's client program has finished. */
 export function hasEnded(view: LessonView, name: string): boolean {
   return generalOf(view, name).phase === "ended";
 }
@@ -42,13 +42,13 @@ export function answered(view: LessonView, name: string): readonly Operation[] {
   );
 }
 
-/** What an acceptor has on its disk under a name. */
+/** The value stored under `name` on an acceptor's disk. */
 export function onDisk({ world }: LessonView, acceptor: string, name: string): unknown {
   const found = world.acceptors.find((each) => each.name === acceptor);
   return found && slotsOf(found.disk)[name];
 }
 
-/** How many messages of a kind reached an acceptor. */
+/** The number of requests for a handler that were delivered from one process to another. */
 export function reached({ happenings }: LessonView, handler: string, from: string, to: string): number {
   return happenings.filter(
     (each) =>

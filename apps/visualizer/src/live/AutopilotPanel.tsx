@@ -12,7 +12,9 @@ const attemptsShown = 5;
 
 const text = words.autopilot;
 
-/** Shows autopilot's next step. The request needs a quorum, so it is polled apart from those that do not. */
+/**
+ * Shows autopilot's next step. The request needs a quorum, so it is polled separately from the requests that do not.
+ */
 export function AutopilotPanel({ base }: { readonly base: string }): JSX.Element | null {
   // A string is the reason why the status is unavailable.
   const [status, setStatus] = useState<AutopilotStatus | string | undefined>(undefined);

@@ -34,7 +34,7 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
   }, [base]);
   const { status, failure, membership } = state;
   const isKnown = status !== undefined || membership !== undefined;
-  // A node that relays does not know whether autopilot is on, so it asks a voter.
+  // A node that proxies requests does not know whether autopilot is enabled, so the page queries a voter through it.
   const showsAutopilot = state.runsAutopilot || (status?.role !== undefined && status.role !== "voter");
   return (
     <main class="live" aria-busy={!isKnown && failure === undefined}>

@@ -15,7 +15,7 @@ export function duration(seconds: number): string {
   return `${milliseconds.toPrecision(2)} ms`;
 }
 
-/** Bytes with a binary unit. */
+/** Formats a byte count with a binary unit. */
 export function size(bytes: number): string {
   if (bytes < 1024) return `${bytes} B`;
   const kibibytes = bytes / 1024;
@@ -27,7 +27,7 @@ export function timeOfDay(atMs: number): string {
   return new Date(atMs).toTimeString().slice(0, 8);
 }
 
-/** How long ago, in whole seconds or minutes. */
+/** Formats an elapsed time in whole seconds or minutes. */
 export function span(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));
   return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`;

@@ -16,7 +16,7 @@ export interface NodeStatus {
   readonly registers: number;
   readonly durableSequence: number;
   readonly pendingOperations: number;
-  /** Registers held by an unfinished transaction. */
+  /** The number of registers locked by an unfinished transaction. */
   readonly held: number;
   /** Instances with a pending alarm. */
   readonly alarms: number;
@@ -37,7 +37,7 @@ export interface Standing {
   readonly storeId: string;
   /** One of `whole`, `catching up` and `unheard`. */
   readonly state: string;
-  /** Registers that it is known to lack. */
+  /** The number of registers that the member is known to lack. */
   readonly missing: number;
 }
 
@@ -103,7 +103,7 @@ export interface RegisterPage {
   readonly next: string | null;
 }
 
-/** Which registers to ask for. */
+/** Selects a page of registers. */
 export interface RegistersQuery {
   readonly prefix: string;
   readonly after: string | undefined;
@@ -136,19 +136,19 @@ export async function lookAt(base: string, signal: AbortSignal): Promise<Look> {
   return { status, membership, metrics };
 }
 
-/** Fetches a page of the registers in the node's store. Rejects as {@link lookAt} does. */
+/** Fetches a page of the registers in the node's store. Rejects as {@link pollNode} does. */
 export function registersAt(base: string, query: RegistersQuery, signal: AbortSignal): Promise<Answer<RegisterPage>> {
   const { prefix, after = "", limit } = query;
   const parameters = new URLSearchParams({ prefix, after, limit: String(limit) });
   return ask(`${base}v1/registers?${parameters}`, signal, async (response) => pageIn(fieldsOf(await jsonOf(response))));
 }
 
-/** Fetches the status of autopilot. Rejects as {@link lookAt} does. */
+/** Fetches the status of autopilot. Rejects as {@link pollNode} does. */
 export function autopilotAt(base: string, signal: AbortSignal): Promise<Answer<AutopilotStatus>> {
   return ask(`${base}v1/autopilot`, signal, async (response) => autopilotIn(fieldsOf(await jsonOf(response))));
 }
 
-/** Sends one request, and decodes its response with `read`. Rejects as {@link lookAt} does. */
+/** Sends one request, and decodes its response with `read`. Rejects as {@link pollNode} does. */
 export async function ask<Value>(
   url: string,
   signal: AbortSignal,

@@ -12,8 +12,8 @@ const moment = (atMs: number, changes: number | null): Moment => ({
 });
 const moments = [moment(1_000, 12), moment(2_000, null), moment(3_000, 1_234.5)];
 
-describe("the plots", () => {
-  it("have a column of times in seconds and one for each line, with gaps where nothing is known", () => {
+describe("live plots", () => {
+  it("have a time column in seconds and one column per series, with gaps for missing data", () => {
     const [operations] = plots;
     if (operations === undefined) expect.unreachable("there is no plot");
     const columns = columnsOf(operations, moments);
@@ -22,7 +22,7 @@ describe("the plots", () => {
     expect(columns[1]).toEqual([12, null, 1_234.5]);
   });
 
-  it("say in words what they show: the latest value, the lowest and the highest", () => {
+  it("have a text summary with the latest, lowest and highest values", () => {
     const [operations, latency] = plots;
     if (operations === undefined || latency === undefined) expect.unreachable("there are no plots");
     expect(summaryOf(operations, moments)).toMatch(
@@ -33,7 +33,7 @@ describe("the plots", () => {
     expect(summaryOf(operations, [])).toContain("writes no data yet");
   });
 
-  it("tell lines of one colour apart without it", () => {
+  it("give each series a distinct combination of colour and line style", () => {
     for (const { series } of plots) {
       const looks = series.map(({ colour, dashed }) => `${colour} ${dashed ? "dashed" : "solid"}`);
       expect(new Set(looks).size).toBe(series.length);
@@ -41,20 +41,20 @@ describe("the plots", () => {
   });
 });
 
-describe("numbers for people", () => {
+describe("number formatting", () => {
   it.each([
     [0, "0 ms"],
     [0.000_05, "0.050 ms"],
     [0.0042, "4.2 ms"],
     [0.25, "250 ms"],
     [1.25, "1.3 s"],
-  ])("write %d seconds as %s", (seconds, text) => expect(duration(seconds)).toBe(text));
+  ])("formats %d seconds as %s", (seconds, text) => expect(duration(seconds)).toBe(text));
 
-  it("keep a decimal below ten, and separate thousands", () => {
+  it("keeps one decimal place below ten and separates thousands", () => {
     expect([0, 0.25, 9.96, 12.4, 12_345].map(quantity)).toEqual(["0", "0.3", "10", "12", "12,345"]);
   });
 
-  it("write sizes, spans, ids and ballots short", () => {
+  it("abbreviates sizes, elapsed times, ids and ballots", () => {
     expect([512, 2_048, 3 * 1024 * 1024].map(size)).toEqual(["512 B", "2 KiB", "3 MiB"]);
     expect([-5, 61_000, 600_000].map(span)).toEqual(["0 s", "61 s", "10 min"]);
     expect([shortId("abc"), shortId("0123456789abcdef")]).toEqual(["abc", "01234567…"]);

@@ -64,8 +64,8 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) await Promise.resolve();
 }
 
-describe("polling", () => {
-  it("asks at once, and again a period after each beginning", async () => {
+describe("startPolling", () => {
+  it("sends a request immediately, and the next one an interval after the previous one started", async () => {
     const { advance, last, questions, told } = start();
     await advance(300);
     last().answer("one");
@@ -79,7 +79,7 @@ describe("polling", () => {
     expect(told).toEqual(["300: one", "1000: two"]);
   });
 
-  it("asks one question at a time, and gives up one that takes too long", async () => {
+  it("sends one request at a time and aborts a request that times out", async () => {
     const { advance, last, questions, told } = start();
     await advance(2_999);
     expect(questions).toHaveLength(1);
@@ -92,7 +92,7 @@ describe("polling", () => {
     expect(told.at(-1)).toBe("3000: again");
   });
 
-  it("goes on after a failure", async () => {
+  it("continues polling after a failed request", async () => {
     const { advance, last, questions, told } = start();
     last().fail(new Error("refused"));
     await settle();
@@ -101,7 +101,7 @@ describe("polling", () => {
     expect(told).toEqual(["0: failed: refused"]);
   });
 
-  it("rests while nobody looks, and asks at once when somebody does", async () => {
+  it("pauses while the page is hidden and polls immediately when it becomes visible", async () => {
     const { advance, last, questions, hide, show } = start();
     last().answer("one");
     await settle();
@@ -111,10 +111,10 @@ describe("polling", () => {
     show();
     expect(questions).toHaveLength(2);
     show();
-    expect(questions, "one question at a time").toHaveLength(2);
+    expect(questions, "only one request is in flight").toHaveLength(2);
   });
 
-  it("asks anew on demand, and ignores the answer to what was asked before", async () => {
+  it("polls on demand and ignores the response to the earlier request", async () => {
     const { polling, questions, told, last } = start();
     const [old] = questions;
     polling.again();
@@ -125,7 +125,7 @@ describe("polling", () => {
     expect(told).toEqual(["0: new"]);
   });
 
-  it("is over when it is stopped: nothing is asked or told, and no timer is left", async () => {
+  it("sends no requests, calls no callbacks and leaves no timers after stop", async () => {
     const { polling, questions, told, last, advance, show, timers } = start();
     polling.stop();
     expect(last().signal.aborted).toBe(true);

@@ -1,6 +1,6 @@
 /** The browser facilities that polling depends on. */
 export interface PollingHost {
-  /** Milliseconds. */
+  /** The current time in milliseconds. */
   now(): number;
   /** Runs `task` once after `delayMs`; the returned function cancels it. */
   after(delayMs: number, task: () => void): () => void;

@@ -28,8 +28,8 @@ function follow(...readings: readonly ReturnType<typeof reading>[]): Track {
   return readings.reduce(followed, emptyTrack);
 }
 
-describe("rates and durations", () => {
-  it("are differences between readings, per second", () => {
+describe("live metrics history", () => {
+  it("computes rates per second from the difference between two readings", () => {
     const { moments } = follow(
       reading(1_000, { changes: 100, reads: 10, syncs: 5 }),
       reading(3_000, { changes: 120, reads: 11, syncs: 15 }),
@@ -38,11 +38,11 @@ describe("rates and durations", () => {
     expect(moments[0]).toMatchObject({ atMs: 3_000, rates: { changes: 10, reads: 0.5, syncs: 5, unknown: 0 } });
   });
 
-  it("show nothing after one reading: what was counted before nobody saw", () => {
+  it("has no data point after only one reading", () => {
     expect(follow(reading(1_000, { changes: 100 })).moments).toEqual([]);
   });
 
-  it("of answers are those of the last ten seconds, not of all time", () => {
+  it("computes latency quantiles over the last ten seconds only", () => {
     let track = follow(reading(0, { changes: 1_000, slow: 1_000 }));
     for (let second = 1; second <= 5; second++) {
       track = followed(track, reading(second * 1_000, { changes: 1_000 + second, slow: 1_000 + second }));
@@ -55,16 +55,16 @@ describe("rates and durations", () => {
     expect(track.moments.at(-1)?.durations.read).toEqual({ p50: null, p99: null });
   });
 
-  it("of answers are still shown in a second without any", () => {
+  it("still reports latency for a second in which no request completed", () => {
     const { moments } = follow(reading(0, {}), reading(1_000, { changes: 5 }), reading(2_000, { changes: 5 }));
     expect(moments.at(-1)).toMatchObject({ rates: { changes: 0 } });
     expect(moments.at(-1)?.durations.change.p50).not.toBeNull();
   });
 
   it.each([
-    ["a node that started anew", 2_000, { changes: 3 }],
-    ["a page that did not look for a while", 1_000 + gapMs + 1, { changes: 200 }],
-  ])("have a gap after %s", (_, atMs, counts) => {
+    ["a node restart", 2_000, { changes: 3 }],
+    ["a pause in polling", 1_000 + gapMs + 1, { changes: 200 }],
+  ])("leaves a gap after %s", (_, atMs, counts) => {
     const { moments, readings } = follow(
       reading(0, { changes: 90 }),
       reading(1_000, { changes: 100 }),
@@ -76,7 +76,7 @@ describe("rates and durations", () => {
     expect(later.moments.at(-1)).toMatchObject({ rates: { changes: 4 } });
   });
 
-  it("are kept for ten minutes, and never more of them than fit", () => {
+  it("keeps at most ten minutes of data and at most 700 data points", () => {
     let track = emptyTrack;
     for (let second = 0; second < 900; second++) track = followed(track, reading(second * 1_000, { changes: second }));
     expect(track.moments.length).toBeLessThanOrEqual(historyMs / 1_000 + 1);

@@ -69,7 +69,7 @@ export function readingOf(metrics: Metrics, atMs: number): Reading {
   };
 }
 
-/** Adds a reading to the track. A node restart or a pause in polling leaves a gap in the plots. */
+/** Adds a reading to the history. A node restart or a pause in polling leaves a gap in the plots. */
 export function followed({ readings, moments }: Track, reading: Reading): Track {
   const before = readings.at(-1);
   const kept = moments.filter(({ atMs }) => atMs > reading.atMs - historyMs).slice(1 - momentsMax);

@@ -70,7 +70,7 @@ const looked = (state: LiveState, atMs: number, parts: Partial<Look> = {}) =>
 const failed = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
   afterEvent(state, { kind: "failed", error, atMs });
 
-describe("a cluster with a witness", () => {
+describe("live view of a cluster with a witness", () => {
   const withRoles = (...roles: readonly string[]) => roles.map((role, index) => ({ ...member(`n${index + 1}`), role }));
   const stateOf = (membership: Membership, n2: number, n3: number): LiveState =>
     looked(initialState, 0, {
@@ -81,14 +81,14 @@ describe("a cluster with a witness", () => {
     });
   const whole = { ...stable(3), members: withRoles("voter", "voter", "witness") };
 
-  it("has a quorum of two voters, and no warning while a failover is possible", () => {
+  it("shows a quorum of two voters, and no warning while a failover is possible", () => {
     expect(ringsOf(whole).map(({ label }) => label)).toEqual(["2 of 2"]);
     expect(lostMajorities(stateOf(whole, 0, 1))).toEqual([]);
     expect(lostMajorities(stateOf(whole, 0, 0))).toHaveLength(1);
     expect(suspendedSentence(stateOf(whole, 1, 1))).toBeUndefined();
   });
 
-  it("is unavailable without its only voter, although two of three members are reachable", () => {
+  it("reports unavailability if the only active voter is unreachable, although two of three members are reachable", () => {
     const state = stateOf({ ...stable(4), members: withRoles("suspended", "voter", "witness") }, 0, 1);
     expect(lostMajorities(state)).toEqual([expect.stringContaining("0 of 1 reachable")]);
     expect(suspendedSentence(state)).toMatch(/^n1 is suspended, and n2 has the only current copy/);
@@ -105,11 +105,11 @@ describe("a cluster with a witness", () => {
   });
 });
 
-describe("what the page warns of", () => {
+describe("live page warnings", () => {
   const peers = (...up: readonly number[]) =>
     ok(up.map((value, index) => `quorate_network_peer_up{peer="http://n${index + 2}:1"} ${value}`).join("\n"));
 
-  it("is a majority that is not reached, and not one that may be", () => {
+  it("report a lost majority only if enough members are known to be unreachable", () => {
     const three = { membership: ok(stable(1, "n1", "n2", "n3")) };
     expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(1, 0) }))).toEqual([]);
     expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(0) }))).toEqual([]);
@@ -118,15 +118,15 @@ describe("what the page warns of", () => {
     ]);
   });
 
-  it("is who lacks something", () => {
+  it("name the members that are lagging", () => {
     expect(behindSentence(looked(initialState, 1))).toBe(
       "Lagging members: n2. One more failure may make reads and writes unavailable.",
     );
   });
 });
 
-describe("what the page knows of a node", () => {
-  it("stays when the node does not answer any more, with the time since then", () => {
+describe("live page state", () => {
+  it("keeps the last status when the node stops responding, and records the time of its last response", () => {
     const before = looked(initialState, 1_000);
     const after = failed(failed(before, 2_000), 3_000);
     expect(after).toMatchObject({ status, failure: { kind: "silent", sinceMs: 1_000, detail: "no connection" } });
@@ -134,20 +134,20 @@ describe("what the page knows of a node", () => {
     expect(looked(after, 4_000).failure).toBeUndefined();
   });
 
-  it("is nothing where no node ever answered, and where something answers that is no node", () => {
+  it("distinguishes a node that never responded from a server that is not a node", () => {
     expect(failed(failed(initialState, 5_000), 6_000).failure).toMatchObject({ kind: "silent", sinceMs: 5_000 });
     const strange = failed(initialState, 5_000, new StrangeAnswer("no node"));
     expect(strange).toMatchObject({ status: undefined, failure: { kind: "stranger" } });
   });
 
-  it("keeps what a node cannot tell at present, and says what the node says", () => {
+  it("keeps the status and shows the node's error if only the membership request fails", () => {
     const detail = "n1 belongs to no cluster yet";
     const state = looked(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
     expect(state).toMatchObject({ status, membership: undefined, refusal: detail, failure: undefined });
     expect(looked(state, 2_000).refusal).toBeUndefined();
   });
 
-  it("holds every configuration that was seen, the latest first, and not without an end", () => {
+  it("lists the observed configurations newest first, up to 20", () => {
     let state = looked(initialState, 1_000, { membership: ok(stable(1, "n1")) });
     state = looked(state, 2_000, { membership: ok(stable(1, "n1")) });
     state = looked(state, 3_000, { membership: ok(joint) });
@@ -162,8 +162,8 @@ describe("what the page knows of a node", () => {
   });
 });
 
-describe("the members", () => {
-  it("are shown with whom this node reaches, and who is not known", () => {
+describe("live members table", () => {
+  it("shows whether each member is reachable from this node", () => {
     const rows = memberRows(looked(initialState, 1_000));
     expect(rows.map(({ name, part, reach }) => [name, part, reach])).toEqual([
       ["n1", "member", "self"],
@@ -174,7 +174,7 @@ describe("the members", () => {
     expect(memberRows(initialState)).toEqual([]);
   });
 
-  it("are shown with how far each is behind", () => {
+  it("shows the replication lag of each member", () => {
     expect(memberRows(looked(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
       ["n1", "up to date"],
       ["n2", "catching up, 12 registers missing"],
@@ -183,7 +183,7 @@ describe("the members", () => {
     ]);
   });
 
-  it("while joint are those that leave, stay and join, a store once: a node with a new store is another member", () => {
+  it("lists each store of a joint configuration once, as leaving, staying or joining", () => {
     expect(membersIn(joint).map(({ name, storeId, part }) => [name, storeId, part])).toEqual([
       ["n1", "store-n1", "leaving"],
       ["n2", "store-n2", "staying"],
@@ -194,7 +194,7 @@ describe("the members", () => {
     ]);
   });
 
-  it("are surrounded by one ring, or by two while joint, each with its majority", () => {
+  it("shows one quorum set for a stable configuration and two for a joint one", () => {
     expect(ringsOf(stable(1, "n1", "n2", "n3", "n4"))).toMatchObject([{ label: "3 of 4" }]);
     const [old, next] = ringsOf(joint);
     expect(old).toMatchObject({ label: "old: 2 of 3" });
@@ -205,10 +205,10 @@ describe("the members", () => {
   });
 });
 
-describe("a change of members", () => {
+describe("membership change progress", () => {
   const change = { epoch: 2, keysDone: 30, keysTotal: 40, target: ["n1"] };
 
-  it("shows which phases are done, which is now, and which are to come", () => {
+  it("marks each phase as done, current or pending", () => {
     expect(phaseRows({ ...change, phase: "CATCH_UP" }).map(({ phase, state }) => [phase, state])).toEqual([
       ["PROBING", "done"],
       ["JOINT", "done"],
@@ -220,14 +220,14 @@ describe("a change of members", () => {
     expect(unknown.every(({ state }) => state === "to-come")).toBe(true);
   });
 
-  it("shows the keys, though their total is only an estimate", () => {
+  it("shows the number of copied keys, even if it exceeds the estimated total", () => {
     expect(keysCopied({ ...change, phase: "CATCH_UP" })).toEqual({ done: 30, all: 40 });
     expect(keysCopied({ ...change, phase: "CATCH_UP", keysDone: 50 })).toEqual({ done: 50, all: 50 });
     expect(keysCopied({ ...change, phase: "PROBING", keysDone: 0, keysTotal: 0 })).toBeUndefined();
   });
 });
 
-describe("a register", () => {
+describe("registerRow", () => {
   const register = {
     key: "kv/a",
     kind: "value",
@@ -239,7 +239,7 @@ describe("a register", () => {
     collection: null,
   };
 
-  it("shows its ballots short, and whole to those who ask", () => {
+  it("abbreviates ballots and keeps the full ballot as a tooltip", () => {
     expect(registerRow(register, status)).toEqual({
       key: "kv/a",
       kind: "value",
@@ -251,7 +251,7 @@ describe("a register", () => {
     });
   });
 
-  it("that is deleted says what it waits for; one that is only promised has no size", () => {
+  it("shows the collection state of a tombstone, and no size for a register with only a promise", () => {
     const deleted = { ...register, kind: "deleted", version: null, revision: null, collection: "waiting" };
     expect(registerRow(deleted, status)).toMatchObject({ kind: "deleted", note: "waiting for n3", version: "–" });
     expect(registerRow(deleted, undefined).note).toBe("queued for collection");
@@ -261,8 +261,8 @@ describe("a register", () => {
   });
 });
 
-describe("an answer", () => {
-  it("that is not what a node answers is said so, with the field", () => {
+describe("status response decoding", () => {
+  it("names the invalid field in its error, and ignores unknown fields", () => {
     expect(() => fieldsOf("text")).toThrow(new StrangeAnswer("the response must be an object"));
     expect(() => statusIn(fieldsOf({ ...statusText, epoch: "1" }))).toThrow('"epoch" must be a number');
     expect(() => statusIn(fieldsOf({ ...statusText, machines: [1] }))).toThrow('"machines" must be a list of strings');

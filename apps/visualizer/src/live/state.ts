@@ -12,7 +12,7 @@ export interface LiveState {
   /** Whether this node runs autopilot. Only a voter does. */
   readonly runsAutopilot: boolean;
   readonly track: Track;
-  /** The configurations this page saw, latest first; bounded. */
+  /** The most recent configurations that this page has observed, newest first. */
   readonly seen: readonly SeenConfiguration[];
   readonly answeredAtMs: number | undefined;
   /** The node's reason why some data is currently unavailable. */
@@ -28,7 +28,7 @@ export interface Failure {
   readonly detail: string;
 }
 
-/** A configuration, and when the page saw it first. */
+/** A configuration and the time at which the page first observed it. */
 export interface SeenConfiguration extends Membership {
   readonly atMs: number;
 }

@@ -24,7 +24,7 @@ it.each<[Partial<PendingWork["effects"][number]>, string]>([
   expect(workLines({ alarms: [], messages: [], effects }, 0).effects).toEqual([{ call: "mail: email()", status }]);
 });
 
-it("does not say that an effect waits for a worker while it is behind another in its queue", () => {
+it("describes an effect as queued while an earlier effect in its queue is pending", () => {
   const effects = ["a", "b", "a"].map((queue, index) => ({ ...effect, name: `e${index}`, queue, attempt: 0, atMs: 0 }));
   const statuses = workLines({ alarms: [], messages: [], effects }, 0).effects.map(({ status }) => status);
   const waiting = "attempt 1 of 5 is waiting for a worker";

@@ -43,7 +43,7 @@ export function failedCall({ name, to, type, transition, input }: WorkFailure): 
 
 function effectStatus({ isRunning, attempt, attempts, atMs }: PendingWork["effects"][number], nowMs: number): string {
   if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${relativeTime(atMs - nowMs)}`;
-  // Its outcome may have to wait, for example for space in the instance.
+  // The outcome of the last attempt may not be recorded yet, for example because the instance has no free space.
   if (attempt >= attempts) return `attempt ${attempt} of ${attempts} has ended`;
   const next = `attempt ${attempt + 1} of ${attempts}`;
   return attempt > 0 && atMs > nowMs

@@ -1,4 +1,4 @@
-/** The run has reached the maximum number of moments. */
+/** The run has reached the maximum number of recorded actions. */
 export class RunTooLongError extends Error {
   override readonly name = "RunTooLongError";
 }
@@ -8,10 +8,10 @@ export class RunLinkError extends Error {
   override readonly name = "RunLinkError";
 }
 
-/** A moment's action is not possible in the preceding world, for example in a manually edited link. */
+/** A recorded action cannot be applied to the preceding state, for example in a manually edited link. */
 export class ImpossibleMomentError extends Error {
   override readonly name = "ImpossibleMomentError";
-  /** The first impossible moment on the path. */
+  /** The id of the first action on the path that cannot be applied. */
   readonly moment: number;
   readonly why: string;
 

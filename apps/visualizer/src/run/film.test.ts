@@ -22,7 +22,7 @@ beforeEach(() => {
   counter.steps = 0;
 });
 
-/** Computes the world of a moment without caching. */
+/** Computes the state after an action without caching. */
 function replayed(stage: Stage, run: Run, id: number): World {
   let world = startOf(stage);
   for (const moment of pathTo(run, id).slice(1)) {
@@ -33,10 +33,10 @@ function replayed(stage: Stage, run: Run, id: number): World {
   return world;
 }
 
-describe("a film", () => {
+describe("ReplayCache", () => {
   const stage = stageFor("launch");
 
-  it("shows every moment of every branch as it was, in whatever order it is asked", () => {
+  it("returns the same states as an uncached replay, for any branch and in any order", () => {
     const { run } = randomRun(stage, 1, 400);
     let again = run;
     for (let count = 0; count < 5; count++) again = randomRun(stage, 2 + count, 60, moved(again, 50 * count)).run;
@@ -47,7 +47,7 @@ describe("a film", () => {
     }
   });
 
-  it("tells what a moment did, also long after it was shown", () => {
+  it("returns the events of an action even after its state has been evicted", () => {
     const run = extended(newRun(stage.scenario), { kind: "start", general: 1 });
     const film = new Film(stage);
     expect(film.happeningsAt(run, 0)).toEqual([]);
@@ -57,7 +57,7 @@ describe("a film", () => {
     expect(film.happeningsAt(long, 1)).toEqual([{ kind: "started", general: 1 }]);
   });
 
-  it("shows runs that grew out of the same one differently", () => {
+  it("keeps the states of two runs with a common start separate", () => {
     const film = new Film(stage);
     const start = newRun(stage.scenario);
     const lee = extended(start, { kind: "start", general: 0 });
@@ -66,7 +66,7 @@ describe("a film", () => {
     expect(film.worldAt(ross, 1).generals.map(({ phase }) => phase)).toEqual(["idle", "ready"]);
   });
 
-  it("names the first moment that cannot happen, and shows those before it", () => {
+  it("reports the first action that cannot be replayed, and still returns earlier states", () => {
     const film = new Film(stage);
     const run = extendedByAll(newRun(stage.scenario), [
       { kind: "start", general: 0 },
@@ -79,7 +79,7 @@ describe("a film", () => {
     expect(film.worldAt(run, 1).generals[0]?.phase).toBe("ready");
   });
 
-  it("does few actions again when one scrubs through a long run, back and forth", () => {
+  it("replays few actions when the cursor moves back and forth through a long run", () => {
     const { run } = randomRun(stage, 4, 5_000);
     const film = new Film(stage);
     const doneFor = (look: () => void): number => {
@@ -93,7 +93,7 @@ describe("a film", () => {
       for (let id = last; id >= 0; id -= 10) film.worldAt(run, id);
       for (let id = 0; id <= last; id += 10) film.worldAt(run, id);
     };
-    // Each lookup replays fewer actions than the distance between two cached worlds.
+    // Each lookup replays fewer actions than the distance between two checkpoints.
     expect(doneFor(scrub)).toBeLessThan((2 * last * 25) / 10);
     const back = (): void => {
       for (let id = 3_000; id > 2_900; id--) film.worldAt(run, id);

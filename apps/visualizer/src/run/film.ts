@@ -2,14 +2,14 @@ import { type Happening, type Stage, type World, apply, startOf } from "../world
 import { ImpossibleMomentError } from "./errors.ts";
 import type { Moment, Run } from "./types.ts";
 
-/** The interval, in moments, between worlds that are cached for the lifetime of the run. */
+/** The number of actions between two checkpoints, which are states cached for the lifetime of the run. */
 const anchorEvery = 25;
-/** The number of additional cached worlds: the most recently used ones and those replayed to reach them. */
+/** The number of additional cached states: the most recently used ones and those replayed to reach them. */
 const recentMax = 200;
 
 /**
- * Computes the world at a moment by replaying actions from the nearest cached world. The cache is keyed by moment
- * object, so one film serves all runs derived from the same run, as well as unrelated ones.
+ * Computes the simulation state at any point of a run by replaying actions from the nearest cached state. The cache is
+ * keyed by `Moment` object, so one cache serves all runs derived from the same run, as well as unrelated ones.
  */
 export class Film {
   readonly #stage: Stage;
@@ -18,13 +18,16 @@ export class Film {
   readonly #recent = new Map<Moment, World>();
   readonly #happenings = new WeakMap<Moment, readonly Happening[]>();
 
-  /** Creates a film for the runs of this stage's scenario. */
+  /** Creates a cache for the runs of one compiled scenario. */
   constructor(stage: Stage) {
     this.#stage = stage;
     this.#start = startOf(stage);
   }
 
-  /** The world after a moment. Throws an ImpossibleMomentError if an action until then was not possible. */
+  /**
+   * The state after the action with this id. Throws an ImpossibleMomentError if an action on the path cannot be
+   * applied.
+   */
   worldAt(run: Pick<Run, "moments">, id: number): World {
     const missing: Moment[] = [];
     let world = this.#start;
@@ -40,7 +43,10 @@ export class Film {
     return world;
   }
 
-  /** What a moment's action did; nothing at the start. Throws an ImpossibleMomentError as `worldAt` does. */
+  /**
+   * The events caused by the action with this id; empty for the start. Throws an ImpossibleMomentError as `worldAt`
+   * does.
+   */
   happeningsAt(run: Pick<Run, "moments">, id: number): readonly Happening[] {
     const moment = momentOf(run, id);
     if (moment.parent === undefined) return [];
@@ -55,7 +61,7 @@ export class Film {
     if (anchor !== undefined) return anchor;
     const recent = this.#recent.get(moment);
     if (recent === undefined) return undefined;
-    // Evict the oldest entry first.
+    // Reinsert the entry, so that the least recently used one is evicted first.
     this.#recent.delete(moment);
     this.#recent.set(moment, recent);
     return recent;

@@ -52,8 +52,8 @@ function linkOf(fields: unknown): Promise<string> {
 
 const right: readonly unknown[] = [1, texts.engine, texts.machine, 2, 3, "s0 n0*3 @1 d4", 5, []];
 
-describe("a link", () => {
-  it("holds a whole run: texts, all branches, the one that one was on, and the cursor", async () => {
+describe("link to a run", () => {
+  it("round-trips the source, all branches, the current branch and the cursor", async () => {
     await fc.assert(
       fc.asyncProperty(anyRun, async (run) => {
         const link = await encodeRun(run, presets);
@@ -64,7 +64,7 @@ describe("a link", () => {
     );
   });
 
-  it("names texts that the page has, and counts equal steps", async () => {
+  it("stays short by referring to presets by name and run-length encoding repeated steps", async () => {
     const long = extendedByAll(start, [
       ...Array.from({ length: 6_000 }, (): Action => ({ kind: "step", general: 0 })),
       { kind: "deliver", message: 7 },
@@ -72,7 +72,7 @@ describe("a link", () => {
     expect((await encodeRun(long, presets)).length).toBeLessThan(110);
   });
 
-  it("is read as it is written", async () => {
+  it("decodes a hand-written payload into the expected run tree", async () => {
     const run = await decodeRun(await linkOf(right), presets);
     expect(run.moments.map(({ parent }) => parent)).toEqual([undefined, 0, 1, 2, 3, 1]);
     expect(run.moments.at(-1)?.action).toEqual({ kind: "deliver", message: 4 });
@@ -81,56 +81,56 @@ describe("a link", () => {
   });
 
   it.each([
-    ["nothing", "", "contains no run"],
-    ["characters of no link", "a b", "link is damaged"],
-    ["what was not packed", "abcdefgh", "link is damaged"],
-    ["too many characters", "a".repeat(packedMax + 1), "link is too long: 200001 characters"],
-  ])("is refused if it is %s", async (_, link, message) => {
+    ["nothing", "", "empty"],
+    ["not base64url", "a b", "link is damaged"],
+    ["not compressed data", "abcdefgh", "link is damaged"],
+    ["too long", "a".repeat(packedMax + 1), "link is too long: 200001 characters"],
+  ])("is rejected if it is %s", async (_, link, message) => {
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
     await expect(decodeRun(link, presets)).rejects.toThrow(message);
   });
 
   it.each([
-    ["no JSON", "[1", "link is damaged"],
-    ["no list", { version: 1 }, "link is damaged"],
-    ["another version", [2], "version 1, got 2"],
+    ["no JSON", "[1", "invalid JSON"],
+    ["an object instead of an array", { version: 1 }, "link is damaged"],
+    ["an unsupported version", [2], "version 1, got 2"],
     ["no version", [], "version 1, got none"],
-    ["missing parts", right.slice(0, 7), "the number of fields is 7"],
-    ["an unknown text", right.with(1, { preset: "third", sum: 1 }), 'unknown example, "third"'],
+    ["too few fields", right.slice(0, 7), "the number of fields is 7"],
+    ["an unknown preset", right.with(1, { preset: "third", sum: 1 }), 'unknown example, "third"'],
     [
-      "another version of a text",
+      "a preset with a different checksum",
       right.with(2, { preset: "first", sum: 1 }),
       'different version of the example "first"',
     ],
-    ["a number as a text", right.with(1, 5), "the engine code is 5"],
-    ["too many generals", right.with(3, 4), "the number of generals is 4; expected 1 to 3"],
-    ["half an acceptor", right.with(4, 3.5), "the number of acceptors is 3.5; expected 3 to 5"],
-    ["a list of steps", right.with(5, []), "the list of steps is []"],
+    ["a number as the source code", right.with(1, 5), "the engine code is 5"],
+    ["too many proposers", right.with(3, 4), "the number of generals is 4; expected 1 to 3"],
+    ["a fractional number of acceptors", right.with(4, 3.5), "the number of acceptors is 3.5; expected 3 to 5"],
+    ["an array instead of the steps string", right.with(5, []), "the list of steps is []"],
     ["an unknown step", right.with(5, "s0 x1"), 'a step is "x1"'],
-    ["no times a step", right.with(5, "n0*0"), 'a step is "n0*0"'],
+    ["a step repeated zero times", right.with(5, "n0*0"), 'a step is "n0*0"'],
     ["a name of a built-in property as a step", right.with(5, "constructor"), 'a step is "constructor"'],
-    ["a fork from the future", right.with(5, "s0 @9 n0"), 'a fork is "@9"'],
-    ["a general that there is not", right.with(5, "s2"), "the general of a step is 2; expected 0 to 1"],
-    ["an acceptor that there is not", right.with(5, "C3"), "the acceptor of a step is 3; expected 0 to 2"],
+    ["a fork from a later step", right.with(5, "s0 @9 n0"), 'a fork is "@9"'],
+    ["a proposer index out of range", right.with(5, "s2"), "the general of a step is 2; expected 0 to 1"],
+    ["an acceptor index out of range", right.with(5, "C3"), "the acceptor of a step is 3; expected 0 to 2"],
     ["too many steps", right.with(5, `n0*${momentsMax}`), "exceeds the size limit"],
-    ["very many steps", right.with(5, "n0*999999999"), "exceeds the size limit"],
-    ["a cursor outside", right.with(6, 6), "the current event is 6; expected 0 to 5"],
-    ["a branch to no child", right.with(7, [[1, 4]]), "a branch is [1,4]"],
-    ["a branch of nothing", right.with(7, [7]), "a branch is 7"],
-    ["no list of branches", right.with(7, {}), "the list of branches is {}"],
-  ])("is refused if it holds %s", async (_, fields, message) => {
+    ["a huge repeat count", right.with(5, "n0*999999999"), "exceeds the size limit"],
+    ["a cursor out of range", right.with(6, 6), "the current event is 6; expected 0 to 5"],
+    ["a branch whose child has another parent", right.with(7, [[1, 4]]), "a branch is [1,4]"],
+    ["a branch that is not a pair", right.with(7, [7]), "a branch is 7"],
+    ["an object instead of the list of branches", right.with(7, {}), "the list of branches is {}"],
+  ])("is rejected if it contains %s", async (_, fields, message) => {
     const link = await linkOf(fields);
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
     await expect(decodeRun(link, presets)).rejects.toThrow(message);
   });
 
-  it("is not unpacked further than a run may be large", async () => {
+  it("is rejected if it decompresses beyond the size limit", async () => {
     const bomb = await packed("a".repeat(unpackedMax * 50));
     expect(bomb.length).toBeLessThan(packedMax);
     await expect(decodeRun(bomb, presets)).rejects.toThrow("exceeds the size limit");
   });
 
-  it("is a run or an error in words, whatever became of it", async () => {
+  it("either decodes or throws a RunLinkError when a character is corrupted", async () => {
     const link = await encodeRun(extendedByAll(start, [{ kind: "start", general: 1 }]), presets);
     const anyDamage = fc.record({ at: fc.nat(link.length), with: fc.constantFrom("", "A", "_", "Zz", "/") });
     await fc.assert(

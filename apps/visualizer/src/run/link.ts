@@ -125,7 +125,7 @@ function checkAction(action: Action, { generals, acceptors }: Scenario): void {
   if ("acceptor" in action) within("the acceptor of a step", action.acceptor, { least: 0, most: acceptors - 1 });
 }
 
-/** For each moment the newest of its children, -1 without any. */
+/** The newest child of each node of the run tree; -1 for a leaf. */
 function headsOf(moments: readonly Moment[]): number[] {
   const heads = moments.map(() => -1);
   for (const { id, parent } of moments) if (parent !== undefined) heads[parent] = id;

@@ -12,14 +12,14 @@ export function scenarioFor(id: string, change: Partial<Scenario> = {}): Scenari
   return { texts: { engine, machine }, generals, acceptors, ...change };
 }
 
-/** The stage of a preset. */
+/** Compiles the scenario of a preset. */
 export function stageFor(id: string, change: Partial<Scenario> = {}): Stage {
   const staged = stageOf(scenarioFor(id, change));
   if (staged.kind === "problems") throw new Error(JSON.stringify(staged.problems));
   return staged.stage;
 }
 
-/** A seeded random run, biased towards actions that let the generals progress. */
+/** A seeded random run, biased towards actions that let the proposers make progress. */
 export function randomRun(stage: Stage, seed: number, count: number, from: Run = newRun(stage.scenario)): { run: Run } {
   const random = randomFrom(seed);
   const film = new Film(stage);
@@ -82,7 +82,7 @@ export class Player {
     return receiver < 0 ? this : this.go(receiver);
   }
 
-  /** Lets a general's oldest request reach each of the acceptors, and their answers reach the general. */
+  /** Delivers a proposer's oldest request to each of the acceptors, and their responses to the proposer. */
   exchange(general: string, acceptors: readonly string[]): this {
     for (const acceptor of acceptors) this.deliver(general, acceptor);
     for (const acceptor of acceptors) this.deliver(acceptor, general);

@@ -17,14 +17,14 @@ function marksOf(run: Run): readonly string[] {
 }
 
 describe("the space-time diagram of a run", () => {
-  it("has a line for every general and every acceptor", () => {
+  it("has a line for every proposer and every acceptor", () => {
     const { diagram } = diagramOf(new Player(stage).run);
     expect(diagram.processes.map(({ label }) => label)).toEqual(["Lee", "Ross", "A0", "A1", "A2"]);
     expect(diagram.marks).toEqual([]);
     expect(rowsOf(diagram)).toBe(0);
   });
 
-  it("tells a round of one general: calls, quorums with their acceptors, what was written and what was told", () => {
+  it("marks the call, disk writes, quorums and result of a complete round", () => {
     const player = new Player(stage).start(0).exchange("Lee", ["A0", "A2"]);
     player.deliver("Lee", "A1").exchange("Lee", ["A0", "A2"]);
     expect(marksOf(player.run)).toEqual([
@@ -44,7 +44,7 @@ describe("the space-time diagram of a run", () => {
     expect(quorums).toHaveLength(2);
   });
 
-  it("draws messages from where they left to where they arrived", () => {
+  it("draws an arrow for each delivered, lost, in-flight and duplicated message", () => {
     const player = new Player(stage).start(0).deliver("Lee", "A0").deliver("A0", "Lee");
     player.take({ kind: "lose", message: player.message("Lee", "A1") });
     player.take({ kind: "duplicate", message: player.message("Lee", "A2") });
@@ -67,7 +67,7 @@ describe("the space-time diagram of a run", () => {
     ]);
   });
 
-  it("marks an answer that came too late to count, and a refusal", () => {
+  it("marks late responses and rejections", () => {
     const player = new Player(stage).start(0).start(1);
     player.deliver("Ross", "A0").deliver("Lee", "A0").deliver("A0", "Lee");
     player.exchange("Lee", ["A1", "A2"]).deliver("Ross", "A1").deliver("A0", "Ross").deliver("A1", "Ross");
@@ -82,7 +82,7 @@ describe("the space-time diagram of a run", () => {
     ]);
   });
 
-  it("has no rows for statements that do nothing else, and finds the moment of a row and the row of a moment", () => {
+  it("omits rows for steps without events, and maps between rows and steps", () => {
     const player = new Player(stage).start(0);
     const found = diagramOf(player.run);
     const { moments, diagram } = found;
@@ -109,7 +109,7 @@ describe("the space-time diagram of a run", () => {
     ]);
   });
 
-  it("ends before the first moment that cannot happen, and says so", () => {
+  it("ends before the first action that cannot be replayed, and reports it", () => {
     const { run } = new Player(stage).start(0);
     const broken = extended(extended(run, { kind: "deliver", message: 99 }), { kind: "step", general: 0 });
     const found = diagramOf(broken);
@@ -121,7 +121,7 @@ describe("the space-time diagram of a run", () => {
     expect(rowAt(found, broken.moments.length - 1)).toBe(found.moments.length - 1);
   });
 
-  it("shows the branch that one is on, with marks in the order of their rows", () => {
+  it("shows only the current branch, with marks sorted by row", () => {
     const { run } = randomRun(stage, 11, 300);
     const other = randomRun(stage, 12, 200, moved(run, 150)).run;
     for (const shown of [other, moved(other, 300)]) {

@@ -6,18 +6,18 @@ import type { Film } from "./film.ts";
 import type { Run } from "./types.ts";
 import { words } from "./words.ts";
 
-/** A branch as the space-time diagram draws it: a row for the start, and one for each moment at which something happened. */
+/** The space-time diagram of a branch: one row for the start, and one for each action that caused an event. */
 export interface RunDiagram {
   readonly diagram: Diagram;
-  /** The moment of each row. */
+  /** The id of the action that each row shows. */
   readonly moments: readonly number[];
   /** For each index of the branch, its row or the nearest row above it. */
   readonly rows: readonly number[];
-  /** The first moment of the branch that cannot happen; the diagram ends before it. */
+  /** The error for the first action of the branch that cannot be replayed. The diagram ends before that action. */
   readonly impossible: ImpossibleMomentError | undefined;
 }
 
-/** The diagram of one branch of a run. `branch` holds the moment ids from the start. */
+/** The diagram of one branch of a run. `branch` holds the ids of its actions from the start. */
 export function spaceTimeOf(run: Run, film: Film, branch: readonly number[]): RunDiagram {
   const moments: number[] = [0];
   const rows: number[] = [];
@@ -59,7 +59,7 @@ class Drawing {
   readonly #arrows: Open[] = [];
   readonly #open = new Map<number, Open>();
 
-  /** Takes the last drawn world, because it contains all operations. */
+  /** Takes the last drawn state, because it contains all operations. */
   constructor({ generals, acceptors, operations }: World) {
     this.#operations = operations;
     this.#names = generals.map(({ name }) => name);
@@ -73,7 +73,7 @@ class Drawing {
     return { processes: this.#processes, marks: this.#marks, arrows: this.#arrows };
   }
 
-  /** Draws one happening into a row. */
+  /** Draws one event into a row. */
   add(at: number, happening: Happening): void {
     switch (happening.kind) {
       case "sent":

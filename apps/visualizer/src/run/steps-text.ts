@@ -5,8 +5,8 @@ import type { Moment } from "./types.ts";
 import { words } from "./words.ts";
 
 /**
- * Encodes all moments except the start as a sequence of actions. `@id` attaches the next action to that moment instead
- * of the previous one, and `*count` repeats an action.
+ * Encodes a run tree as a sequence of actions. `@id` attaches the next action to that node instead of the previous one,
+ * and `*count` repeats an action.
  */
 export function textOfMoments(moments: readonly Moment[]): string {
   const tokens: string[] = [];
@@ -28,7 +28,9 @@ export function textOfMoments(moments: readonly Moment[]): string {
   return tokens.join(" ");
 }
 
-/** Decodes moments, including the start. Throws a RunLinkError if the text is invalid or has too many. */
+/**
+ * Decodes the nodes of a run tree, including the root. Throws a RunLinkError if the text is invalid or has too many.
+ */
 export function momentsOfText(text: string): readonly Moment[] {
   const moments: Moment[] = [{ id: 0, parent: undefined, action: undefined }];
   let parent = 0;

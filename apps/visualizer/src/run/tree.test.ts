@@ -9,8 +9,8 @@ const scenario = { texts: { engine: "e", machine: "m" }, generals: 2, acceptors:
 const start = newRun(scenario);
 const step = (general: number): Action => ({ kind: "step", general });
 
-describe("a run", () => {
-  it("begins at a moment without an action", () => {
+describe("run tree", () => {
+  it("starts with a root that has no action", () => {
     expect(start).toEqual({
       scenario,
       moments: [{ id: 0, parent: undefined, action: undefined }],
@@ -21,7 +21,7 @@ describe("a run", () => {
     expect(branches(start)).toEqual([{ leaf: 0, forkedAt: 0, isCurrent: true }]);
   });
 
-  it("goes on from the cursor, and nothing that was given changes", () => {
+  it("appends actions at the cursor without modifying the original run", () => {
     const run = extendedByAll(start, [step(0), step(1), step(0)]);
     expect(run.moments.map(({ parent, action }) => [parent, action])).toEqual([
       [undefined, undefined],
@@ -33,7 +33,7 @@ describe("a run", () => {
     expect(start.moments).toHaveLength(1);
   });
 
-  it("keeps what was done when one goes back and does something else", () => {
+  it("keeps the old branch when a different action is appended at an earlier node", () => {
     const first = extendedByAll(start, [step(0), step(0), step(0)]);
     const both = extended(moved(first, 1), step(1));
     expect(branch(both)).toEqual([0, 1, 4]);
@@ -45,13 +45,13 @@ describe("a run", () => {
     expect(branch(moved(both, 3))).toEqual([0, 1, 2, 3]);
   });
 
-  it("leads forward on the branch that one was on", () => {
+  it("follows the most recently visited branch forward from the cursor", () => {
     const both = extended(moved(extendedByAll(start, [step(0), step(0), step(0)]), 1), step(1));
     expect(branch(moved(both, 0))).toEqual([0, 1, 4]);
     expect(branch(moved(moved(both, 2), 0))).toEqual([0, 1, 2, 3]);
   });
 
-  it("takes an equal action for the moment that exists, also one that is not the newest", () => {
+  it("reuses an existing child for an equal action, even if it is not the newest child", () => {
     const both = extended(moved(extendedByAll(start, [step(0), step(0)]), 1), step(1));
     const again = extended(moved(both, 1), step(0));
     expect(again.moments).toHaveLength(4);
@@ -59,7 +59,7 @@ describe("a run", () => {
     expect(branch(again)).toEqual([0, 1, 2]);
   });
 
-  it("ends with a clear error at the most moments", () => {
+  it("throws a RunTooLongError at the size limit", () => {
     const moments = Array.from({ length: momentsMax }, (_, id) => ({
       id,
       parent: id === 0 ? undefined : id - 1,
@@ -72,12 +72,12 @@ describe("a run", () => {
     expect(extended(moved(ended, 5), step(0)).cursor).toBe(6);
   });
 
-  it("has no moments but its own", () => {
+  it("throws a RangeError for a node id that does not exist", () => {
     expect(() => moved(start, 1)).toThrow("event 1 does not exist; the last event is 0");
     expect(() => pathTo(start, -1)).toThrow(RangeError);
   });
 
-  it("keeps its rules whatever is done", () => {
+  it("keeps the cursor on the current branch and sibling actions distinct under random edits", () => {
     const anyStep = fc.record({ general: fc.nat(2), back: fc.option(fc.nat(40), { nil: undefined }) });
     fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {

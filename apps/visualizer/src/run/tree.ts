@@ -3,17 +3,17 @@ import { textOfAction } from "./action-text.ts";
 import { RunTooLongError } from "./errors.ts";
 import type { Branch, Moment, Run } from "./types.ts";
 
-/** The maximum number of moments in a run, across all branches and including the start. */
+/** The maximum number of nodes in a run tree, across all branches and including the root. */
 export const momentsMax = 20_000;
 
-/** A run in which nothing happened yet. */
+/** Creates a run without any actions. */
 export function newRun(scenario: Scenario): Run {
   return { scenario, moments: [{ id: 0, parent: undefined, action: undefined }], cursor: 0, heads: [-1] };
 }
 
 /**
- * Applies an action at the cursor and advances the cursor. Existing children are kept: an equal action reuses its
- * moment, and a different one starts a branch. Throws a RunTooLongError at the limit.
+ * Appends an action at the cursor and advances the cursor. Existing children are kept: an equal action reuses its node,
+ * and a different one starts a branch. Throws a RunTooLongError at the limit.
  */
 export function extended(run: Run, action: Action): Run {
   const known = childWith(run, action);
@@ -41,9 +41,7 @@ function childWith(run: Run, action: Action): Moment | undefined {
   );
 }
 
-/**
- * Moves the cursor to a moment and makes its branch the current one. Throws a RangeError if there is no such moment.
- */
+/** Moves the cursor to a node and makes its branch the current one. Throws a RangeError if there is no such node. */
 export function moved(run: Run, id: number): Run {
   const path = pathTo(run, id);
   let heads: number[] | undefined;
@@ -56,7 +54,7 @@ export function moved(run: Run, id: number): Run {
   return { ...run, cursor: id, heads: heads ?? run.heads };
 }
 
-/** Ids from the start to a moment, both included. Throws a RangeError if there is no such moment. */
+/** The ids from the root to a node, both included. Throws a RangeError if there is no such node. */
 export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
   const path: number[] = [];
   let moment = moments[id];
@@ -68,19 +66,19 @@ export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly 
   return path.toReversed();
 }
 
-/** Ids from the start through the cursor to the end of the current branch. */
+/** The ids from the root, through the cursor, to the end of the current branch. */
 export function branch(run: Run): readonly number[] {
   const path = [...pathTo(run, run.cursor)];
   for (let next = run.heads[run.cursor] ?? -1; next >= 0; next = run.heads[next] ?? -1) path.push(next);
   return path;
 }
 
-/** The ids of a moment's children. A fork has more than one. */
+/** The ids of a node's children. A fork has more than one. */
 export function branchesAt({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
   return moments.filter(({ parent }) => parent === id).map((moment) => moment.id);
 }
 
-/** All branches of a run, ordered by their last moment, oldest first. */
+/** All branches of a run, ordered by their leaf, oldest first. */
 export function branches(run: Run): readonly Branch[] {
   const { moments } = run;
   const children = new Int32Array(moments.length);

@@ -1,27 +1,27 @@
 import type { Action, Scenario } from "../world/index.ts";
 
-/** One action of a run and its parent moment. Moment 0 is the start and has neither. */
+/** A node of the run tree: one action and its parent. Node 0 is the root and has neither. */
 export interface Moment {
-  /** The index in the run's list of moments. */
+  /** The index in the run's list of nodes. */
   readonly id: number;
   readonly parent: number | undefined;
   readonly action: Action | undefined;
 }
 
-/** A tree of the moments explored from one start, and a cursor into it. Immutable plain data. */
+/** A tree of the action sequences explored from one initial state, and a cursor into it. It is immutable plain data. */
 export interface Run {
   readonly scenario: Scenario;
   readonly moments: readonly Moment[];
-  /** The id of the moment that is shown. */
+  /** The id of the displayed node. */
   readonly cursor: number;
-  /** For each moment the id of the child that was visited last, -1 without children: where "forward" leads. */
+  /** For each node, the id of the most recently visited child, which "forward" moves to; -1 for a leaf. */
   readonly heads: readonly number[];
 }
 
 /** A path from the root of the tree to a leaf. */
 export interface Branch {
   readonly leaf: number;
-  /** The last moment on the path that has other children; 0 if there is none. */
+  /** The last node on the path that has other children; 0 if there is none. */
   readonly forkedAt: number;
   /** Whether this branch continues from the cursor. */
   readonly isCurrent: boolean;

@@ -14,7 +14,7 @@ export interface Output {
   readonly result: Value;
 }
 
-/** An operation's linearization point: a moment between its call and its return. */
+/** An operation's linearization point: a time between its call and its return. */
 export interface Placement {
   readonly index: number;
   readonly at: number;

@@ -1,16 +1,16 @@
 /** The faults that the search may inject, and its limits. */
 export interface SearchOptions {
-  /** The number of times that each general runs its program. */
+  /** The number of times that each general (a client with its own proposer) runs its program. */
   readonly runs: number;
-  /** The number of times that each general may give up waiting. */
+  /** The number of times that each proposer may time out. */
   readonly giveUps: number;
-  /** How many requests are served twice. */
+  /** The number of requests that may be delivered twice. */
   readonly duplicates: number;
-  /** The total number of general restarts. Each restart allows one more run of the program. */
+  /** The total number of proposer restarts. Each restart allows one more run of the program. */
   readonly restarts: number;
   /** The total number of acceptor disk losses. */
   readonly wipes: number;
-  /** A general stops when its `counter` would exceed this value. */
+  /** The maximum ballot counter. Paths on which a proposer exceeds it are pruned. */
   readonly counterMax: number;
   /** The number of random runs that go beyond these bounds. */
   readonly walks: number;

@@ -38,8 +38,8 @@ function begun(): { worker: FakeWorker; search: ReturnType<typeof find>; reports
   return { worker, search, reports };
 }
 
-describe("a search in a worker", () => {
-  it("sends its order, passes progress on, and ends the worker with the result", async () => {
+describe("startSearch", () => {
+  it("sends the request to the worker, forwards progress, and terminates the worker on the result", async () => {
     const { worker, search, reports } = begun();
     expect(worker.orders).toEqual([{ scenario, options: { giveUps: 0 } }]);
     worker.report({ kind: "progress", progress });
@@ -54,7 +54,7 @@ describe("a search in a worker", () => {
     expect(worker.isTerminated).toBe(true);
   });
 
-  it("ends the worker when it is cancelled", async () => {
+  it("terminates the worker and rejects when cancelled", async () => {
     const { worker, search } = begun();
     search.cancel();
     await expect(search.result).rejects.toThrow(SearchError);
@@ -62,7 +62,7 @@ describe("a search in a worker", () => {
     expect(worker.isTerminated).toBe(true);
   });
 
-  it("says in words that the worker died, or that nobody can read what it says", async () => {
+  it("rejects with a descriptive error if the worker crashes, fails to load or sends an unreadable message", async () => {
     const died = begun();
     died.worker.dispatchEvent(Object.assign(new Event("error"), { message: "out of memory" }));
     await expect(died.search.result).rejects.toThrow("the search stopped unexpectedly: out of memory");
@@ -75,7 +75,7 @@ describe("a search in a worker", () => {
     await expect(garbled.search.result).rejects.toThrow("unreadable message");
   });
 
-  it("says in words that the page may start no worker", async () => {
+  it("rejects with a descriptive error if the worker cannot be created", async () => {
     const refuse = (): SearchWorker => {
       throw new Error("workers are not allowed here");
     };
@@ -85,7 +85,7 @@ describe("a search in a worker", () => {
     search.cancel();
   });
 
-  it("says where the texts do not compile, and which option makes no sense", () => {
+  it("reports compile errors and invalid options from the worker", () => {
     const reports: SearchReport[] = [];
     const texts = { ...scenario.texts, engine: "function execute( {" };
     const report = (each: SearchReport): number => reports.push(each);

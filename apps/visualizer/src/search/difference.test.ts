@@ -24,8 +24,8 @@ function actionsOf(stage: Stage, script: readonly (number | string)[]): readonly
   return actions;
 }
 
-describe("the first moment at which a right engine acts differently", () => {
-  it("is the answer that a broken one takes for a quorum", () => {
+describe("first divergence from a correct engine", () => {
+  it("is the single response that a broken engine treats as a quorum", () => {
     const stage = stageFor("quorum-of-one");
     const actions = actionsOf(stage, [0, "prepare 100 · Lee → A0", "promise 100 · A0 → Lee", 0]);
     const place = firstDifference(stage, stageFor("launch"), actions) ?? -1;
@@ -33,13 +33,13 @@ describe("the first moment at which a right engine acts differently", () => {
     expect(actions.slice(place + 1).every(({ kind }) => kind === "step")).toBe(true);
   });
 
-  it("is the promise below another one", () => {
+  it("is the prepare that a broken acceptor promises despite a higher promise", () => {
     const stage = stageFor("no-comparison");
     const actions = actionsOf(stage, [0, 1, "prepare 101 · Ross → A0", "prepare 100 · Lee → A0"]);
     expect(firstDifference(stage, stageFor("launch"), actions)).toBe(actions.length - 1);
   });
 
-  it("is nowhere in a run that shows nothing of what is broken", () => {
+  it("is undefined for a run that does not trigger the bug", () => {
     const stage = stageFor("no-comparison");
     const script = [0, "prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "promise 100 · A1 → Lee"];
     expect(firstDifference(stage, stageFor("launch"), actionsOf(stage, script))).toBeUndefined();

@@ -1,7 +1,7 @@
 import { valueKey } from "../language/index.ts";
 import { type Action, type Happening, type Message, type Stage, type World, apply, startOf } from "../world/index.ts";
 
-/** More statements than any program needs between two messages. */
+/** An upper bound on the statements that a program executes between two messages. */
 const statementsMax = 500;
 
 /**

@@ -29,8 +29,8 @@ function countOf(actions: readonly Action[], kind: Action["kind"]): number {
   return actions.filter((action) => action.kind === kind).length;
 }
 
-describe("the search for a violation", () => {
-  it("finds that an engine without the comparison loses an acknowledged sign-off, and how", () => {
+describe("searchForViolation", () => {
+  it("finds a lost acknowledged write if acceptors promise without comparing ballots", () => {
     const stage = stageFor("no-comparison");
     const found = search(stage);
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
@@ -42,7 +42,7 @@ describe("the search for a violation", () => {
     expect(countOf(found.actions, "give-up")).toBe(0);
   });
 
-  it("finds what a quorum of one loses, in as few deliveries as there can be", () => {
+  it("finds a lost write with a quorum of one, using the minimum number of deliveries", () => {
     const stage = stageFor("quorum-of-one");
     const found = search(stage);
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
@@ -50,7 +50,7 @@ describe("the search for a violation", () => {
     expect(countOf(found.actions, "deliver")).toBe(8);
   });
 
-  it("finds by random runs what is too far away to be found by distance, and makes it short", () => {
+  it("finds a violation beyond the breadth-first limit by random walks, and shrinks it", () => {
     const stage = stageFor("ballot-reused");
     const found = search(stage, { statesMax: 20_000, walks: 5_000 });
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
@@ -61,7 +61,7 @@ describe("the search for a violation", () => {
     expect(countOf(found.actions, "deliver")).toBeLessThan(30);
   });
 
-  it("leaves no step in that is not needed, and none out that is", () => {
+  it("ends the counter-example with the step that causes the violation", () => {
     const stage = stageFor("quorum-of-one");
     const found = search(stage);
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
@@ -70,7 +70,7 @@ describe("the search for a violation", () => {
     expect(verdictOf(stage, replayed(stage, found.actions.slice(0, -1))).kind).not.toBe("violation");
   });
 
-  it("finds none in the right engine, and says in what", () => {
+  it("finds no violation in the correct engine, and describes the scope that it searched", () => {
     const found = search(stageFor("launch"), { giveUps: 0, counterMax: 2 });
     expect(found).toMatchObject({ kind: "none", ended: "fixpoint" });
     if (found.kind !== "none") return;
@@ -80,7 +80,7 @@ describe("the search for a violation", () => {
     expect(found.scope).toMatch(/counters up to 2 \(\d+ paths cut off/);
   });
 
-  it("does not pass over what it could not judge", () => {
+  it("reports histories that could not be checked", () => {
     const options = { giveUps: 0, counterMax: 2 };
     expect(search(stageFor("launch"), options)).toMatchObject({ kind: "none", undecided: undefined });
     const impure = edited(
@@ -95,7 +95,7 @@ describe("the search for a violation", () => {
     });
   });
 
-  it("finds none in the right engine where a process restarts, or a request is served twice", () => {
+  it("finds no violation in the correct engine with a proposer restart or a duplicated request", () => {
     const stage = stageFor("launch");
     for (const more of [{ restarts: 1 }, { duplicates: 1 }]) {
       const found = search(stage, { giveUps: 0, counterMax: 2, statesMax: 30_000, ...more });
@@ -103,7 +103,7 @@ describe("the search for a violation", () => {
     }
   });
 
-  it("finds what a lost disk breaks, and only where one may be lost", () => {
+  it("finds a violation when an acceptor may lose its disk", () => {
     const stage = stageFor("launch");
     const found = search(stage, { giveUps: 0, counterMax: 2, wipes: 1 });
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
@@ -111,7 +111,7 @@ describe("the search for a violation", () => {
     expect(verdictOf(stage, replayed(stage, found.actions)).kind).toBe("violation");
   });
 
-  it("shows how a text fails", () => {
+  it("returns the run that leads to a runtime error in the program", () => {
     const stage = edited("launch", "machine", "signed.length >= 2", "signed.length >= 2 && signed.of.it");
     const found = search(stage);
     if (found.kind !== "failed") throw new Error(JSON.stringify(found));
@@ -119,7 +119,7 @@ describe("the search for a violation", () => {
     expect(replayed(stage, found.actions).generals.some(({ phase }) => phase === "failed")).toBe(true);
   });
 
-  it("shows where a general goes on for ever", () => {
+  it("reports a client program that loops forever", () => {
     const stage = edited(
       "launch",
       "machine",
@@ -132,7 +132,7 @@ describe("the search for a violation", () => {
     });
   });
 
-  it("ends at its bounds", () => {
+  it("stops at the state and depth limits, and rejects invalid limits", () => {
     const stage = stageFor("launch");
     expect(search(stage, { statesMax: 500 })).toMatchObject({ kind: "none", ended: "states" });
     expect(search(stage, { depthMax: 3 })).toMatchObject({ kind: "none", ended: "depth", progress: { depth: 3 } });
@@ -140,7 +140,7 @@ describe("the search for a violation", () => {
     expect(() => search(stage, { giveUps: -1 })).toThrow("giveUps must be an integer of at least 0, got -1");
   });
 
-  it("ends at its deadline, and tells how far it is until then", () => {
+  it("stops at the deadline and reports progress until then", () => {
     const reports: Progress[] = [];
     let now = 0;
     const nowMs = (): number => (now += 50);
@@ -158,7 +158,7 @@ describe("the search for a violation", () => {
     }
   });
 
-  it("sees what a search sees that knows nothing but the world and its choices", { timeout: 60_000 }, () => {
+  it("reaches the same client states as a search without reductions", { timeout: 60_000 }, () => {
     const stage = stageFor("launch", { generals: 1 });
     const options = { giveUps: 1, counterMax: 3 };
     const plain = plainlySeen(stage, options);

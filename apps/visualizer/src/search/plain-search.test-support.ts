@@ -15,7 +15,8 @@ function shown(generals: readonly General[]): string | undefined {
 }
 
 /**
- * The observations from replaying, in the world, each search choice that changes a general and the choices before it.
+ * The client states that the reduced search reaches. Each is obtained by replaying the search's choices in the full
+ * simulation.
  */
 export function seenBySearch(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
   const seen = new Set<string>();
@@ -44,7 +45,7 @@ export function seenBySearch(stage: Stage, given: Partial<SearchOptions>): Reado
   return seen;
 }
 
-/** The observations reachable by delivering any message at any time. */
+/** The client states that are reachable by delivering any message at any time. */
 export function plainlySeen(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
   const { giveUps, counterMax } = optionsOf(given);
   const seen = new Set<string>();

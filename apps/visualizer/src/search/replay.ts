@@ -77,7 +77,7 @@ class Script {
     this.#world = startOf(stage);
   }
 
-  /** False if the choice is not possible now. */
+  /** Applies a choice. Returns false if it is not possible in the current state. */
   take(choice: Choice): boolean {
     switch (choice.kind) {
       case "start":

@@ -2,7 +2,7 @@ import type { Action } from "../world/index.ts";
 
 /** The progress of a search in its current scope. */
 export interface Progress {
-  /** Distinct states that were found. */
+  /** The number of distinct states found. */
   readonly states: number;
   readonly transitions: number;
   /** The number of choices from the start to the states being explored. */
@@ -11,7 +11,7 @@ export interface Progress {
   readonly queue: number;
   /** The number of random runs beyond the current scope. */
   readonly walks: number;
-  /** Since the search began. */
+  /** The time since the search began. */
   readonly elapsedMs: number;
 }
 

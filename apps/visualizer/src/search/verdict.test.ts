@@ -38,19 +38,19 @@ function signed(...names: string[]): Value {
   return { signed: names, launched: names.length >= 2 };
 }
 
-describe("the verdict", () => {
-  it("needs something that was told", () => {
+describe("linearizability verdict", () => {
+  it("is too-few until an operation returns a definite result", () => {
     expect(judged([])).toEqual({ kind: "too-few" });
     expect(judged([{ by: 0, at: [1] }])).toEqual({ kind: "too-few" });
     expect(judged([{ by: 0, at: [1, 2], told: "unknown" }])).toEqual({ kind: "too-few" });
   });
 
-  it("finds the order that explains what was told", () => {
+  it("finds the order that explains the returned results", () => {
     const lee: Call = { by: 0, at: [1, 9], told: signed("Ross", "Lee") };
     expect(judged([lee, { by: 1, at: [2, 5], told: signed("Ross") }])).toEqual({ kind: "linearizable", order: [1, 0] });
   });
 
-  it("puts operations on several keys in one order", () => {
+  it("merges operations on several keys into one order", () => {
     const verdict = judged([
       { by: 0, at: [1, 2], told: signed("Lee"), key: "b" },
       { by: 1, at: [3, 10], told: signed("Grant", "Ross"), key: "a" },
@@ -60,7 +60,7 @@ describe("the verdict", () => {
     expect(verdict).toEqual({ kind: "linearizable", order: [0, 2, 1, 3] });
   });
 
-  it("names the two that contradict each other, and which acknowledged change is lost", () => {
+  it("names the two conflicting operations and the acknowledged write that was lost", () => {
     const verdict = judged([
       { by: 0, at: [1, 4], told: signed("Lee") },
       { by: 1, at: [2, 6], told: signed("Ross") },
@@ -75,7 +75,7 @@ describe("the verdict", () => {
     });
   });
 
-  it("says that who was told last was told so after the other, whichever the checker could not place", () => {
+  it("describes a conflict in the order in which the two operations returned", () => {
     const orders = [[0, 1] as const, [1, 0] as const];
     for (const [first, last] of orders) {
       const names = [generals[first]?.name ?? "", generals[last]?.name ?? ""] as const;
@@ -88,7 +88,7 @@ describe("the verdict", () => {
     }
   });
 
-  it("leaves out of the pair what fits to both", () => {
+  it("excludes operations that are consistent with both from the conflicting pair", () => {
     const verdict = judged([
       { by: 2, at: [1, 2], told: signed("Grant") },
       { by: 0, at: [3, 4], told: signed("Grant", "Lee") },
@@ -98,7 +98,7 @@ describe("the verdict", () => {
     expect(verdict).toMatchObject({ kind: "violation", pair: [2, 1] });
   });
 
-  it("takes what never returned, or returned unknown, as done at any time or never", () => {
+  it("lets an operation with an unknown outcome take effect any time after its call, or never", () => {
     const ross: Call = { by: 1, at: [5, 6], told: signed("Lee", "Ross") };
     const alone: Call = { by: 1, at: [5, 6], told: signed("Ross") };
     for (const lee of [
@@ -118,7 +118,7 @@ describe("the verdict", () => {
     ).toMatchObject({ kind: "violation", pair: [0, 0] });
   });
 
-  it("says so where something cannot be explained by itself", () => {
+  it("reports a single result that no order can explain", () => {
     expect(judged([{ by: 0, at: [1, 2], told: signed("Ross") }])).toMatchObject({
       kind: "violation",
       pair: [0, 0],
@@ -127,7 +127,7 @@ describe("the verdict", () => {
     });
   });
 
-  it("has none where an action fails or does not end, unless there is an order without it", () => {
+  it("is undecided if a transition function throws or loops, unless an order without it exists", () => {
     const { texts } = stage.scenario;
     const machine = `${texts.machine}
       function bad(state, name) { return state.signed.foo.bar; }
@@ -142,14 +142,14 @@ describe("the verdict", () => {
     expect(judged([lee, { by: 1, at: [3], action: "bad" }], on)).toEqual({ kind: "linearizable", order: [0] });
   });
 
-  it("judges a run of the generals", () => {
+  it("is linearizable for a simulated run of the correct engine", () => {
     const player = new Player(stage).start(0).exchange("Lee", ["A0", "A1"]).exchange("Lee", ["A0", "A1"]);
     expect(verdictOf(stage, player.world)).toEqual({ kind: "linearizable", order: [0] });
     player.start(1).exchange("Ross", ["A1", "A2"]);
     expect(verdictOf(stage, player.world)).toEqual({ kind: "linearizable", order: [0] });
   });
 
-  it("takes an action that makes what is no data for one that fails", () => {
+  it("is undecided if a transition function returns something other than plain data", () => {
     const { texts } = stage.scenario;
     const machine = `${texts.machine}
       function bad() { return () => 1; }

@@ -3,7 +3,7 @@ import type { General, Operation, Stage } from "../world/index.ts";
 import { Alone, type Input, type Output, type Placement } from "./alone.ts";
 import { words } from "./words.ts";
 
-/** Whether the generals' history is linearizable. Numbers are operation indexes. */
+/** Whether the clients' operation history is linearizable. Numbers are operation indexes. */
 export type Verdict =
   /** No operation has returned a definite result yet. */
   | { readonly kind: "too-few" }

@@ -7,7 +7,7 @@ import { edited, presets } from "./presets.ts";
 const shown = fileURLToPath(new URL("./shown", import.meta.url));
 const compiler = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
 
-describe("the texts of the page", () => {
+describe("example programs", () => {
   it.each([
     ["engine-types.d.ts", "engine.ts", "generals.ts"],
     ["engine-types.d.ts", "engine.ts", "orders.ts"],
@@ -17,7 +17,7 @@ describe("the texts of the page", () => {
     ["plain-types.d.ts", "plain.ts", "swaps.ts"],
     ["plain-types.d.ts", "plain.ts", "fence.ts"],
     ["plain-types.d.ts", "plain.ts", "log.ts"],
-  ])("with %s, %s and %s are right TypeScript", (...files) => {
+  ])("%s, %s and %s pass the TypeScript type check together", (...files) => {
     const flags =
       "--noEmit --strict --target es2024 --lib es2024 --moduleDetection legacy --module nodenext --ignoreConfig";
     const args = [...flags.split(" "), "--types", "", "runtime-types.d.ts", ...files];
@@ -26,7 +26,7 @@ describe("the texts of the page", () => {
     );
   });
 
-  it("show an engine of at most 45 lines", () => {
+  it("keep the default engine within 45 lines", () => {
     const [launch] = presets;
     expect(launch?.engine.trimEnd().split("\n").length).toBeLessThanOrEqual(45);
   });
@@ -37,11 +37,11 @@ describe("the texts of the page", () => {
 
   it.each(
     presets.filter(({ id }) => !["no-comparison", "quorum-of-one", "ballot-reused", "flat-ballots"].includes(id)),
-  )("$id is not broken", ({ engine, rightEngine }) => {
+  )("$id uses the correct engine", ({ engine, rightEngine }) => {
     expect(engine).toBe(rightEngine);
   });
 
-  it("refuse an edit that does not fit", () => {
+  it("reject a source edit whose search text is not unique", () => {
     expect(() => edited("a b a", "a", "c")).toThrow('the text has 2 places "a", not one');
   });
 });

@@ -50,7 +50,7 @@ export interface PanelProps {
   readonly class?: string;
   /** The tab of the phone layout that it belongs to; always shown without one. */
   readonly tab?: string;
-  /** Beside the heading. */
+  /** Content shown beside the heading. */
   readonly head?: ComponentChildren;
   readonly children: ComponentChildren;
 }

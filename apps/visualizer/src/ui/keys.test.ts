@@ -6,17 +6,17 @@ function press(key: string, held: Partial<KeyPress> = {}): KeyPress {
   return { key, shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, ...held };
 }
 
-describe("the keyboard table", () => {
-  it("gives every key one meaning", () => {
+describe("keyboard shortcuts", () => {
+  it("bind each key to only one command", () => {
     const keys = keyTable.flatMap((binding) => binding.keys);
     expect(keys).toEqual([...new Set(keys)]);
   });
 
-  it("has words for every command, and a key for all words", () => {
+  it("have a help text for every command, and a key for every help text", () => {
     expect(keyTable.map(({ command }) => command).toSorted()).toEqual(Object.keys(words.keys).toSorted());
   });
 
-  it("tells a key alone from the same key with Shift or Alt", () => {
+  it("distinguish a plain key from the same key with Shift or Alt", () => {
     expect(commandOf(press("ArrowRight"))).toBe("step");
     expect(commandOf(press("ArrowRight", { shiftKey: true }))).toBe("stepOver");
     expect(commandOf(press("ArrowUp"))).toBeUndefined();
@@ -25,17 +25,17 @@ describe("the keyboard table", () => {
     expect(commandOf(press("R", { shiftKey: true }))).toBe("restart");
   });
 
-  it("knows the question mark wherever the keyboard has it", () => {
+  it("recognize the question mark with or without Shift", () => {
     expect(commandOf(press("?", { shiftKey: true }))).toBe("help");
     expect(commandOf(press("?"))).toBe("help");
   });
 
-  it("leaves the browser's own shortcuts alone", () => {
+  it("ignore combinations with Ctrl or Meta", () => {
     expect(commandOf(press("c", { ctrlKey: true }))).toBeUndefined();
     expect(commandOf(press("r", { metaKey: true }))).toBeUndefined();
   });
 
-  it("takes a letter with caps lock for the letter", () => {
+  it("treat a letter typed with Caps Lock as lowercase", () => {
     expect(keyOf(press("D"))).toBe("d");
   });
 });

@@ -13,8 +13,8 @@ function distanceToNearest(place: Point, places: readonly Point[]): number {
   return Math.min(...places.map(({ x, y }) => Math.hypot(x - place.x, y - place.y)));
 }
 
-describe("rings", () => {
-  it("spread places clockwise from the top", () => {
+describe("outlines around node sets", () => {
+  it("space points evenly on a circle, clockwise from the top", () => {
     const [top, right, bottom, left] = onCircle(4, { x: 10, y: 10 }, 5);
     expect(top?.x).toBeCloseTo(10);
     expect(top?.y).toBeCloseTo(5);
@@ -23,12 +23,12 @@ describe("rings", () => {
     expect(left?.x).toBeCloseTo(5);
   });
 
-  it("draw nothing around nobody, and a circle around one", () => {
+  it("are empty for no points and a circle for one point", () => {
     expect(ringPath([], 5)).toBe("");
     expect(ringPath([{ x: 10, y: 10 }], 5)).toBe("M5 10A5 5 0 0 1 15 10A5 5 0 0 1 5 10Z");
   });
 
-  it("draw a capsule around two", () => {
+  it("form a capsule around two points", () => {
     const path = ringPath(
       [
         { x: 0, y: 0 },
@@ -39,7 +39,7 @@ describe("rings", () => {
     expect(path).toBe("M0 -2L10 -2A2 2 0 0 1 10 2L0 2A2 2 0 0 1 0 -2Z");
   });
 
-  it("keep their distance from every place and leave none outside", () => {
+  it("keep the given distance from the points and run clockwise", () => {
     for (const count of [3, 4, 5, 7]) {
       const all = onCircle(7, { x: 0, y: 0 }, 100).slice(0, count);
       const path = placesOf(ringPath(all.toReversed(), 12));
@@ -58,7 +58,7 @@ describe("rings", () => {
     }
   });
 
-  it("count the same place once, and leave out places inside", () => {
+  it("ignore duplicate and interior points", () => {
     const corners = [
       { x: 0, y: 0 },
       { x: 10, y: 0 },
@@ -68,7 +68,7 @@ describe("rings", () => {
     expect(ringPath([...corners, { x: 5, y: 5 }, { x: 10, y: 10 }], 1)).toBe(ringPath(corners, 1));
   });
 
-  it("put their label above the highest place", () => {
+  it("position the label above the highest point", () => {
     expect(
       labelPlace(
         [

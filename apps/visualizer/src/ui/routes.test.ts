@@ -14,11 +14,11 @@ describe("routes", () => {
     { kind: "live" },
   ];
 
-  it("survive the address", () => {
+  it("round-trip through the URL hash", () => {
     for (const route of routes) expect(routeOf(hashOf(route))).toEqual(route);
   });
 
-  it("lead to the beginning without a word, and to code mode where it makes no sense", () => {
+  it("default to the landing page for an empty hash, and to code mode for an unknown one", () => {
     for (const hash of ["", "#", "#="]) expect(routeOf(hash)).toEqual({ kind: "start" });
     for (const hash of ["#nothing", "#rr=1"]) expect(routeOf(hash)).toEqual({ kind: "code" });
   });

@@ -3,7 +3,7 @@ import { crashAcceptor, deliver, duplicate, lose, move, restartAcceptor } from "
 import { giveUp } from "./questions.ts";
 import type { Action, Applied, Stage, World } from "./types.ts";
 
-/** Applies an action and returns the new world. The input world is not modified. */
+/** Applies an action and returns the new simulation state. The input state is not modified. */
 export function apply(stage: Stage, world: World, action: Action): Applied {
   switch (action.kind) {
     case "start":

@@ -5,8 +5,8 @@ import { Play, stageWith } from "./stage.test-support.ts";
 
 const engine = presetOf("launch")?.engine ?? "";
 
-describe("what is chosen", () => {
-  it("is what a majority has accepted, before its proposer knows", () => {
+describe("findChosenValues", () => {
+  it("reports a value once a majority has accepted it, before its proposer knows", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
     play.deliver("accept 100 · Lee → A0");
     expect(chosenIn(play.stage, play.happenings)).toEqual([]);
@@ -16,7 +16,7 @@ describe("what is chosen", () => {
     expect(others).toEqual([]);
   });
 
-  it("is not what a broken engine takes for it", () => {
+  it("does not report a value that a broken engine accepted with a quorum of one", () => {
     const broken = edited(engine, "2 * names.length > acceptors.length", "names.length >= 1");
     const play = new Play(stageWith({ engine: broken })).start(0).exchange("prepare 100", "Lee", "A0").run(0);
     play.exchange("accept 100", "Lee", "A0").run(0);

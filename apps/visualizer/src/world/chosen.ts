@@ -2,7 +2,7 @@ import { type Value, fieldsOf } from "../language/index.ts";
 import { startOf } from "./stage.ts";
 import type { Happening, Stage } from "./types.ts";
 
-/** What a majority has accepted at one ballot. */
+/** A value that a majority has accepted at one ballot. */
 export interface Chosen {
   readonly key: string;
   readonly ballot: number;
@@ -15,7 +15,7 @@ type Sets = readonly (readonly string[])[];
 
 /**
  * The latest chosen value of each key, whether or not any process knows it. It is computed independently of the engine,
- * so a broken engine with too small a quorum cannot affect it. `happenings` are all events since the start of the run.
+ * so a broken engine with too small a quorum cannot affect it. `events` are all events since the start of the run.
  */
 export function chosenIn(stage: Stage, happenings: Iterable<Happening>): readonly Chosen[] {
   const chosen = new Map<string, Chosen>();

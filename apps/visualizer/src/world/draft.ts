@@ -3,7 +3,7 @@ import { dataOf } from "./data.ts";
 import { memoryOf } from "./stage.ts";
 import type { Applied, Failure, General, Happening, Stage, World } from "./types.ts";
 
-/** A pending change to one general, not yet applied to the world. */
+/** A pending change to one general, not yet applied to the simulation state. */
 export interface Draft {
   readonly stage: Stage;
   world: World;
@@ -17,13 +17,13 @@ export function impossible(why: string): Applied {
   return { kind: "impossible", why };
 }
 
-/** A draft for the general at an index, or the reason why there is none. */
+/** Starts a draft for the general at an index; undefined if there is no such general. */
 export function draftOf(stage: Stage, world: World, index: number): Draft | undefined {
   const general = world.generals[index];
   return general && { stage, world, general, index, happenings: [] };
 }
 
-/** Applies the draft to its world. */
+/** Applies the draft and returns the new simulation state. */
 export function finished({ world, general, index, happenings }: Draft): Applied {
   const generals = world.generals.with(index, general);
   return { kind: "applied", world: { ...world, generals, moment: world.moment + 1 }, happenings };

@@ -6,7 +6,7 @@ import { ask } from "./questions.ts";
 import { idle } from "./stage.ts";
 import type { Applied, Stage, World } from "./types.ts";
 
-/** Starts the program of a general that is not running one. */
+/** Starts the client program of a general that is not already running it. */
 export function startGeneral(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -21,7 +21,7 @@ export function startGeneral(stage: Stage, world: World, index: number): Applied
   return finished(draft);
 }
 
-/** Runs one statement of a general. */
+/** Executes one statement of a general's program. */
 export function stepGeneral(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -67,7 +67,7 @@ export function crashGeneral(stage: Stage, world: World, index: number): Applied
   return finished(draft);
 }
 
-/** A new process, with a new proposer id (R1). */
+/** Restarts a crashed general as a new process with a new proposer id (R1). */
 export function restartGeneral(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);

@@ -1,7 +1,7 @@
 import { graphKey, keyOf, valueKey } from "../language/index.ts";
 import type { Acceptor, General, Message, Operation, World } from "./types.ts";
 
-// Successive worlds share most of their parts, so most keys are already cached.
+// Successive states share most of their parts, so most keys are already cached.
 const generalKeys = new WeakMap<General, string>();
 const acceptorKeys = new WeakMap<Acceptor, string>();
 const messageKeys = new WeakMap<Message, string>();
@@ -13,8 +13,8 @@ function remembered<Part extends object>(keys: WeakMap<Part, string>, part: Part
 }
 
 /**
- * A key that is equal for worlds with the same possible futures and history, regardless of the order of the message
- * list.
+ * A key that is equal for simulation states with the same possible futures and history, regardless of the order of the
+ * message list.
  */
 export function keyOfWorld(world: World): string {
   return [
@@ -39,7 +39,7 @@ function keyOfMessage({ kind, handler, from, to, body, attempt }: Message): stri
   return `${kind} ${handler} ${from} ${to} ${attempt} ${valueKey(body)}`;
 }
 
-/** Serializes calls and returns in their relative order, without their moments. */
+/** Serializes calls and returns in their relative order, without their timestamps. */
 export function keyOfHistory(operations: readonly Operation[]): string {
   return operations
     .flatMap(({ general, key, actionValue, message, called, returned, result }, index) => [

@@ -87,7 +87,7 @@ function writesOf({ name, disk: before }: Acceptor, after: Value): readonly Happ
     .map(([key, slot]) => ({ kind: "wrote", process: name, key, slot }));
 }
 
-/** What is on a disk, by key. */
+/** The slots on an acceptor's disk, by key. */
 export function slotsOf(disk: Value): Readonly<Record<string, Value>> {
   return disk as Readonly<Record<string, Value>>;
 }

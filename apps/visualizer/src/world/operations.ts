@@ -11,7 +11,7 @@ export function watchOf(draft: Draft): Watch {
   };
 }
 
-/** Records the call of an operation: the outermost one of `execute`. */
+/** Records the start of an operation, which is an outermost call of `execute`. */
 function called(draft: Draft, [key, action, message]: readonly Value[]): void {
   const { world, general, index, stage } = draft;
   if (general.open !== undefined) {

@@ -101,7 +101,7 @@ function settle(draft: Draft): void {
   const agreed = question.answers.filter(({ isRefusal }) => !isRefusal).map(({ from }) => from);
   const refused = question.answers.filter(({ isRefusal }) => isRefusal).map(({ from }) => from);
   const hasQuorum = (names: readonly string[]): boolean | undefined => {
-    // Run on a copy that includes the captured variables, so that side effects cannot modify the previous world.
+    // Run on a copy that includes the captured variables, so that side effects cannot modify the previous state.
     const copy = cloneThread({ ...thread, stack: [...thread.stack, question.isQuorum] });
     const isQuorum = copy.stack.at(-1) as FunctionValue;
     const ended = callFunction(stage.program, isQuorum, [[...names]], globalsOf(stage, copy));

@@ -12,7 +12,7 @@ import {
   titleOf,
 } from "./index.ts";
 
-/** A stage with the texts of a preset, or with some of them replaced. Throws if they do not compile. */
+/** Compiles the source of a preset, optionally with parts replaced. Throws if it does not compile. */
 export function stageWith(texts: Partial<Texts> = {}, generals = 2, preset = "launch"): Stage {
   const found = presetOf(preset);
   if (found === undefined) throw new Error(`there is no preset ${preset}`);
@@ -22,7 +22,7 @@ export function stageWith(texts: Partial<Texts> = {}, generals = 2, preset = "la
   return staged.stage;
 }
 
-/** A world and what happened on the way to it, changed action by action. */
+/** A simulation that a test advances action by action, with the events so far. */
 export class Play {
   readonly stage: Stage;
   world: World;
@@ -33,7 +33,7 @@ export class Play {
     this.world = startOf(stage);
   }
 
-  /** Applies actions. Throws where one is not possible. */
+  /** Applies actions. Throws if one is not possible. */
   act(...actions: readonly Action[]): this {
     for (const action of actions) {
       const applied = apply(this.stage, this.world, action);

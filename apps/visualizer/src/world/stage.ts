@@ -11,7 +11,7 @@ import {
 import { dataOf } from "./data.ts";
 import type { Acceptor, General, Scenario, Stage, World } from "./types.ts";
 
-/** A stage for a scenario, or the errors in its source. */
+/** A compiled scenario, or the errors in its source. */
 export type Staged =
   | { readonly kind: "stage"; readonly stage: Stage }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
@@ -30,7 +30,7 @@ const required: readonly { readonly name: string; readonly source: string; reado
   { name: "general", source: machineSource, use: "it is the program that each general runs" },
 ];
 
-/** Compiles the texts of a scenario. Throws a RangeError for too many generals or acceptors, or too few. */
+/** Compiles the source of a scenario. Throws a RangeError if the number of generals or acceptors is out of range. */
 export function stageOf(scenario: Scenario): Staged {
   for (const kind of ["generals", "acceptors"] as const) {
     const { least, most } = bounds[kind];
@@ -61,11 +61,11 @@ function problemAt(source: string, message: string): Problem {
 }
 
 function namesOf({ acceptors }: Scenario): readonly string[] {
-  // Programs cannot modify the list either, because all worlds of a stage share it.
+  // The list is frozen because all states of a scenario share it.
   return Object.freeze(Array.from({ length: acceptors }, (_, index) => `A${index}`));
 }
 
-/** The world before anything happened. */
+/** The initial simulation state. */
 export function startOf({ scenario, program, acceptors }: Stage): World {
   return {
     generals: generalNames.slice(0, scenario.generals).map((name, index) => idle(program, name, index)),

@@ -9,13 +9,13 @@ export interface Texts {
 /** The initial configuration of a run. */
 export interface Scenario {
   readonly texts: Texts;
-  /** 1 to 3. */
+  /** The number of generals (clients, each with its own proposer), from 1 to 3. */
   readonly generals: number;
-  /** 3 to 5. */
+  /** The number of acceptors, from 3 to 5. */
   readonly acceptors: number;
 }
 
-/** An action chosen by the user or by a search. Names refer to the world. */
+/** An action chosen by the user or by a search. Processes are identified by index, and messages by id. */
 export type Action =
   | { readonly kind: "start" | "step" | "give-up"; readonly general: number }
   | { readonly kind: "deliver" | "lose" | "duplicate"; readonly message: number }
@@ -25,13 +25,13 @@ export type Action =
   | { readonly kind: "crash-acceptor"; readonly acceptor: number }
   | { readonly kind: "restart-acceptor"; readonly acceptor: number; readonly disk: "kept" | "wiped" };
 
-/** A request to an acceptor, or its answer. */
+/** A request to an acceptor, or its response. */
 export interface Message {
   readonly id: number;
   readonly kind: "request" | "answer";
   /** The function of the engine that serves the request: `promise` or `accept`. */
   readonly handler: string;
-  /** Names of processes: a general's, an acceptor's. */
+  /** The names of the sending and the receiving process. */
   readonly from: string;
   readonly to: string;
   readonly body: Value;
@@ -64,13 +64,13 @@ export interface Question {
 /** A general's state: `ready` can step, and `waiting` needs messages first. */
 export type Phase = "idle" | "ready" | "waiting" | "ended" | "failed" | "crashed";
 
-/** A general and its proposer: one process. */
+/** A general: one process that runs a client program and its own proposer. */
 export interface General {
   readonly name: string;
   readonly phase: Phase;
   /** The proposer id, which changes at each start of the process. */
   readonly proposer: number;
-  /** What the engine calls `self`. */
+  /** The proposer's in-memory state, which the engine source accesses as `self`. */
   readonly memory: Value;
   readonly thread: Thread | undefined;
   readonly question: Question | undefined;
@@ -87,7 +87,7 @@ export interface General {
 export interface Acceptor {
   readonly name: string;
   readonly isUp: boolean;
-  /** What the engine calls `disk`: slots by key. */
+  /** The durable slots by key, which the engine source accesses as `disk`. */
   readonly disk: Value;
   /** The source lines executed by its last delivery, in order. */
   readonly ran: readonly SourceLine[];
@@ -95,7 +95,7 @@ export interface Acceptor {
   readonly failure: Failure | undefined;
 }
 
-/** One `execute`, as its caller saw it. Moments count actions of the run. */
+/** One call of `execute`, as its caller observed it. Timestamps count the actions of the run. */
 export interface Operation {
   readonly general: number;
   readonly key: string;
@@ -109,7 +109,7 @@ export interface Operation {
   readonly result: Value;
 }
 
-/** The complete state of a run at one moment. Immutable plain data. */
+/** The complete simulation state at one point of a run. It is immutable plain data. */
 export interface World {
   readonly generals: readonly General[];
   readonly acceptors: readonly Acceptor[];
@@ -133,7 +133,7 @@ export type Happening =
       readonly general: number;
       readonly handler: string;
       readonly names: readonly string[];
-      /** Whether a quorum agreed, a quorum became impossible, or the general gave up waiting. */
+      /** Whether a quorum agreed, a quorum became impossible, or the request timed out. */
       readonly as: "quorum" | "refused" | "gave-up";
     }
   | { readonly kind: "wrote"; readonly process: string; readonly key: string; readonly slot: Value }
@@ -141,12 +141,12 @@ export type Happening =
   | { readonly kind: "started" | "ended"; readonly general: number }
   | { readonly kind: "failed"; readonly process: string; readonly message: string };
 
-/** The world after an action and its events, or the reason why the action is not currently possible. */
+/** The state after an action and its events, or the reason why the action is not currently possible. */
 export type Applied =
   | { readonly kind: "applied"; readonly world: World; readonly happenings: readonly Happening[] }
   | { readonly kind: "impossible"; readonly why: string };
 
-/** The immutable parts of a run. */
+/** The immutable parts of a run: the scenario and its compiled program. */
 export interface Stage {
   readonly scenario: Scenario;
   readonly program: Program;

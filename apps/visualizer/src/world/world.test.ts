@@ -5,8 +5,8 @@ import { Play, stageWith } from "./stage.test-support.ts";
 
 const engine = presetOf("launch")?.engine ?? "";
 
-describe("a general", () => {
-  it("asks every acceptor, waits until a majority answered, and ends with what its machine returns", () => {
+describe("simulated proposer", () => {
+  it("sends requests to all acceptors, waits for a majority, and finishes with its program's result", () => {
     const play = new Play(stageWith()).start(0);
     expect(play.titles).toStrictEqual(["prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "prepare 100 · Lee → A2"]);
     expect(play.refusal({ kind: "step", general: 0 })).toBe("Lee is waiting for messages");
@@ -24,7 +24,7 @@ describe("a general", () => {
     ]);
   });
 
-  it("is told no as soon as no quorum can agree any more, and leaps above the ballot that stands against it", () => {
+  it("fails the round once a quorum is impossible, and retries above the conflicting ballot", () => {
     const play = new Play(stageWith()).start(0).start(1);
     play.exchange("prepare 101", "Ross", "A0", "A1").run(1);
     play.deliver("prepare 100 · Lee → A0", "refusal of prepare 100 · A0 → Lee");
@@ -40,7 +40,7 @@ describe("a general", () => {
     });
   });
 
-  it("never counts an answer to an earlier question, nor a second one of the same acceptor", () => {
+  it("ignores a response to an earlier request and a second response from the same acceptor", () => {
     const play = new Play(stageWith()).start(0).act({ kind: "duplicate", message: 1 });
     play.deliver("prepare 100 · Lee → A0", "prepare 100 · Lee → A0");
     play.deliver("promise 100 · A0 → Lee", "refusal of prepare 100 · A0 → Lee");
@@ -50,7 +50,7 @@ describe("a general", () => {
     expect(play.world.generals[0]?.question).toMatchObject({ attempt: 2, answers: [] });
   });
 
-  it("goes on with what it has when its patience ends, and reports an outcome that it does not know as unknown", () => {
+  it("reports an unknown outcome when the accept phase times out", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
     play.exchange("accept 100", "Lee", "A0").act({ kind: "give-up", general: 0 }).run(0);
     expect(play.world.operations).toMatchObject([
@@ -59,7 +59,7 @@ describe("a general", () => {
     ]);
   });
 
-  it("loses its memory when it crashes, and starts again under an id that no proposer ever had (R1)", () => {
+  it("loses its memory in a crash and restarts with a new proposer id (R1)", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
     play.act({ kind: "crash-general", general: 0 });
     expect(play.refusal({ kind: "start", general: 0 })).toBe("Lee has crashed and must be restarted first");
@@ -73,7 +73,7 @@ describe("a general", () => {
     expect(play.happenings.at(-1)).toMatchObject({ kind: "delivered", counted: false });
   });
 
-  it("fails with words and a place where its text goes wrong, and may be started again", () => {
+  it("reports the position of a runtime error and can be started again", () => {
     const machine = "const x = { y: undefined };\nasync function general(name: string) {\n  return x.y.z;\n}\n";
     const play = new Play(stageWith({ machine })).start(0);
     expect(play.world.generals[0]?.failure?.position).toMatchObject({ source: "machine", line: 3 });
@@ -92,15 +92,15 @@ describe("a general", () => {
       "ask(acceptors, promise, {}, 7)",
       "the last argument of `ask` must be a function that tests whether a list of names is a quorum",
     ],
-  ])("is told what is wrong with %s", (call, message) => {
+  ])("fails with a descriptive error for the invalid call %s", (call, message) => {
     const machine = `async function general(name: string) {\n  await ${call};\n}\n`;
     const play = new Play(stageWith({ machine })).start(0);
     expect(play.world.generals[0]?.failure).toMatchObject({ message, position: { source: "machine", line: 2 } });
   });
 });
 
-describe("an acceptor", () => {
-  it("keeps its disk when it crashes, unless it is wiped; what reaches it while it is down is lost", () => {
+describe("simulated acceptor", () => {
+  it("keeps its disk across a crash unless it is wiped, and drops messages while it is down", () => {
     const play = new Play(stageWith()).start(0).deliver("prepare 100 · Lee → A0", "prepare 100 · Lee → A1");
     play.act({ kind: "crash-acceptor", acceptor: 0 }, { kind: "crash-acceptor", acceptor: 1 });
     play.act({ kind: "crash-acceptor", acceptor: 2 }).deliver("prepare 100 · Lee → A2");
@@ -112,7 +112,7 @@ describe("an acceptor", () => {
     expect(play.refusal({ kind: "restart-acceptor", acceptor: 0, disk: "kept" })).toBe("A0 is up; crash it first");
   });
 
-  it("whose handler goes wrong gives no answer, keeps its disk, and says why", () => {
+  it("sends no response, keeps its disk and reports the position if its handler throws", () => {
     const broken = edited(
       engine,
       "  const slot = disk[key] ?? blank;\n  if (ballot <= slot",
@@ -124,14 +124,14 @@ describe("an acceptor", () => {
     expect(play.titles).not.toContain("promise 100 · A0 → Lee");
   });
 
-  it("shows the lines that its last delivery ran", () => {
+  it("records the source lines that the last request executed", () => {
     const play = new Play(stageWith()).start(0).deliver("prepare 100 · Lee → A0");
     expect(play.world.acceptors[0]?.ran.map(({ line }) => line)).toStrictEqual([5, 6, 7, 8]);
   });
 });
 
-describe("the network", () => {
-  it("loses, repeats and reorders as it is told", () => {
+describe("simulated network", () => {
+  it("drops, duplicates and reorders messages on command", () => {
     const play = new Play(stageWith()).start(0);
     play.act({ kind: "lose", message: 1 }, { kind: "duplicate", message: 2 }, { kind: "move", message: 3, before: 2 });
     expect(play.world.network.map(({ id, copyOf }) => [id, copyOf])).toStrictEqual([
@@ -148,8 +148,8 @@ describe("the network", () => {
   });
 });
 
-describe("a world", () => {
-  it("never changes: the same actions from the same start lead to equal worlds, and the start stays what it was", () => {
+describe("simulation state", () => {
+  it("is deterministic and does not modify the initial state", () => {
     const stage = stageWith();
     const start = startOf(stage);
     const text = JSON.stringify(start);
@@ -158,7 +158,7 @@ describe("a world", () => {
     expect(JSON.stringify(startOf(stage))).toBe(text);
   });
 
-  it("has the same key in whatever order messages are listed, and another one for anything that matters", () => {
+  it("has the same key after reordering messages, and a different key after dropping one", () => {
     const play = new Play(stageWith()).start(0);
     const key = keyOfWorld(play.world);
     play.act({ kind: "move", message: 3, before: 1 });
@@ -167,7 +167,7 @@ describe("a world", () => {
     expect(keyOfWorld(play.world)).not.toBe(key);
   });
 
-  it("lists what is possible: every choice can be applied", () => {
+  it("lists only actions that can be applied", () => {
     const play = new Play(stageWith()).start(0).act({ kind: "crash-acceptor", acceptor: 1 });
     play.deliver("prepare 100 · Lee → A0");
     const possible = choices(play.world);
@@ -179,12 +179,12 @@ describe("a world", () => {
     [{ generals: 4 }, "the number of generals must be from 1 to 3, got 4"],
     [{ acceptors: 2 }, "the number of acceptors must be from 3 to 5, got 2"],
     [{ generals: 1.5 }, "the number of generals must be from 1 to 3, got 1.5"],
-  ])("is not made for %o", (counts, message) => {
+  ])("cannot be created with the process counts %o", (counts, message) => {
     const { texts } = stageWith().scenario;
     expect(() => stageOf({ texts, generals: 2, acceptors: 3, ...counts })).toThrow(message);
   });
 
-  it("says which function the texts lack", () => {
+  it("cannot be created if a required function is missing, and the error names it", () => {
     const { texts } = stageWith().scenario;
     const staged = stageOf({ texts: { ...texts, machine: "const nobody = 1;\n" }, generals: 2, acceptors: 3 });
     expect(staged).toMatchObject({

@@ -19,7 +19,7 @@ const playOf = (body: string, engine?: string): Play =>
 /** A minimal engine with the given `execute` function. */
 const engineOf = (execute: string): string => `const proposer = { counter: 0 };\n${execute}\n`;
 
-describe("a text that goes wrong fails with words, and no action throws:", () => {
+describe("invalid user program", () => {
   it.each([
     ["await ask([acceptors[7]], echo, {}, () => true);", "unknown acceptor undefined"],
     ["await ask([{ toString: 1 }], echo, {}, () => true);", "unknown acceptor { toString: 1 }"],
@@ -33,7 +33,7 @@ describe("a text that goes wrong fails with words, and no action throws:", () =>
     ["self.f = () => 1;", "`self`: Cannot send or copy"],
     ["self.itself = self;", "`self`: This value is too deeply nested"],
     ["for (let i = 0; i < 60; i++) self.x = [self.x, self.x];", "`self`: This value is too large"],
-  ])("%s", (body, message) => {
+  ])("fails its client with a descriptive error: %s", (body, message) => {
     const play = playOf(body);
     expect(play.world.generals[0]).toMatchObject({ phase: "failed" });
     expect(play.world.generals[0]?.failure?.message).toContain(message);
@@ -46,7 +46,7 @@ describe("a text that goes wrong fails with words, and no action throws:", () =>
     ["keepItself", "`keepItself` wrote an invalid value to disk: This value is too deeply nested"],
     ["answerFunction", "`answerFunction` returned an invalid response: Cannot send or copy"],
     ["change", "Cannot modify a top-level constant"],
-  ])("an acceptor's %s", (handler, message) => {
+  ])("fails the acceptor without changing its disk when the handler is %s", (handler, message) => {
     const play = playOf(`await ask(acceptors, ${handler}, {}, (names) => names.length > 1);`);
     play.act({ kind: "duplicate", message: 1 }, { kind: "deliver", message: 1 }, { kind: "deliver", message: 4 });
     expect(play.world.acceptors[0]?.failure?.message).toContain(message);
@@ -54,25 +54,25 @@ describe("a text that goes wrong fails with words, and no action throws:", () =>
     expect(play.stage.acceptors).toStrictEqual(["A0", "A1", "A2"]);
   });
 
-  it("a proposer that is no data is a problem of the engine", () => {
+  it("is rejected at compile time if the initial proposer state is not plain data", () => {
     const engine = "const proposer = { f: () => 1 };\nasync function execute() {}\n";
     const staged = stageOf({ texts: { engine, machine: machineOf("") }, generals: 1, acceptors: 3 });
     expect(staged).toMatchObject({ kind: "problems", problems: [{ position: { source: "engine" } }] });
   });
 });
 
-describe("operations are recorded, also where a question was refused", () => {
+describe("operation recording when a request is invalid", () => {
   const body = "for (const key of ['a', 'b']) { try { await execute(key, sign, name); } catch {} }";
   const operationsOf = (execute: string) => playOf(body, engineOf(execute)).world.operations;
 
-  it("and `execute` goes on to its end", () => {
+  it("records a return if `execute` catches the error", () => {
     expect(operationsOf("async function execute(key) { try { await ask(['A9']); } catch {} }")).toMatchObject([
       { key: "a", returned: expect.any(Number) },
       { key: "b", returned: expect.any(Number) },
     ]);
   });
 
-  it("and `execute` ends by the error", () => {
+  it("records no return if `execute` throws the error", () => {
     expect(operationsOf("async function execute(key) { await ask(['A9']); }")).toMatchObject([
       { key: "a", returned: undefined },
       { key: "b", returned: undefined },
@@ -80,8 +80,8 @@ describe("operations are recorded, also where a question was refused", () => {
   });
 });
 
-describe("the key of a history", () => {
-  it("tells actions apart that differ only in the variables around them", () => {
+describe("keyOfHistory", () => {
+  it("distinguishes transition functions that differ only in their captured variables", () => {
     const body = "for (const n of [1, 2]) await execute('k', (state, m) => n, name);";
     const { operations } = playOf(body, engineOf("async function execute(key, action) { return 'unknown'; }")).world;
     const [first = expect.unreachable(), second = expect.unreachable()] = operations;
@@ -91,8 +91,8 @@ describe("the key of a history", () => {
   });
 });
 
-describe("a predicate that changes something", () => {
-  it("changes no world that was there before, so that the same action always leads to the same world", () => {
+describe("quorum predicate with side effects", () => {
+  it("does not modify earlier states, so applying an action twice gives the same result", () => {
     const predicate = "(names) => { seen.push(names.pop()); self.seen = seen; return names.length > 1; }";
     const body = `let seen = []; await ask(acceptors, echo, {}, ${predicate});`;
     const stage = stageWith({ machine: machineOf(body) }, 1);

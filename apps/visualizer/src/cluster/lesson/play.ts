@@ -4,9 +4,9 @@ import type { Step } from "./script.ts";
 
 /** The virtual time between two drawings. It is fixed, so that a step ends in the same state at any frame rate. */
 const sliceMs = 0.5;
-/** The slice while only heartbeats are in flight. */
+/** The virtual time per iteration while only heartbeats are in flight. */
 const idleSliceMs = 5;
-/** No step takes this much virtual time. */
+/** The timeout of a lesson step, in virtual time. */
 const stepMsMax = 60_000;
 
 /**

@@ -14,7 +14,7 @@ const roles = (step: number) => nodes.map((name) => roleOf(after(step), name));
 const epochs = (step: number) => after(step).nodes.map(({ adopted }) => adopted?.epoch);
 const firstEpoch = (): number => after(0).chain.at(-1)?.epoch ?? expect.unreachable();
 
-describe("the lesson on the witness", () => {
+describe("witness lesson", () => {
   beforeAll(async () => {
     const controller = new Controller();
     await controller.begin(lessonOptions);

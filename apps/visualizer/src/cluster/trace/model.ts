@@ -233,7 +233,7 @@ interface FrameData {
 function nameOf(data: unknown): string {
   const { from, to, epoch, durable, address, seen = [], messages = [] } = (data ?? {}) as FrameData;
   const parts = messages.map(({ kind, attempt, process, body }) => {
-    // One request can have several responses of the same kind, each continuing from a different one.
+    // One request can have several responses of the same kind, which differ in their pagination cursor.
     return `${kind} ${attempt} ${process} ${body?.kind} ${body?.number} ${body?.after}`;
   });
   const sightings = seen.map((sighting) => `${sighting.process} ${sighting.durable}`);

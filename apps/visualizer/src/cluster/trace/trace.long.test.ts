@@ -14,8 +14,8 @@ async function fileOf(faults: Record<string, number>): Promise<TraceFile> {
   return readTrace(JSON.stringify({ format: 1, ...result, events: trace }));
 }
 
-describe("a trace file", () => {
-  it("is read as the simulator wrote it", async () => {
+describe("trace viewer", () => {
+  it("parses a trace written by the simulator", async () => {
     const file = await fileOf({});
     expect(file).toMatchObject({ seed: 3, violation: undefined });
     expect(file.events.length).toBeGreaterThan(100);
@@ -31,13 +31,13 @@ describe("a trace file", () => {
     ["durable", { registers: [null] }],
     ["durable", { registers: [{ key: 7 }] }],
     ["durable", { registers: [{ key: "k", promised: { epoch: 1, counter: 2 } }] }],
-  ])("is refused where the data of a %s could not be drawn: %j", (kind, data) => {
+  ])("rejects a %s event with malformed data: %j", (kind, data) => {
     const start = { atMs: 0, kind: "start", where: "n1", detail: "" };
     const events = [start, { atMs: 1, kind, where: "n1", detail: "", data }];
     expect(() => readTrace(JSON.stringify({ format: 1, events }))).toThrow("event 1 must have");
   });
 
-  it("is refused in words where it is something else", () => {
+  it("rejects a file that is not a valid trace with a descriptive error", () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
       ["  12 ms  n1 send", /not valid JSON.*\.txt/],
       ["[1]", /not a trace/],
@@ -48,7 +48,7 @@ describe("a trace file", () => {
     for (const [text, reason] of wrong) expect(() => readTrace(text)).toThrow(reason);
   });
 
-  it("matches every arrival with the frame that was sent, copies too", async () => {
+  it("matches every arrival to its send event, including duplicates", async () => {
     const { events } = await fileOf({ loss: 0.1, duplicate: 0.3, reorder: 0.3 });
     const passages = passagesOf(events);
     const arrivals = events.filter(({ kind }) => kind === "arrive").length;
@@ -64,7 +64,7 @@ describe("a trace file", () => {
     }
   });
 
-  it("is drawn with a row for each event that is shown, and found again by its row", async () => {
+  it("draws one row per displayed event and maps events to their rows", async () => {
     const { events } = await fileOf({ loss: 0.1 });
     const passages = passagesOf(events);
     const shown = filtered(events, all);
@@ -83,7 +83,7 @@ describe("a trace file", () => {
     expect(rowOf(one, (one[5] ?? 0) - 1)).toBe(4);
   });
 
-  it("shows a violation whatever the filter hides, at the node that it followed", () => {
+  it("shows a violation regardless of the filter, at the node of the preceding event", () => {
     const events = [
       { atMs: 0, kind: "start", where: "n1", detail: "" },
       { atMs: 1, kind: "durable", where: "n1", detail: "k=1.1/1" },
@@ -96,7 +96,7 @@ describe("a trace file", () => {
     ]);
   });
 
-  it("tells the state of each node as of an event", async () => {
+  it("reconstructs the state of each node at a given event", async () => {
     const { events } = await fileOf({});
     const last = stateAt(events, events.length - 1);
     expect(last.map(({ name }) => name)).toEqual(nodesOf(events));
@@ -117,7 +117,7 @@ describe("a trace file", () => {
     expect(stateAt(events, crash - 1).find(({ name }) => name === crashed)?.isUp).toBe(true);
   });
 
-  it("forgets what was on a disk that was wiped", () => {
+  it("clears the epoch and registers of a node whose disk was wiped", () => {
     const events = [
       { atMs: 0, kind: "start", where: "n1", detail: "" },
       {
@@ -133,7 +133,7 @@ describe("a trace file", () => {
     expect(stateAt(events, 2)[0]).toMatchObject({ isUp: false, epoch: 0, registers: [] });
   });
 
-  it("tells two frames apart that say the same of different sightings", () => {
+  it("distinguishes two frames that differ only in the durable counters they report for peers", () => {
     const frame = (durable: number) => ({
       address: "sim://n2",
       from: { process: "p" },

@@ -23,7 +23,7 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
   const target = hint?.kind === "message" ? world.network.find((each) => titleOf(each) === hint.title) : undefined;
   const selected = isFree ? session.message.value : undefined;
   const isDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
-  // On a phone there is room for full names only where few messages compete for it.
+  // On a narrow screen, full names fit only if there are few messages.
   const isAbbreviated = (message: Message) =>
     geometry.isNarrow && (fullName(message).length > 12 || (message !== target && world.generals.length > 1));
   const network = world.network.toSorted((a, b) => Number(isDot(a)) - Number(isDot(b)));

@@ -13,7 +13,7 @@ interface Props {
   readonly geometry: Geometry;
 }
 
-/** The proposers, each with its name and what it is doing. */
+/** Draws the proposers, each with its name and status. */
 export function ProposerNodes({ page, geometry }: Props): JSX.Element {
   const { stage, world, history } = page.session;
   const hint = page.course.hint.value;
@@ -105,7 +105,10 @@ interface DiskProps {
   readonly index: number;
 }
 
-/** One register is shown with its ballots. With several registers there is room only for their values. */
+/**
+ * Draws an acceptor's disk. A single register is shown with its ballots; several are shown by value only, to save
+ * space.
+ */
 function Disk({ page, view, index }: DiskProps): JSX.Element {
   const { acceptors } = page.session.world.value;
   const stored = slotsOf(acceptors[index]?.disk ?? {});

@@ -13,12 +13,12 @@ export interface Geometry extends Places {
   readonly isNarrow: boolean;
   /** The radius of an acceptor, and half the side of a proposer. */
   readonly radius: number;
-  /** The card that shows an acceptor's disk. `height` is the most that it may take. */
+  /** The card that shows an acceptor's disk. `height` is its maximum height. */
   readonly disk: { readonly x: number; readonly width: number; readonly height: number };
 }
 
 const narrowBelowPx = 560;
-/** Room for the column headings. */
+/** The height reserved for the column headings. */
 const headHeight = 30;
 
 /**

@@ -7,7 +7,7 @@ import { letterOf } from "./views.ts";
 import { reasonsOf } from "../reasons.ts";
 import { words } from "../words.ts";
 
-/** The generals, a card for each. */
+/** Shows one card for each general (a client with its own proposer). */
 export function Cards({ page }: { readonly page: Page }): JSX.Element {
   const { generals } = page.session.world.value;
   return (

@@ -9,7 +9,7 @@ import { happeningWords } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { words } from "../words.ts";
 
-/** The branch as a space-time diagram: a click jumps. */
+/** Shows the current branch as a space-time diagram. Clicking a row moves the cursor to it. */
 export function SpaceTimePanel({ page }: { readonly page: Page }): JSX.Element {
   const { session, commands } = page;
   const { run, film } = session.loaded.value;

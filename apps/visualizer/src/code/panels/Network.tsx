@@ -7,7 +7,7 @@ import type { Page } from "../page.ts";
 import { messageSentence } from "../sentences.ts";
 import { words } from "../words.ts";
 
-/** The messages in flight: each waits to be delivered or lost, in any order. */
+/** Lists the messages in flight. The user can deliver or drop them in any order. */
 export function Network({ page }: { readonly page: Page }): JSX.Element {
   const { network } = page.session.world.value;
   const list = useRef<HTMLOListElement>(null);

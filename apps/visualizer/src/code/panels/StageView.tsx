@@ -19,7 +19,7 @@ import {
 import { acceptorViews, letterOf } from "./views.ts";
 import { words } from "../words.ts";
 
-/** The maximum number of moments searched backwards for a general's last quorum. */
+/** The maximum number of steps searched backwards for a proposer's last quorum. */
 const recentMax = 300;
 /** The x coordinate of the text beside the acceptors. */
 const slotX = 318;
@@ -72,7 +72,7 @@ interface ChosenProps {
   readonly describe?: (value: Value) => string;
 }
 
-/** The chosen value of each key, and the missile once its launch is chosen. */
+/** Shows the chosen value of each key and, in the missile launch example, an icon once the launch is chosen. */
 export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
   const chosen = page.chosen.value.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const isLaunched = chosen.some(({ value }) => fieldsOf(value)["launched"] === true);
@@ -98,7 +98,7 @@ export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
   );
 }
 
-/** The happenings of the latest moments, newest first. */
+/** Yields the events of the most recent steps, newest first. */
 export function* recentHappenings({ session }: Page): Generator<readonly Happening[]> {
   const { run, film } = session.loaded.value;
   const path = session.path.value;

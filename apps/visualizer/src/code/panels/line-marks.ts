@@ -1,7 +1,7 @@
 import { type EditorState, type Extension, RangeSetBuilder, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView, GutterMarker, gutter } from "@codemirror/view";
 
-/** A general and the start position of its current statement. */
+/** The start position of the statement that a general (a client program) executes next. */
 export interface Stand {
   readonly line: number;
   readonly column: number;
@@ -10,7 +10,7 @@ export interface Stand {
   readonly isSelected: boolean;
 }
 
-/** What is marked in one text. Lines count from 1. */
+/** The highlighted lines of one source text. Line numbers start at 1. */
 export interface LineMarks {
   readonly stands: readonly Stand[];
   /** Lines that an acceptor ran at the last delivery. */

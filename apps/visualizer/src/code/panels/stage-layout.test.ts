@@ -11,8 +11,8 @@ function startWorld(generals: number, acceptors: number): World {
   return startOf(staged.stage);
 }
 
-describe("the stage", () => {
-  it("has room for all processes, none on top of another", () => {
+describe("process and message layout", () => {
+  it("positions all processes inside the drawing without overlap", () => {
     for (const generals of [1, 2, 3]) {
       for (const acceptors of [3, 4, 5]) {
         const places = placesOf(generals, acceptors, acceptors === 4);
@@ -28,7 +28,7 @@ describe("the stage", () => {
     }
   });
 
-  it("puts messages of one pair side by side", () => {
+  it("gives two messages between the same processes different positions", () => {
     const message = {
       id: 1,
       kind: "request",
@@ -50,7 +50,7 @@ describe("the stage", () => {
     expect(placed[0]?.at).not.toEqual(placed[1]?.at);
   });
 
-  it("draws the questions of a general apart, with room between them", () => {
+  it("spaces out a proposer's requests to five acceptors vertically", () => {
     const request = { kind: "request", handler: "adopt", from: "Lee", body: {}, ballot: undefined } as const;
     const names = ["A0", "A1", "A2", "A3", "A4"];
     const network = names.map((to, id) => ({ ...request, id, to, about: "adopt", attempt: 1, copyOf: undefined }));
@@ -60,7 +60,7 @@ describe("the stage", () => {
     for (const [index, y] of heights.slice(1).entries()) expect(y - (heights[index] ?? 0)).toBeGreaterThanOrEqual(22);
   });
 
-  it("rings the last quorum of a general until it starts anew", () => {
+  it("highlights a proposer's last quorum until it restarts or is rejected", () => {
     const world = startWorld(2, 3);
     const running = { ...world, generals: world.generals.map((general) => ({ ...general, phase: "ready" as const })) };
     const decided: Happening = { kind: "decided", general: 0, handler: "promise", names: ["A0", "A1"], as: "quorum" };
@@ -72,7 +72,7 @@ describe("the stage", () => {
     expect(agreementsOf(world, [[decided]])).toEqual([]);
   });
 
-  it("knows the members that an engine keeps, and that of others it knows none", () => {
+  it("reads the member sets from a proposer's memory, and returns none if the engine has no membership", () => {
     expect(memberSets({ members: { epoch: 2, sets: [["A0"], ["A1"]] } })).toEqual([["A0"], ["A1"]]);
     expect(memberSets({ members: 3 })).toEqual([]);
     expect(memberSets({ counter: 0 })).toEqual([]);

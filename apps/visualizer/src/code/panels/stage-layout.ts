@@ -14,7 +14,10 @@ export interface Places {
   readonly acceptors: readonly Point[];
 }
 
-/** Generals at the left, acceptors at the right on a flat arc; with room for rings around sets of them, and their labels. */
+/**
+ * Positions generals on the left and acceptors on a shallow arc on the right. `hasRings` reserves space for the
+ * outlines of member sets and their labels.
+ */
 export function placesOf(generals: number, acceptors: number, hasRings = false): Places {
   const height = hasRings || acceptors > 3 ? 320 : 240;
   const spread = (count: number, index: number, margin: number) =>

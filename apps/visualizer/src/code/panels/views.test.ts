@@ -11,7 +11,7 @@ function launched(): Session {
   return new Session(scenarioOf(preset));
 }
 
-/** Lee waits for promises, and A0 has just got the request. */
+/** A session in which the proposer Lee waits for promises, and acceptor A0 has just received the prepare. */
 function withOneDelivery(): Session {
   const session = launched();
   session.act({ kind: "start", general: 0 });
@@ -20,8 +20,8 @@ function withOneDelivery(): Session {
   return session;
 }
 
-describe("the acceptors' table", () => {
-  it("marks what the last moment wrote, and nothing else", () => {
+describe("acceptorViews", () => {
+  it("marks only the cells that the last step wrote", () => {
     const session = withOneDelivery();
     const [first, second] = acceptorViews(session.world.value, session.before.value);
     expect(first?.slots).toEqual([
@@ -40,8 +40,8 @@ describe("the acceptors' table", () => {
   });
 });
 
-describe("the proposers", () => {
-  it("show what is in their memory, and mark what changed", () => {
+describe("proposerViews", () => {
+  it("shows the fields in each proposer's memory", () => {
     const session = launched();
     session.act({ kind: "start", general: 0 });
     expect(proposerViews(session.world.value, session.before.value)[0]?.fields).toContainEqual({
@@ -56,8 +56,8 @@ describe("the proposers", () => {
   });
 });
 
-describe("the watch list", () => {
-  it("shows a variable that contains itself, too", () => {
+describe("debugger watch list", () => {
+  it("shows a variable with a circular reference", () => {
     const [preset] = presets;
     if (preset === undefined) throw new Error("no preset");
     const machine = "async function general(name) {\n  const ring = [];\n  ring.push(ring);\n  return 1;\n}\n";
@@ -73,7 +73,7 @@ describe("the watch list", () => {
     ]);
   });
 
-  it("has a part for each call, innermost first, and marks new variables", () => {
+  it("lists the call frames with their variables, innermost first", () => {
     const session = launched();
     const { stage } = session;
     session.act({ kind: "start", general: 0 });
@@ -90,8 +90,8 @@ describe("the watch list", () => {
   });
 });
 
-describe("marked lines", () => {
-  it("are where generals stand, and what the acceptor ran that was served last", () => {
+describe("lineMarksOf", () => {
+  it("marks each client's current statement and the lines that the last acceptor executed", () => {
     const session = withOneDelivery();
     const marks = lineMarksOf(session.stage.value, session.world.value, session.before.value, "engine", 0);
     const lines = session.run.value.scenario.texts.engine.split("\n");
@@ -103,19 +103,19 @@ describe("marked lines", () => {
   });
 });
 
-describe("the difference from the right text", () => {
-  it("is in the lines that the right text does not have", () => {
+describe("diff against the correct source", () => {
+  it("marks lines that are not in the correct source as changed", () => {
     expect(differenceOf("a\nb\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [] });
     expect(differenceOf("a\nx\nc", "a\nb\nc")).toEqual({ changed: [2], gaps: [] });
     expect(differenceOf("a\nb\nx\nc\ny", "a\nb\nc")).toEqual({ changed: [3, 5], gaps: [] });
   });
 
-  it("is in gaps where lines are missing", () => {
+  it("marks a gap where lines were deleted", () => {
     expect(differenceOf("a\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
     expect(differenceOf("a\nb", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
   });
 
-  it("is one place in every preset that is broken", () => {
+  it("finds exactly one difference in each broken preset and none in the others", () => {
     for (const { id, engine, rightEngine } of presets) {
       const { changed, gaps } = differenceOf(engine, rightEngine);
       expect([id, changed.length + gaps.length]).toEqual([id, engine === rightEngine ? 0 : 1]);

@@ -9,7 +9,7 @@ import {
 } from "../../world/index.ts";
 import type { LineMarks, Stand } from "./line-marks.ts";
 
-/** A table cell: its text, and whether the last moment changed it. */
+/** A table cell: its text, and whether the last step changed it. */
 export interface Cell {
   readonly text: string;
   readonly isChanged: boolean;
@@ -39,7 +39,7 @@ export interface AcceptorView {
 /** The placeholder for an empty cell. */
 export const noValue = "–";
 
-/** The acceptors' disks, with what the last moment changed. */
+/** The acceptors' disks, with the changes of the last step marked. */
 export function acceptorViews(world: World, before: World): readonly AcceptorView[] {
   return world.acceptors.map(({ name, isUp, disk, failure }) => {
     const old = slotsOf(before.acceptors.find((each) => each.name === name)?.disk ?? {});
@@ -109,7 +109,7 @@ export interface FrameRows {
   readonly variables: readonly NamedCell[];
 }
 
-/** The stack of a general, innermost call first, with what the last moment changed. */
+/** The call stack of a general, innermost call first, with the changes of the last step marked. */
 export function watchOf(stage: Stage, general: General, before: General | undefined): readonly FrameRows[] {
   const frames = framesOfGeneral(stage, general);
   const old = before === undefined ? [] : framesOfGeneral(stage, before);
@@ -121,7 +121,7 @@ export function watchOf(stage: Stage, general: General, before: General | undefi
   });
 }
 
-/** The letter of a general on the page. */
+/** The initial that identifies a general on the page. */
 export function letterOf(name: string): string {
   return name.slice(0, 1).toUpperCase();
 }

@@ -24,7 +24,7 @@ export interface Local {
   readonly from: number;
 }
 
-/** The names of a block. `later` holds those that are not declared yet. */
+/** The names of a block. `undeclared` holds those whose declaration has not been reached yet. */
 export interface Block {
   readonly up: Block | null;
   readonly builder: Builder;
@@ -99,7 +99,7 @@ export class Builder {
     return at;
   }
 
-  /** Begins a statement: a boundary at which runs stop. */
+  /** Begins a statement. The debugger can pause at this boundary. */
   mark(node: Node): void {
     this.#statement = this.here;
     this.emit(node, "statement");

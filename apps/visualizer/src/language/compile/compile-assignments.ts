@@ -9,7 +9,7 @@ type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
 type Update = Extract<Node, { type: "UpdateExpression" }>;
 type Member = Extract<Node, { type: "MemberExpression" }>;
 
-/** Compiles a simple or compound assignment. Leaves the value on the stack only if `wanted`. */
+/** Compiles a simple or compound assignment. Leaves the value on the stack only if `isValueUsed`. */
 export function compileAssignment(builder: Builder, node: Assignment, wanted: boolean): void {
   const target = withoutTypes(node.left);
   const { expression } = builder.unit.compilers;
@@ -35,7 +35,7 @@ export function compileAssignment(builder: Builder, node: Assignment, wanted: bo
   storeName(builder, target, target.name);
 }
 
-/** Compiles `target++` and `--target`. Leaves the value on the stack only if `wanted`. */
+/** Compiles `target++` and `--target`. Leaves the value on the stack only if `isValueUsed`. */
 export function compileUpdate(builder: Builder, node: Update, wanted: boolean): void {
   const target = withoutTypes(node.argument);
   const keepsOld = wanted && !node.prefix;
@@ -47,7 +47,7 @@ export function compileUpdate(builder: Builder, node: Update, wanted: boolean): 
   };
   if (target.type === "MemberExpression") {
     loadMember(builder, target);
-    // Owner and key stay below the value until it is set.
+    // The object and the key stay on the stack below the value until it is assigned.
     change(2 + 1);
     builder.emit(node, "setAt");
     if (keepsOld || !wanted) builder.emit(node, "pop");
@@ -76,7 +76,7 @@ function assignMember(builder: Builder, node: Assignment, target: Member, wanted
   }
   builder.emit(node, "setAt");
   if (skipped !== undefined) {
-    // If the field is not assigned, owner and key remain below its value.
+    // If the assignment is short-circuited, the object and the key remain on the stack below the field's value.
     const end = builder.emit(node, "jump");
     builder.land([skipped]);
     for (let below = 2; below > 0; below -= 1) {
@@ -88,7 +88,7 @@ function assignMember(builder: Builder, node: Assignment, target: Member, wanted
   if (!wanted) builder.emit(node, "pop");
 }
 
-/** Leaves owner, key and the field's value on the stack. */
+/** Leaves the object, the key and the field's value on the stack. */
 function loadMember(builder: Builder, target: Member): void {
   loadOwnerAndKey(builder, target);
   builder.emit(target, "dup2");

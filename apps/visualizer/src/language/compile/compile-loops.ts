@@ -59,7 +59,10 @@ export function compileFor(builder: Builder, node: Of<"ForStatement">, statement
   endLoop(builder, loop, node);
 }
 
-/** Compiles `for (const element of list)`; taking each element, and finding that there is none left, is a step. */
+/**
+ * Compiles `for (const element of list)`. Fetching each element, and detecting the end of the list, each count as one
+ * debugger step.
+ */
 export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, statement: CompileStatement): void {
   if (node.await) builder.problem(node, words.notPart("`for await` is", "write `await` inside the loop"));
   const loop = beginLoop(builder, "loop");
@@ -87,7 +90,7 @@ export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, state
   endLoop(builder, loop, node);
 }
 
-/** Compiles `switch`, with the selector as its step. */
+/** Compiles `switch`. Evaluating the discriminant is one debugger step. */
 export function compileSwitch(
   builder: Builder,
   node: Of<"SwitchStatement">,

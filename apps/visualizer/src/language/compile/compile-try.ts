@@ -27,12 +27,12 @@ export function compileTry(builder: Builder, node: Try, statement: CompileStatem
   builder.release(node, next);
 }
 
-/** Runs the `finally` parts between here and the exit that a jump goes to. */
+/** Compiles the `finally` blocks between the current position and the target of a `break` or `continue`. */
 export function leave(builder: Builder, node: Node, exit: Exit, statement: CompileStatement): void {
   finalizeDownTo(builder, node, builder.exits.indexOf(exit) + 1, statement);
 }
 
-/** Runs all `finally` parts around a `return`, whose value is on the stack and stays there. */
+/** Compiles all `finally` blocks that enclose a `return`. The return value is on the stack before and after them. */
 export function leaveAll(builder: Builder, node: Node, statement: CompileStatement): void {
   const finalizes = builder.exits.some((exit) => exit.kind === "guard" && exit.guard.finalizer !== undefined);
   if (!finalizes) return;

@@ -91,7 +91,7 @@ export function storeLocal(builder: Builder, node: Node, local: Local): void {
   else builder.emit(node, "storeAbove", local.slot, hops);
 }
 
-/** Reports a field name that would escape plain data. Returns true if the name is allowed. */
+/** Reports a compile error for a field name, such as `__proto__`, that would expose JavaScript internals. */
 export function checkFieldName(builder: Builder, node: Node, name: string): void {
   if (refusedNames.has(name)) builder.problem(node, words.refusedName(name));
 }

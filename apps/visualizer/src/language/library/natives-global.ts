@@ -77,7 +77,7 @@ function sourceElements(machine: Machine, source: Value): Value[] {
   // As in `Array.from({ length: 3 })`.
   const parts: Fields = source;
   const wanted = Math.trunc(Number(primitiveOf(machine, parts["length"] ?? 0)));
-  // A negative or NaN charge would defeat the limits.
+  // A negative or NaN length would increase or corrupt the instruction budget.
   const length = wanted > 0 ? wanted : 0;
   chargeList(machine, length);
   return Array.from({ length }, (_, index) => parts[index]);

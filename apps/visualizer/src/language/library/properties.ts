@@ -7,7 +7,7 @@ import { words } from "../words.ts";
 
 const shortText = 60;
 
-/** Field names that would escape plain data. Programs cannot use them. */
+/** Field names that would expose JavaScript internals. Programs cannot use them. */
 export const refusedNames: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"]);
 
 /** Converts a computed key to a field name. Fails for non-primitive keys and forbidden names. */

@@ -54,7 +54,7 @@ function jsonPart(machine: Machine, value: Value, depth: number): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, jsonPart(machine, field, depth + 1)]));
 }
 
-/** Short text of a value for a message. */
+/** Formats a value briefly for an error message. */
 export function shortText(value: Value): string {
   return describeValue(value, 60);
 }

@@ -160,7 +160,7 @@ export const dataOperations = {
     const key = pop(m);
     push(m, getAt(pop(m), key));
   },
-  /** Takes owner, key and value; leaves the value. */
+  /** Pops an object, a key and a value, assigns the field, and pushes the value. */
   setAt: (m) => {
     const value = pop(m);
     const key = pop(m);

@@ -82,7 +82,7 @@ export const callOperations = {
   callMethod: (m, name, shape) => {
     callMethod(m, m.program.literals[name] as string, shape, argumentCount(m, shape), 1);
   },
-  /** Takes owner, key and arguments. */
+  /** Calls a method by computed key. The stack holds the object, the key and the arguments. */
   callAt: (m, _, shape) => {
     const count = argumentCount(m, shape);
     const { stack } = m.thread;

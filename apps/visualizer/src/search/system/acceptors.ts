@@ -5,9 +5,9 @@ import type { Requests } from "./requests.ts";
 
 /** The result of serving a request. */
 export interface Service {
-  /** The number of the acceptor's state after it. */
+  /** The id of the acceptor's resulting state. */
   readonly acceptor: number;
-  /** The number of the answer; undefined if the handler failed. */
+  /** The id of the response; undefined if the handler failed. */
   readonly answer: number | undefined;
   readonly failure: string | undefined;
 }
@@ -17,7 +17,7 @@ interface AcceptorState {
   readonly acceptor: Acceptor;
 }
 
-/** Interns the acceptor states of a search. Each transition is computed once by the world and memoized. */
+/** Interns the acceptor states of a search. Each transition is simulated once and memoized. */
 export class Acceptors {
   readonly #stage: Stage;
   readonly #start: World;
@@ -32,12 +32,12 @@ export class Acceptors {
     this.#requests = requests;
   }
 
-  /** The number of the state of an acceptor with an empty disk. */
+  /** The id of the state of an acceptor with an empty disk. */
   blank(index: number): number {
     return this.#numberOf(index, this.#start.acceptors[index] as Acceptor);
   }
 
-  /** The interned response with this number. */
+  /** The interned response with this id. */
   answerAt(number: number): Value {
     return this.#answers.at(number);
   }

@@ -1,6 +1,6 @@
 import type { Message } from "../../world/index.ts";
 
-/** One choice of the search: a sequence of world actions that can be treated as atomic. */
+/** One choice of the search: a sequence of simulation actions that can be treated as atomic. */
 export type Choice =
   | { readonly kind: "start" | "call" | "give-up" | "restart"; readonly general: number }
   | { readonly kind: "wipe"; readonly acceptor: number }

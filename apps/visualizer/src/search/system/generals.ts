@@ -15,7 +15,10 @@ import { words } from "../words.ts";
 import { Interned, Pairs } from "./intern.ts";
 import type { Request, Requests } from "./requests.ts";
 
-/** A general in isolation: a world with no other activity and no messages in flight. */
+/**
+ * The state of one general (a client with its own proposer) in isolation, with no other activity and no messages in
+ * flight.
+ */
 export interface GeneralState {
   readonly index: number;
   readonly world: World;
@@ -33,13 +36,13 @@ export type Event =
 
 /** An atomic step of a general, which lasts until it waits, ends, fails or is about to call its next operation. */
 export interface Move {
-  /** Counts up from 0. */
+  /** The id of this move, counted from 0. */
   readonly number: number;
-  /** The number of its state afterwards. */
+  /** The id of the general's resulting state. */
   readonly to: number;
   /** Whether responses to its earlier requests are now obsolete. */
   readonly isDecided: boolean;
-  /** Numbers of the requests that it sends. */
+  /** The ids of the requests that the move sends. */
   readonly sent: readonly number[];
   readonly events: readonly Event[];
   readonly failure: string | undefined;
@@ -48,7 +51,7 @@ export interface Move {
 /** More consecutive statements than this are treated as an infinite loop. */
 export const statementsMax = 5_000;
 
-/** Interns the general states of a search. Each transition is computed once by the world and memoized. */
+/** Interns the general states of a search. Each transition is simulated once and memoized. */
 export class Generals {
   readonly #stage: Stage;
   readonly #requests: Requests;
@@ -68,7 +71,7 @@ export class Generals {
     return this.#states.at(number);
   }
 
-  /** The number of the state of a general that did nothing yet. */
+  /** The id of a general's initial state. */
   idle(index: number): number {
     return this.#numberOf(index, startOf(this.#stage), { runs: 0, giveUps: 0 });
   }
@@ -94,7 +97,7 @@ export class Generals {
     });
   }
 
-  /** A general's move when it starts, calls its next operation or gives up waiting. */
+  /** A general's move when it starts, calls its next operation or times out. */
   acted(number: number, kind: "start" | "call" | "give-up"): Move {
     return this.#remembered(`${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);

@@ -40,18 +40,18 @@ function signed(...by: string[]): Value {
   return { signed: by, launched: by.length >= 2 };
 }
 
-describe("the histories of a search", () => {
+describe("interned operation histories", () => {
   const histories = new Histories(stage, startOf(stage));
   const lee = signed("Ross", "Lee");
   const ross = signed("Ross");
 
-  it("are the same whichever of two concurrent operations was called first, or told first", () => {
+  it("are equal regardless of the call and return order of two concurrent operations", () => {
     const number = numberOf(histories, [[0], [1], [0, lee], [1, ross]]);
     expect(numberOf(histories, [[1], [0], [1, ross], [0, lee]])).toBe(number);
     expect(histories.violation(number)).toBeUndefined();
   });
 
-  it("differ where one was told before the other was called, and so may their verdicts", () => {
+  it("differ if one operation returned before the other was called, and get their own verdicts", () => {
     const after = numberOf(histories, [[1], [1, ross], [0], [0, lee]]);
     const before = numberOf(histories, [[0], [0, lee], [1], [1, ross]]);
     const together = numberOf(histories, [[0], [1], [0, lee], [1, ross]]);
@@ -60,7 +60,7 @@ describe("the histories of a search", () => {
     expect(histories.violation(before)).toContain("Lee received");
   });
 
-  it("know which operation of a general was its last, also where it was told nothing about those before", () => {
+  it("attribute a result to the client's latest operation after an earlier unknown outcome", () => {
     const both = ["Lee", "Ross"] as const;
     const told = both.map((last) => {
       const first = last === "Lee" ? "Ross" : "Lee";
@@ -74,7 +74,7 @@ describe("the histories of a search", () => {
     expect(told.map((number) => histories.violation(number))).toEqual([undefined, undefined]);
   });
 
-  it("tell actions apart that differ only in the variables around them", () => {
+  it("distinguish transition functions that differ only in their captured variables", () => {
     const engine =
       'const proposer = { counter: 0 };\nasync function execute(key, action, message) { return "unknown"; }';
     const machine = "async function general() { for (const n of [1, 2]) await execute('k', () => n, ''); }";
@@ -85,7 +85,7 @@ describe("the histories of a search", () => {
     expect(new Set(numbers).size).toBe(2);
   });
 
-  it("say why one could not be judged", () => {
+  it("report why a history could not be checked", () => {
     const machine = `${stage.scenario.texts.machine}\nfunction count(state, name) { self.counter += 1; return name; }`;
     const on = stageFor("launch", { texts: { ...stage.scenario.texts, machine } });
     const unjudged = new Histories(on, startOf(on));
@@ -98,7 +98,7 @@ describe("the histories of a search", () => {
     expect(unjudged.undecided).toMatch(/^No verdict: count failed when the checker replayed it: /);
   });
 
-  it("take unknown for nothing told", () => {
+  it("treat an unknown outcome like an operation that has not returned", () => {
     const open = numberOf(histories, [[0], [1], [1, ross]]);
     expect(numberOf(histories, [[0], [0, "unknown"], [1], [1, ross]])).toBe(open);
   });

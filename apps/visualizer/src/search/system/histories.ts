@@ -5,7 +5,7 @@ import { Interned, Pairs } from "./intern.ts";
 import { verdictOf } from "../verdict.ts";
 
 interface History {
-  /** In the order of their calls; moments count calls and returns. */
+  /** The operations in call order. Their timestamps count calls and returns. */
   readonly operations: readonly Operation[];
   readonly events: number;
 }
@@ -28,12 +28,12 @@ export class Histories {
     this.#start = start;
   }
 
-  /** The number of the history without operations. */
+  /** The id of the empty history. */
   empty(): number {
     return this.#numberOf({ operations: [], events: 0 });
   }
 
-  /** The number of the history after a general's move. */
+  /** The id of the history after a general's move. */
   after(history: number, general: number, move: Move): number {
     if (move.events.length === 0) return history;
     return this.#after.get(history, move.number, () => {

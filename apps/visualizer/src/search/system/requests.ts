@@ -9,7 +9,7 @@ export interface Request {
   readonly acceptor: number;
   /** A representative message. */
   readonly message: Message;
-  /** The number of the same request once its response is obsolete. */
+  /** The id of the same request once its response is obsolete. */
   readonly late: number;
 }
 
@@ -21,7 +21,7 @@ export class Requests {
     return this.#interned.at(number);
   }
 
-  /** The number of a request that a general sent to an acceptor. */
+  /** The id of a request that a general sent to an acceptor. */
   numberOf(message: Message, general: number, acceptor: number): number {
     const { handler, body } = message;
     const key = `${handler} ${acceptor} ${valueKey(body)}`;

@@ -8,24 +8,25 @@ import { Histories } from "./histories.ts";
 import { Requests } from "./requests.ts";
 
 /**
- * A search state: the numbers of the general states, acceptor states and history, the used budgets, and then the sorted
- * in-flight requests.
+ * A search state: the ids of the general states, acceptor states and history, the used fault budgets, and then the
+ * sorted in-flight requests.
  */
 export type SearchState = readonly number[];
 
 /** The prefixes of the reasons that end a search early. */
 export const reasons = { violation: "violation: ", failure: "failure: " } as const;
 
-/** Marks a state that has no chain. */
+/** Marks a state in which no acceptor is in a sequence of silent steps. */
 const none = -1;
 
 /**
- * The runs of a stage as a transition system. A state consists of parts whose transitions are computed by the world and
+ * The runs of a scenario as a transition system. A state consists of parts whose transitions are simulated once and
  * memoized, so only the first of many equal steps executes any code.
  *
  * Two reductions apply. A response is delivered immediately or never: a delayed response could have been delivered
- * immediately, because the effects of the general's reaction can still be delayed. Silent acceptor steps are postponed
- * until just before that acceptor responds: once such a chain has started, only steps at that acceptor are enabled.
+ * immediately, because the effects of the general's reaction can still be delayed. Silent acceptor steps, which deliver
+ * no response, are postponed until just before that acceptor responds: once such a chain of steps has started, only
+ * steps at that acceptor are enabled.
  */
 export class StageSystem implements System<SearchState> {
   readonly initial: readonly SearchState[];
@@ -84,7 +85,7 @@ export class StageSystem implements System<SearchState> {
     return this.#choices[Number(label)] as Choice;
   }
 
-  /** Whether a state is within a chain, meaning that its last choice delivered no response. */
+  /** Whether the last choice before this state was a silent step, which delivers no response. */
   isSilent(state: SearchState): boolean {
     return state[this.#chain] !== none;
   }
@@ -111,7 +112,7 @@ export class StageSystem implements System<SearchState> {
     return () => String(this.#choices.push(choice) - 1);
   }
 
-  /** Whether an acceptor may take a step, which requires that no other acceptor has an open chain. */
+  /** Whether an acceptor may take a step, which requires that no other acceptor is in a chain of silent steps. */
   #isOpen(state: SearchState, acceptor: number): boolean {
     const chain = state[this.#chain];
     return chain === none || chain === acceptor;

@@ -20,7 +20,7 @@ const diagram: Diagram = {
 };
 const sizes = { widthPx: 300, rowPx: 20 };
 
-describe("the space-time diagram", () => {
+describe("space-time diagram layout", () => {
   it("has a row for every step up to the last mark or arrival", () => {
     expect(rowsOf(diagram)).toBe(61);
     expect(rowsOf({ processes, marks: [], arrows: [] })).toBe(0);
@@ -37,7 +37,7 @@ describe("the space-time diagram", () => {
     ]);
   });
 
-  it("draws a message from line to line, and the one that never arrives as a stub towards its line", () => {
+  it("draws a delivered message from line to line, and a lost one as a short stub", () => {
     const { arrows } = layoutOf(diagram, sizes, { first: 0, last: 5 });
     expect(arrows.length).toBe(2);
     expect(arrows[0]).toMatchObject({ x1: 50, y1: 30, x2: 150, y2: 70 });
@@ -46,7 +46,7 @@ describe("the space-time diagram", () => {
     expect(arrows[1]?.x2).toBeLessThan(250);
   });
 
-  it("draws of a long run only what crosses the window", () => {
+  it("includes only the marks and arrows that intersect the visible rows", () => {
     const { marks, arrows } = layoutOf(diagram, sizes, { first: 20, last: 40 });
     expect(marks).toEqual([]);
     expect(arrows.map(({ arrow }) => arrow.label)).toEqual(["late"]);
@@ -61,7 +61,7 @@ describe("the space-time diagram", () => {
     expect(drawn.at(-1)?.mark.at).toBeGreaterThanOrEqual(50_019);
   });
 
-  it("begins with the first mark of a window, wherever that is", () => {
+  it("starts at the first mark of the visible rows, for any scroll position", () => {
     const marks = Array.from({ length: 37 }, (_, index) => ({ process: "a", at: 3 * index, kind: "k", label: "" }));
     for (let first = 0; first < 120; first++) {
       const [begin] = layoutOf({ processes, marks, arrows: [] }, sizes, { first, last: 120 }).marks;
@@ -69,12 +69,12 @@ describe("the space-time diagram", () => {
     }
   });
 
-  it("never asks for rows that are not there", () => {
+  it("clamps the visible rows to the rows that exist", () => {
     expect(visibleRows(0, 400, 20, 5)).toEqual({ first: 0, last: 4 });
     expect(visibleRows(0, 400, 20, 0)).toEqual({ first: 0, last: 0 });
   });
 
-  it("says what happens in a row", () => {
+  it("describes the marks and messages of a row as text", () => {
     expect(wordsOf(diagram, 4)).toBe("B: promises; C: too");
     expect(wordsOf(diagram, 3)).toBe("A → B: prepare");
     expect(wordsOf(diagram, 30)).toBe("");
@@ -88,7 +88,7 @@ describe("the space-time diagram", () => {
     ]);
   });
 
-  it("moves by keys and stops at both ends", () => {
+  it("moves the cursor with navigation keys and stops at both ends", () => {
     const keys = ["ArrowDown", "ArrowUp", "PageDown", "PageUp", "Home", "End", "x"];
     expect(keys.map((key) => rowAfterKey(key, 5, 61, 10))).toEqual([6, 4, 15, 0, 0, 60, undefined]);
     expect(rowAfterKey("ArrowDown", 60, 61, 10)).toBe(60);
