@@ -49,7 +49,7 @@ it("instanceof accepts the same error class of another copy of its package, and 
   }
 });
 
-it("an error of a subclass is one of its base class in every copy, but not the reverse", () => {
+it("an instance of a subclass matches its base class from every copy of the package, but not the reverse", () => {
   for (const [name, base] of first) {
     class Subclass extends base {}
     expect(instanceOf(Subclass)).toBeInstanceOf(Subclass);

@@ -11,8 +11,8 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, onTestFinish
 import reminder from "./cluster/leases/reminder.ts";
 import { quorate } from "./cluster/support/cli.ts";
 
-// Every feature once, on three real processes with TLS and authentication. The tests share the cluster; the last ones
-// change its members. The long suite tests each feature in depth.
+// Tests every feature once, on three real processes with TLS and authentication. The tests share the cluster, and the
+// last ones change its members. The long suite tests each feature in depth.
 
 const machines = ["cluster/leases/reminder.ts", "cluster/machines/borrowed.ts"].flatMap((file) => [
   "--machines",
@@ -83,7 +83,7 @@ it("puts, compares, lists and deletes keys through different nodes", async () =>
   expect(keys).toEqual(["kv/b"]);
 });
 
-it("commits a transaction, which a followed map shows", async () => {
+it("commits a transaction and shows its writes in a followed map", async () => {
   const map = clientAt("n3").follow({ prefix: "txn/" });
   await client.transaction(async (transaction) => {
     await transaction.put("txn/a", "1");
@@ -119,7 +119,7 @@ it("deletes a key when its TTL expires or its lease is revoked", async () => {
   await expect.poll(async () => [await valueOf("leased"), await valueOf("expiring")]).toEqual([undefined, undefined]);
 });
 
-it("passes a lock and a leadership on with a higher fencing token", async () => {
+it("hands over a lock and a leadership with a higher fencing token", async () => {
   const other = clientAt("n2");
   const first = await client.lock("job");
   await expect(other.lock("job", { timeoutMs: 0 })).rejects.toMatchObject({ reason: "LOCKED" });
@@ -157,7 +157,7 @@ async function forwardedTransactions(name: string): Promise<number> {
   return Number(/^quorate_transactions_forwarded_total (\d+)$/m.exec(metrics)?.[1] ?? 0);
 }
 
-it("forwards contended writes to one node with their user, and only those that the user may make", async () => {
+it("forwards contended writes to one node under the caller's identity, and still enforces permissions", async () => {
   const names = ["n1", "n2", "n3"];
   await client.auth.change({ addRole: "writer" });
   await client.auth.change({ grant: { role: "writer", permission: { right: "write", on: "kv/hot/", prefix: true } } });
@@ -184,7 +184,8 @@ it("forwards contended writes to one node with their user, and only those that t
     // All nodes return one result for each user.
     expect([ofAnn.size, ofBob.size, new Set([...ofAnn, ...ofBob]).size]).toEqual([1, 1, 2]);
   };
-  // Forwarding starts once the nodes have met each other's locks. A round sends three permitted writes to each node.
+  // Forwarding starts once the nodes have encountered each other's locks. A round sends three permitted writes to each
+  // node.
   for (let forwarded = 0; forwarded < 12; ) {
     expect(rounds).toBeLessThan(200);
     await round();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { files } from "./files.ts";
 
-it.each([...files])("%s is what its sources and the manual make", (path, text) => {
+it.each([...files])("the checked-in %s matches the generated content", (path, text) => {
   const advice = "make it again: npm run -s pnpm -- --filter @quorate/deploy run generate";
   expect(readFileSync(join(import.meta.dirname, "..", path), "utf8"), advice).toBe(text);
 });

@@ -15,7 +15,7 @@ export async function snapshotOf(client: Client): Promise<readonly BackupEntry[]
   return (await collect((await client.backup()).entries)).flat();
 }
 
-/** Receives what {@link retryFailures} does. */
+/** The callbacks through which {@link retryFailures} reports what it does. */
 export interface Operator {
   /** Called before a failure is retried. A retry whose response is lost still takes effect. */
   readonly onAttempt?: (failure: Failure) => void;

@@ -11,7 +11,7 @@ const visits = useVisits();
 const CONTRAST_MIN = 4.5;
 const phone = { width: 390, height: 844 };
 const desktop = { width: 1280, height: 800 };
-/** Pages with the panel that shows that they are there. */
+/** Each page, with the panel whose presence shows that it has loaded. */
 const pages = [
   ["#code", "Network"],
   ["#lessons", undefined],
@@ -21,8 +21,8 @@ const pages = [
   ["#trace", undefined],
 ] as const;
 
-describe.each(pages)("the page %s", (hash, panel) => {
-  it("names its controls, has enough contrast in light and dark and fits a phone and a desktop", async () => {
+describe.each(pages)("accessibility of the page %s", (hash, panel) => {
+  it("labels every control, has enough contrast in both themes, and fits a phone and a desktop", async () => {
     const page = await opened(hash, panel);
     expect(await nameless(page)).toEqual([]);
     if (panel === "Network") await fill(page);
@@ -40,7 +40,7 @@ describe.each(pages)("the page %s", (hash, panel) => {
   });
 });
 
-it("reaches the buttons of the network with Tab, and presses one with Enter", async () => {
+it("reaches the Network panel's buttons with Tab and activates one with Enter", async () => {
   const page = await opened("#code", "Network");
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -55,7 +55,7 @@ it("reaches the buttons of the network with Tab, and presses one with Enter", as
   await expectText(page, "Acceptors", "A0 launch");
 });
 
-it("lets Tab out of the texts, and changes nothing there", async () => {
+it("moves the focus out of a code editor on Tab without changing its text", async () => {
   const page = await opened("#code", "Network");
   const before = await textIn(page, "Engine");
   await editor(page, "Engine").focus();
@@ -64,7 +64,7 @@ it("lets Tab out of the texts, and changes nothing there", async () => {
   expect(await textIn(page, "Engine")).toBe(before);
 });
 
-it("is usable on a phone: the panels behind tabs, the general's buttons and time at the foot", async () => {
+it("is usable on a phone, with the panels in tabs and the controls in a bottom bar", async () => {
   const page = await visits.visit("#code", { viewport: phone, hasTouch: true, isMobile: true });
   const bar = region(page, "Selected general");
   await bar.getByRole("button", { name: "Start", exact: true }).tap();
@@ -84,7 +84,7 @@ it("is usable on a phone: the panels behind tabs, the general's buttons and time
   expect(await tooWide(page)).toEqual([]);
 });
 
-it("moves nothing for readers who ask for less motion, not even during a search", async () => {
+it("runs no animation if the user prefers reduced motion, even during a search", async () => {
   const page = await opened("#code", "Network");
   await press(page, "Verdict", "Find a violation");
   await expectText(page, "Verdict", "states/s");
@@ -92,7 +92,7 @@ it("moves nothing for readers who ask for less motion, not even during a search"
   await press(page, "Verdict", "Cancel");
 });
 
-it("remembers the chosen colours", async () => {
+it("remembers the selected theme after a reload", async () => {
   const page = await visits.visit("#code", { colorScheme: "light" });
   const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   const light = await background();
@@ -103,7 +103,7 @@ it("remembers the chosen colours", async () => {
   await soon(background).toBe(dark);
 });
 
-/** Lets messages, state and operations be there. */
+/** Advances the run so that the panels show messages, state and operations. */
 async function fill(page: Page): Promise<void> {
   for (const key of ["s", "n", "d", "d", "d", "d", "d", "d", "n", "2", "s", "n"]) await page.keyboard.press(key);
   await expectText(page, "Ross", /waiting for \d more/);
@@ -121,17 +121,17 @@ async function opened(hash: string, panel: string | undefined): Promise<Page> {
   return page;
 }
 
-/** Texts that are hard to read. */
+/** Returns the texts whose contrast is too low. */
 async function weakTexts(page: Page): Promise<readonly Contrast[]> {
   return (await contrastsOf(page)).filter(({ ratio }) => ratio < CONTRAST_MIN);
 }
 
-/** Waits until the page was drawn again: what follows a change of size does so one frame later. */
+/** Waits for the next repaint, because the layout follows a resize one frame later. */
 async function drawn(page: Page): Promise<void> {
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 }
 
-/** Controls and panels that a screen reader can say nothing about. */
+/** Returns the controls and panels that have no accessible name. */
 async function nameless(page: Page): Promise<readonly string[]> {
   const snapshot = await page.locator("body").ariaSnapshot();
   const lines = snapshot.split("\n").map((line) => line.trim());
@@ -140,7 +140,7 @@ async function nameless(page: Page): Promise<readonly string[]> {
   );
 }
 
-/** What is seen beyond the right edge of the window. */
+/** Returns the elements that overflow the right edge of the window. */
 async function tooWide(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() => {
     const { scrollWidth = 0 } = document.scrollingElement ?? {};
@@ -155,7 +155,7 @@ async function tooWide(page: Page): Promise<readonly string[]> {
   });
 }
 
-/** Animations that run although the reader asked for less motion. */
+/** Returns the running animations. There should be none if the user prefers reduced motion. */
 async function moving(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() =>
     document.getAnimations().flatMap(({ playState, effect }) => {

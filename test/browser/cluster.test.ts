@@ -6,12 +6,12 @@ import { useVisits } from "./support/bed.ts";
 import { expectText, soon } from "./support/expecting.ts";
 
 const visits = useVisits();
-/** More events than a change of members takes. */
+/** More events than a membership change takes. */
 const EVENTS_MAX = 400;
-/** What a link brings back is all but the first: the branches stay behind. */
+/** A shared link restores all of these panels except the first, because it does not include the branches. */
 const panels = ["Cluster diagram", "Membership", "Node", "Request", "Events"];
 
-it("grows from three to five members, one joint configuration after the other, stepping and running", async () => {
+it("grows a cluster from three to five members through joint configurations, by stepping and by running", async () => {
   const page = await openCluster();
   await expectText(page, "Membership", /stable: n1 n2 n3\b/);
   await press(page, "Membership", "Add a node");
@@ -34,7 +34,7 @@ it("grows from three to five members, one joint configuration after the other, s
   expect(await ask(page, "n1")).not.toMatch(/unknown|not applied/);
 });
 
-it("serves only the majority's side of a wall, and both sides once the wall is taken away", async () => {
+it("serves only the majority side of a partition, and both sides after it heals", async () => {
   const page = await openCluster();
   await region(page, "Partitions").getByRole("checkbox", { name: "n1", exact: true }).check();
   await press(page, "Partitions", "Create partition");
@@ -45,7 +45,7 @@ it("serves only the majority's side of a wall, and both sides once the wall is t
   expect(await ask(page, "n1")).not.toMatch(/unknown|not applied/);
 });
 
-it("parts the nodes by a wall that is drawn across the stage with the mouse", async () => {
+it("partitions the nodes along a line drawn across the diagram with the mouse", async () => {
   const page = await openCluster();
   const [first, ...others] = await Promise.all(["n1", "n2", "n3"].map((name) => heightOf(page, name)));
   const between = ((first ?? 0) + Math.min(...others)) / 2;
@@ -60,7 +60,7 @@ it("parts the nodes by a wall that is drawn across the stage with the mouse", as
   expect(await ask(page, "n1")).toContain("not applied: no quorum");
 });
 
-it("steps back to what was, keeps the branch, and opens the same run from its address", async () => {
+it("steps back to an earlier state, keeps the branch, and restores the run from its URL", async () => {
   const page = await openCluster();
   await put(page, "n1");
   for (let count = 0; count < 6; count++) await pressTime(page, "Step");
@@ -92,7 +92,7 @@ it("steps back to what was, keeps the branch, and opens the same run from its ad
   }).toEqual(end);
 });
 
-it("shares what is shown at that moment, right after an operation and while time runs", async () => {
+it("shares a link to the current state, both right after an operation and while the simulation runs", async () => {
   const page = await openCluster({ permissions: ["clipboard-read", "clipboard-write"] });
   const time = page.getByRole("group", { name: "Time", exact: true });
   await put(page, "n1");
@@ -107,7 +107,7 @@ it("shares what is shown at that moment, right after an operation and while time
   await soon(() => textOf(running, "Membership")).toContain("n4: ");
 });
 
-it("says beside the field which letter cannot be used, and asks through a node that is up", async () => {
+it("reports an invalid character next to the key field, and sends requests through a running node", async () => {
   const page = await openCluster();
   const key = region(page, "Request").getByRole("textbox", { name: "Key", exact: true });
   await key.fill("città");
@@ -119,7 +119,7 @@ it("says beside the field which letter cannot be used, and asks through a node t
   await expectText(page, "Request", "city · n2");
 });
 
-it("holds frames until each is delivered, lost or duplicated by hand", async () => {
+it("holds frames until the user delivers, drops or duplicates them", async () => {
   const page = await openCluster();
   await pressTime(page, "Hold frames");
   await put(page, "n1");
@@ -153,7 +153,7 @@ async function openCluster(options: BrowserContextOptions = {}): Promise<Page> {
   return page;
 }
 
-/** Presses a button of the clock, and waits until what is shown is of another moment. */
+/** Presses a button in the Time group and waits until the displayed status changes. */
 async function pressTime(page: Page, name: string): Promise<void> {
   const time = page.getByRole("group", { name: "Time", exact: true });
   const before = await time.getByRole("status").innerText();
@@ -161,7 +161,7 @@ async function pressTime(page: Page, name: string): Promise<void> {
   await soon(() => time.getByRole("status").innerText()).not.toBe(before);
 }
 
-/** How far down on the screen the middle of a node is drawn. */
+/** Returns the vertical screen position of a node's center. */
 async function heightOf(page: Page, name: string): Promise<number> {
   const node = page
     .getByRole("group", { name: "Cluster diagram", exact: true })
@@ -171,7 +171,7 @@ async function heightOf(page: Page, name: string): Promise<number> {
   return box.y + box.height / 2;
 }
 
-/** Presses Share, and opens the link that is copied in another browser. */
+/** Presses Share and opens the copied link in a new browser context. */
 async function share(page: Page): Promise<Page> {
   await page.evaluate(() => navigator.clipboard.writeText(""));
   await page.getByRole("button", { name: "Share", exact: true }).click();
@@ -188,7 +188,7 @@ async function put(page: Page, node: string): Promise<void> {
   await press(page, "Request", "Send");
 }
 
-/** Puts a value through a node, lets time pass until nothing is under way, and returns what the client was told. */
+/** Puts a value through a node, runs the simulation until it is idle, and returns the client's result. */
 async function ask(page: Page, node: string): Promise<string> {
   const told = page.getByRole("list", { name: "Client results" }).getByRole("listitem");
   const count = await told.filter({ hasText: "put" }).count();

@@ -101,7 +101,7 @@ it("offers to resume the lesson after an action that diverges from it", async ()
   await expectText(page, "Acceptors", "A0 launch 100");
 });
 
-it("asks questions after the third lesson, and explains a wrong answer", async () => {
+it("shows a quiz after the third lesson and explains a wrong answer", async () => {
   const page = await visits.visit("#lesson=lost-accept");
   while (!(await isReached(page))) await press(page, "Lesson", "Finish step");
   await press(page, "Lesson", "The proposed value");

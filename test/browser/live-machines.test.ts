@@ -12,7 +12,7 @@ import { region } from "./support/acting.ts";
 import { useVisits } from "./support/bed.ts";
 import { expectText, soon } from "./support/expecting.ts";
 
-// The instances and failures on the Live page of `quorate dev`, with authentication enabled.
+// Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
 
 const markup = '<img src=x onerror="alert(1)">';
 const machines = `import { defineMachine, reject } from "@quorate/machine";

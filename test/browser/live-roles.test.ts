@@ -44,19 +44,23 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
 });
 
-it("finds no problem with a witness or a standby, even if only the standby is given", options, async () => {
-  await soon(() => problems("s1"), WITHIN_MS).toEqual([]);
-  await soon(() => doctor("w1"), WITHIN_MS).toEqual(
-    expect.arrayContaining([
-      "ok cluster spare: 3 of 3 members responded; a quorum is 2, so the cluster tolerates 1 more failure",
-      "ok cluster zones: the members are in 3 zones; the cluster tolerates the loss of any one",
-      "ok w1 role: witness in zone c",
-      "ok s1 role: standby in zone b",
-    ]),
-  );
-});
+it(
+  "doctor finds no problem with a witness or a standby, even if given only the standby's endpoint",
+  options,
+  async () => {
+    await soon(() => problems("s1"), WITHIN_MS).toEqual([]);
+    await soon(() => doctor("w1"), WITHIN_MS).toEqual(
+      expect.arrayContaining([
+        "ok cluster spare: 3 of 3 members responded; a quorum is 2, so the cluster tolerates 1 more failure",
+        "ok cluster zones: the members are in 3 zones; the cluster tolerates the loss of any one",
+        "ok w1 role: witness in zone c",
+        "ok s1 role: standby in zone b",
+      ]),
+    );
+  },
+);
 
-it("shows roles, zones and autopilot on a standby, and counts its relayed calls", options, async () => {
+it("shows roles, zones and autopilot on a standby, and counts its proxied calls", options, async () => {
   const page = await openLive("s1");
   await soon(() => rows(page), WITHIN_MS).toEqual(["n1 voter a", "n2 voter b", "w1 witness c", "s1 standby b"]);
   await expectText(page, "This node", "Role standby Zone b");
@@ -67,7 +71,7 @@ it("shows roles, zones and autopilot on a standby, and counts its relayed calls"
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_relay_requests_total [1-9]/));
 });
 
-it("shows markup in autopilot's status as text", options, async () => {
+it("escapes HTML in autopilot's status", options, async () => {
   const page = await openLive("n1");
   const explanation = '<img src="x"><i>markup</i>';
   await page.route("**/v1/autopilot", (route) =>

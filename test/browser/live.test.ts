@@ -8,7 +8,7 @@ import { expectText, soon } from "./support/expecting.ts";
 
 const visits = useVisits();
 let cluster: Cluster;
-/** Where n3 is found again after it was killed. */
+/** The HTTP URL of n3, which stays the same after it is killed and restarted. */
 let n3Url: string;
 let n3Flags: readonly string[];
 
@@ -23,7 +23,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
 });
 
-it("says which member may lack what the others hold, until it has caught up", async () => {
+it("shows that a restarted member is catching up until it is up to date", async () => {
   const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await soon(() => dataOf(page, "n3")).toBe("up to date");
   await cluster.node("n3").kill();
@@ -49,7 +49,7 @@ it("says which member may lack what the others hold, until it has caught up", as
   for (const each of [own, page]) await soon(() => dataOf(each, "n3")).toBe("up to date");
 });
 
-it("shows a live cluster: its members, the registers and rates of a load, and a change from three to five", async () => {
+it("shows the members, registers and operation rates of a live cluster, and a change from three to five members", async () => {
   const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await expectText(page, "Members", /Epoch \d+, stable: quorum is 2 of 3\./);
   expect(await names(page)).toEqual(["n1", "n2", "n3"]);
@@ -86,7 +86,7 @@ it("shows a live cluster: its members, the registers and rates of a load, and a 
   }
 });
 
-it("says since when the node does not answer, and keeps what it said last", async () => {
+it("shows since when the node has not responded, and keeps its last data on screen", async () => {
   const page = await visits.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
   await expectText(page, "This node", "Node n3");
   visits.forgive(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
@@ -97,7 +97,7 @@ it("says since when the node does not answer, and keeps what it said last", asyn
   await expectText(page, "This node", "Node n3");
 });
 
-/** What a page says of the data of a member. */
+/** Returns the text of a member's Data column. */
 async function dataOf(page: Page, name: string): Promise<string> {
   const row = region(page, "Members")
     .getByRole("row")
@@ -105,14 +105,14 @@ async function dataOf(page: Page, name: string): Promise<string> {
   return await row.locator('[data-name="Data"]').innerText();
 }
 
-/** Writes one value after the other. */
+/** Writes in a loop until it is stopped. */
 function writeUntil(write: () => Promise<unknown>): { readonly stop: () => Promise<void> } {
   let isOver = false;
   const run = async (): Promise<void> => {
     while (!isOver) await write();
   };
   const done = run();
-  // Whoever never stops it must not be ended by it.
+  // Avoids an unhandled rejection if the caller never calls `stop`.
   done.catch(() => undefined);
   return {
     stop: async () => {
@@ -130,7 +130,7 @@ async function epochOf(page: Page): Promise<number> {
   return Number(/Epoch (\d+)/.exec(await textOf(page, "Members"))?.[1]);
 }
 
-/** The newest value of a line of the plot of operations, as a screen reader is told. */
+/** Returns the latest value of one line in the operations plot, from its accessible label. */
 async function rateOf(page: Page, line: string): Promise<number> {
   const plot = page.getByRole("img", { name: /^Operations per second/ });
   const said = (await plot.getAttribute("aria-label")) ?? "";

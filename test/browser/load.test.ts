@@ -7,7 +7,7 @@ import { type LoadedFile, listenToFiles } from "./support/loaded.ts";
 const visits = useVisits();
 const FIRST_LOAD_MAX = 300_000;
 
-it("loads less than 300 KB, gzipped, until the whole page is there, and the worker only for a search", async () => {
+it("loads less than 300 KB gzipped for the first page, and loads the worker only for a search", async () => {
   const page = await visits.open("about:blank");
   const files = listenToFiles(page.context());
   await page.goto(`${visits.address()}#code`);

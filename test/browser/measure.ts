@@ -4,7 +4,7 @@ import { launchChromium } from "./support/chromium.ts";
 import { listenToFiles } from "./support/loaded.ts";
 import { startSite } from "./support/site.ts";
 
-// Prints what the page costs: the first load, steps in a second, and searches. Times are those of this machine.
+// Prints the visualizer's performance on this machine: the size of the first load, steps per second, and search times.
 
 const SECONDS = 5;
 const SEARCH_MS = 60_000;
@@ -28,7 +28,7 @@ try {
   await Promise.all([browser.close(), site.close()]);
 }
 
-/** How many moments of an automatic run the page shows in a second, over some seconds. */
+/** Measures how many steps of an automatic run the page renders per second, over several seconds. */
 async function stepsPerSecond(page: Page): Promise<number> {
   // Faults keep the run going for longer than it is measured.
   await page.getByRole("checkbox", { name: "Inject faults" }).check();
@@ -48,7 +48,7 @@ async function momentOf(page: Page): Promise<number> {
   return Number(/(\d+) of \d+/.exec(await textOf(page, "Timeline"))?.[1]);
 }
 
-/** Searches texts for a violation; returns how long that took, and what the page says. */
+/** Searches an example for a violation. Returns the elapsed time and the page's verdict. */
 async function search(page: Page, texts: string): Promise<string> {
   await choice(page, "Example").selectOption(texts);
   await press(page, "Verdict", "Find a violation");

@@ -10,13 +10,13 @@ import { isReached, mainButton } from "./support/lesson.ts";
 import { smallerPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
 
-// Writes the pictures that the documents show: each part of the page on a desktop and on a phone.
+// Writes the screenshots for the documentation: each view on a desktop and on a phone.
 
 const folder = join(import.meta.dirname, "../../apps/visualizer/screenshots");
 const desktop = { width: 1280, height: 800 };
 const phone = { width: 390, height: 844 };
 const ACTION_MS = 20_000;
-/** Enough load for the plots of a live node to show something. */
+/** Long enough for the plots of a live node to show data. */
 const LOAD_MS = 20_000;
 
 const browser = await launchChromium();
@@ -39,7 +39,7 @@ try {
   await browser.close();
 }
 
-/** Opens an address, does what brings the page to where it shall be, and takes its pictures. */
+/** Opens a URL, runs `act` to set up the page, and takes its screenshots. */
 async function shoot(name: string, url: string, act: (page: Page) => Promise<void>, tab?: string): Promise<void> {
   const context = await browser.newContext({
     viewport: desktop,
@@ -69,7 +69,7 @@ async function shoot(name: string, url: string, act: (page: Page) => Promise<voi
 }
 
 async function save(page: Page, name: string): Promise<void> {
-  // Two frames later the layout has followed the size and the colours.
+  // The layout reflects a new size or color scheme after two frames.
   await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
   const png = await page.screenshot({ animations: "disabled", caret: "hide" });
   await writeFile(join(folder, `${name}.png`), smallerPng(png));
@@ -138,7 +138,7 @@ async function live(page: Page, cluster: Cluster): Promise<void> {
     for (let turn = 0; performance.now() < until; turn++) {
       await client.put(`colour/${turn % 20}`, "blue");
       if (turn === 200) await grow(cluster);
-      // Not as fast as it can: the picture shall show a load that comes and goes.
+      // Varies the delay so that the screenshot shows a fluctuating load.
       await new Promise((resolve) => setTimeout(resolve, 5 + 5 * Math.sin(turn / 300)));
     }
   } finally {

@@ -7,12 +7,12 @@ import { expectText } from "./support/expecting.ts";
 import { type Highlight, highlightOf } from "./support/highlight.ts";
 
 const visits = useVisits();
-/** Both texts are seen as a whole. */
+/** Tall enough to show both code editors in full. */
 const tall = { viewport: { width: 1280, height: 1400 } };
-/** Far more than a general needs to its next wait, so that a wait that never comes ends a test. */
+/** Far more steps than a proposer needs to reach its next wait, so that a test fails if it never gets there. */
 const STEPS_MAX = 60;
 
-it("steps Lee alone: to the wait for promises, past it once two of three answered, and on to the end of his program", async () => {
+it("steps a single proposer to its wait for promises, past it after two of three responses, and to the end of its program", async () => {
   const page = await visits.visit("#code", tall);
   await expectText(page, "Lee", "not started");
   expect(await button(page, "Lee", "Step").isEnabled()).toBe(false);
@@ -48,7 +48,7 @@ it("steps Lee alone: to the wait for promises, past it once two of three answere
   expect(acceptors).toMatch(/A0 launch 100 – .*A1 launch 200 100 .*A2 launch 200 100 /);
 });
 
-it("interleaves Lee and Ross step by step; one loses the conflict, tries again, and both end with the launch", async () => {
+it("interleaves two proposers step by step, so that one loses the conflict, retries and completes the launch", async () => {
   const page = await visits.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Ross", "Start");
@@ -78,7 +78,7 @@ it("interleaves Lee and Ross step by step; one loses the conflict, tries again, 
   await expectText(page, "Verdict", "linearizable so far");
 });
 
-it("steps over a call, runs to the next message, and lets one general run to its end while the other stays", async () => {
+it("steps over a call, runs to the next message, and runs one proposer to its end while the other stays idle", async () => {
   const page = await visits.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -99,7 +99,7 @@ it("steps over a call, runs to the next message, and lets one general run to its
   await expectText(page, "Ross", "not started");
 });
 
-it("delivers the message whose button the mouse is pressed and released on, however long that takes", async () => {
+it("delivers the clicked message even if the page repaints between mouse down and mouse up", async () => {
   const page = await visits.visit("#code", tall);
   for (const general of ["Lee", "Ross"]) {
     await press(page, general, "Start");
@@ -108,14 +108,14 @@ it("delivers the message whose button the mouse is pressed and released on, howe
   for (const title of ["prepare 100 · Lee → A0", "promise 100 · A0 → Lee", "prepare 100 · Lee → A1"]) {
     await button(page, "Network", "Deliver", title).hover();
     await page.mouse.down();
-    // What the page does about it is drawn before the release.
+    // Let the page repaint before the mouse button is released.
     await drawn(page);
     await page.mouse.up();
     expect(await messages(page)).not.toContain(title);
   }
 });
 
-/** Steps a general, looking at its highlighted line each time, until Step is disabled; returns the lines. */
+/** Steps a proposer until Step is disabled, and returns the highlighted line of each step. */
 async function stepToWait(page: Page, general: string): Promise<readonly Highlight[]> {
   const lines = [await highlightOf(page, general)];
   while (await stepped(page, general)) {
@@ -130,8 +130,8 @@ async function stepToWait(page: Page, general: string): Promise<readonly Highlig
 }
 
 /**
- * Steps Lee and Ross in turn until neither can; returns how many steps each made. It presses within the page: a browser
- * that is asked and answers, and draws, for every single step takes a hundred times as long.
+ * Steps Lee and Ross alternately until neither can continue, and returns the number of steps of each. The clicks run
+ * inside the page, because a browser round trip and a repaint per step would take a hundred times as long.
  */
 async function alternate(page: Page): Promise<readonly number[]> {
   const steps = await Promise.all(["Lee", "Ross"].map((general) => button(page, general, "Step").elementHandle()));
@@ -144,7 +144,7 @@ async function alternate(page: Page): Promise<readonly number[]> {
           if (!canStep(step)) continue;
           (step as HTMLElement).click();
           counts[index] = (counts[index] ?? 0) + 1;
-          // The page shows what a press did before it does anything else.
+          // Yield so that the page renders the effect of the click before the next one.
           await new Promise((resolve) => setTimeout(resolve));
         }
       }

@@ -7,11 +7,11 @@ import { expectText, soon } from "./support/expecting.ts";
 import { editor, textIn, typeAfter } from "./support/typing.ts";
 
 const visits = useVisits();
-/** Both texts are seen as a whole. */
+/** Tall enough to show both code editors in full. */
 const tall = { viewport: { width: 1400, height: 1400 } };
 const allPanels = [...statePanels, "Proposers", "Timeline", "Events"];
 
-it("reproduces a run with an edited text, crashes and two branches from its link, in another browser", async () => {
+it("restores a run with edited code, crashes and two branches from its link in another browser context", async () => {
   const page = await visits.visit("#code", tall);
   await typeAfter(page, "Machine", "const nobody: State", "// Two are enough.");
   await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code");
@@ -37,7 +37,7 @@ it("reproduces a run with an edited text, crashes and two branches from its link
   await expectSame(page, other);
 });
 
-it("copies the link that is in the address bar, and shows the same run and lesson when a page is loaded again", async () => {
+it("copies the URL in the address bar, and restores the run or lesson after a reload", async () => {
   const page = await visits.visit("#code", { permissions: ["clipboard-read", "clipboard-write"] });
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -53,7 +53,7 @@ it("copies the link that is in the address bar, and shows the same run and lesso
   await expectText(lesson, "Lesson", "Two proposers in conflict");
 });
 
-it("says what is wrong with a link that is cut, mistyped, or no link at all, and stays usable", async () => {
+it("reports a truncated, mistyped or invalid link and stays usable", async () => {
   const page = await visits.visit();
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -70,7 +70,7 @@ it("says what is wrong with a link that is cut, mistyped, or no link at all, and
   }
 });
 
-/** A run with losses, crashes of a general and of an acceptor, a duplicate, and two branches. */
+/** Creates a run with a dropped message, a duplicate, crashes of a proposer and an acceptor, and two branches. */
 async function makeRun(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -86,12 +86,12 @@ async function makeRun(page: Page): Promise<void> {
   await deliver(page, "prepare 100 · Lee → A2");
   await press(page, "Lee", "Crash");
   await press(page, "Lee", "Restart");
-  // Back on the older branch, before the fork: forward leads along it, though the other one is newer.
+  // Return to the older branch, before the fork. Forward must follow this branch although the other one is newer.
   await choice(page, "Branch").selectOption({ index: 0 });
   for (let count = 0; count < 3; count++) await press(page, "Timeline", "Back");
 }
 
-/** Presses Share; the link that is copied and the address of the page are the same. */
+/** Presses Share and returns the page's URL, which is also the copied link. */
 async function share(page: Page): Promise<string> {
   await page.getByRole("button", { name: "Share", exact: true }).click();
   await soon(() => page.url()).toContain("#r=");

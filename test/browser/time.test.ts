@@ -6,7 +6,7 @@ import { expectText, soon } from "./support/expecting.ts";
 
 const visits = useVisits();
 
-it("steps back to every earlier moment exactly as it was, and forward again", async () => {
+it("restores every earlier state exactly when stepping back, and again when stepping forward", async () => {
   const page = await visits.visit();
   const moments = [await textsOf(page, statePanels)];
   const act = async (panel: string, name: string, at?: string): Promise<void> => {
@@ -42,7 +42,7 @@ it("steps back to every earlier moment exactly as it was, and forward again", as
   expect(await textsOf(page, statePanels)).toEqual(moments.at(-1));
 });
 
-it("keeps the old branch when something else is done after stepping back", async () => {
+it("keeps the old branch when the user takes a different action after stepping back", async () => {
   const page = await visits.visit();
   await ask(page);
   await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
@@ -59,7 +59,7 @@ it("keeps the old branch when something else is done after stepping back", async
   expect(await textsOf(page, statePanels)).toEqual(second);
 });
 
-it("draws the run as a space-time diagram in which a click and the keys jump", async () => {
+it("draws the run as a space-time diagram that can be navigated by mouse and keyboard", async () => {
   const page = await visits.visit();
   await ask(page);
   await exchange(page, "prepare 100", "Lee", "A0", "A1");
@@ -75,12 +75,12 @@ it("draws the run as a space-time diagram in which a click and the keys jump", a
   const box = await diagram.boundingBox();
   if (box === null) throw new Error("the diagram is not seen");
   await diagram.evaluate((frame) => (frame.scrollTop = 0));
-  // The first row lies under the names of the processes.
+  // The first row is just below the process names.
   await page.mouse.click(box.x + box.width / 3, box.y + 40);
   await expectText(page, "Timeline", /\b0 of \d+/);
 });
 
-it("marks what the last moment changed: variables, promises", async () => {
+it("marks the variables and promises that the last step changed", async () => {
   const page = await visits.visit();
   await ask(page);
   await press(page, "Timeline", "Back");
@@ -112,7 +112,7 @@ it("reorders messages with the mouse", async () => {
   expect(await messages(page)).toEqual([first, second, third]);
 });
 
-it("runs by itself from a seed: the same seed is the same run, another seed another", async () => {
+it("produces the same automatic run for the same seed, and a different run for another seed", async () => {
   const runs = [];
   for (const seed of ["7", "7", "8"]) {
     const page = await visits.visit();
@@ -138,7 +138,7 @@ async function ask(page: Page): Promise<void> {
   await soon(() => messages(page)).toHaveLength(3);
 }
 
-/** The texts in a panel that are described to a screen reader in this way. */
+/** Returns the texts in a panel that have this `aria-description`. */
 async function described(page: Page, panel: string, description: string): Promise<readonly string[]> {
   return await region(page, panel).evaluate((root, wanted) => {
     const marked = [...root.querySelectorAll("[aria-description]")];
@@ -146,7 +146,7 @@ async function described(page: Page, panel: string, description: string): Promis
   }, description);
 }
 
-/** Where the handle of a message's row is. */
+/** Returns the position of the drag handle in a message's row. */
 async function centreOf(page: Page, title: string): Promise<{ readonly x: number; readonly y: number }> {
   const row = region(page, "Network").getByRole("listitem", { name: title, exact: true });
   const box = await row.getByText("⠿").boundingBox();

@@ -36,7 +36,7 @@ it("opens the trace that npm run simulate writes, and steps through its events",
   await soon(() => page.getByRole("form", { name: "Show" }).innerText()).toMatch(/(\d+) of (?!\1 )\d+ events/);
 });
 
-it("says what is wrong with a file that is no trace, and stays usable", async () => {
+it("reports a file that is not a trace and stays usable", async () => {
   const file = join(folder, "bad.json");
   await writeFile(file, '{"seed": 7}');
   const page = await visits.visit("#trace");

@@ -5,10 +5,10 @@ import { expectText, soon } from "./support/expecting.ts";
 import { editor, textIn, typeAfter } from "./support/typing.ts";
 
 const visits = useVisits();
-/** Both texts are seen as a whole. */
+/** Tall enough to show both code editors in full. */
 const tall = { viewport: { width: 1400, height: 1400 } };
 
-it("shows a syntax error at its line and loses nothing: the text stays, and the run goes on with the text before", async () => {
+it("shows a syntax error at its line, keeps the edited text, and continues the run with the last valid code", async () => {
   const page = await visits.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -37,7 +37,7 @@ it("shows a syntax error at its line and loses nothing: the text stays, and the 
   await soon(() => textOf(page, "Machine")).not.toContain("Line 10:");
 });
 
-it("runs an edited machine, marks the changed line, and brings the earlier run back with Undo", async () => {
+it("runs an edited machine, marks the changed line, and restores the previous run on Undo", async () => {
   const page = await visits.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -66,7 +66,7 @@ it("runs an edited machine, marks the changed line, and brings the earlier run b
   expect(await textIn(page, "Machine")).not.toContain("forged");
 });
 
-it("takes a text back with Reset code, also one that lacks a line", async () => {
+it("restores the original code on Reset code, including a deleted line", async () => {
   const page = await visits.visit("#code", tall);
   await choice(page, "Example").selectOption("Broken: a missing comparison");
   await soon(() => textIn(page, "Engine")).not.toContain("if (ballot <= slot.promised)");
@@ -75,7 +75,7 @@ it("takes a text back with Reset code, also one that lacks a line", async () => 
   await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("The launch");
 });
 
-it("drives a whole round by keys alone, and no key acts while somebody types", async () => {
+it("runs a full round with keyboard shortcuts, and ignores shortcuts while an editor has the focus", async () => {
   const page = await visits.visit("#code", tall);
   const keys = async (...names: readonly string[]): Promise<void> => {
     for (const name of names) await page.keyboard.press(name);
@@ -109,7 +109,7 @@ it("drives a whole round by keys alone, and no key acts while somebody types", a
   await expectText(page, "Ross", "running");
 });
 
-it("opens and closes the sheet of keys with keys, and every key of the sheet is told", async () => {
+it("opens and closes the keyboard help, which describes every shortcut", async () => {
   const page = await visits.visit("#code", tall);
   expect(await page.getByRole("dialog").count()).toBe(0);
   await page.keyboard.press("?");

@@ -6,12 +6,12 @@ import { expectText, soon } from "./support/expecting.ts";
 import { typeAfter } from "./support/typing.ts";
 
 const visits = useVisits();
-/** What the page promises for a search that finds something. */
+/** The time within which the page promises to find a violation. */
 const FOUND_WITHIN_MS = 10_000;
-/** A search that finds nothing goes through all it can reach, or to its own bounds. */
+/** A search that finds nothing explores all reachable states, up to its bounds. */
 const NONE_WITHIN_MS = 40_000;
 
-it("finds the lost sign-off of the engine of 2016 within 10 s, replays it, and finds none with the line put back", async () => {
+it("finds and replays the lost sign-off caused by a missing ballot comparison within 10 s, and finds none once it is fixed", async () => {
   const page = await visits.visit();
   await choice(page, "Example").selectOption("Broken: a missing comparison");
   await expectText(page, "Engine", "1 line differs");
@@ -43,7 +43,7 @@ it("finds the lost sign-off of the engine of 2016 within 10 s, replays it, and f
   expect(verdict).not.toContain("VIOLATION");
 });
 
-it("plays a counter-example moment by moment, and lets a search be cancelled", async () => {
+it("can cancel a search, and plays a counterexample step by step", async () => {
   const page = await visits.visit();
   await press(page, "Verdict", "Find a violation");
   await press(page, "Verdict", "Cancel");
@@ -60,7 +60,7 @@ it("plays a counter-example moment by moment, and lets a search be cancelled", a
   await expectText(page, "Verdict", "no completed operations yet");
 });
 
-/** The operations that are marked as contradicting each other. */
+/** Returns the operations that are marked as having conflicting results. */
 async function contradictions(page: Page): Promise<readonly string[]> {
   const rows = region(page, "Operations").getByRole("listitem").filter({ hasText: "conflicting result" });
   return await rows.allInnerTexts();

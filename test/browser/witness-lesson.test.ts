@@ -8,7 +8,9 @@ const visits = useVisits();
 /** A step simulates up to five seconds of a cluster, which takes a while on a busy machine. */
 const STEP_MS = 60_000;
 
-it("plays a failover and a return, and opens the same run in cluster mode", { timeout: 3 * STEP_MS }, async () => {
+it("plays a failover and the suspended voter's return, and opens the same run in cluster mode", {
+  timeout: 3 * STEP_MS,
+}, async () => {
   const page = await visits.visit("#lessons");
   await page.getByRole("link", { name: /^Two voters and a witness/ }).click();
 

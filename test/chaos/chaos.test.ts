@@ -11,7 +11,7 @@ const DURATION_MS = 14_000;
 const TEST_MS = 240_000;
 
 // A short run. `npm run chaos -- --minutes 10` runs the full test.
-it(`loses nothing while nodes crash and hang, links fail and members change (SEED=${seed})`, {
+it(`loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, {
   timeout: TEST_MS,
 }, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, keepEvidence);
@@ -23,7 +23,7 @@ it(`loses nothing while nodes crash and hang, links fail and members change (SEE
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
 
-it(`loses nothing with two voters and a witness, in any service (SEED=${seed})`, { timeout: TEST_MS }, async () => {
+it(`loses no data in any service with two voters and a witness (SEED=${seed})`, { timeout: TEST_MS }, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, keepEvidence);
   console.log(reportInWords(report));
   expect(report.violations).toEqual([]);

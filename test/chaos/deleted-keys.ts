@@ -136,7 +136,7 @@ async function untilGone(
   }
 }
 
-/** Deleted keys are absent and can be created again. */
+/** Checks that a sample of the deleted keys is absent and can be created again. */
 async function recreateSome(client: Client, keys: number): Promise<readonly string[]> {
   const problems: string[] = [];
   const step = Math.max(1, Math.floor(keys / SAMPLE));

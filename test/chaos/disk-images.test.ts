@@ -21,22 +21,22 @@ afterAll(async () => {
   await images?.cluster.close();
 });
 
-describe(`a data directory that a crash left and that was damaged then (SEED=${seed})`, () => {
-  it("is refused or read exactly right, whatever file is damaged how", async () => {
+describe(`a data directory that is corrupted after a crash (SEED=${seed})`, () => {
+  it("either fails to open or has exactly its original contents, for every kind of file and damage", async () => {
     const results = new Results();
     const problems = await damageStores(images, "n1", CASES_OF_KIND, random.fork(), results);
     console.log(`${results.total} damaged stores:\n${results.table()}`);
     expect(problems).toEqual([]);
   });
 
-  it("is given up by its node with a reason, or the node answers right", async () => {
+  it("is either rejected by its node with a reason, or serves correct reads", async () => {
     const results = new Results();
     const problems = await damageNodes(images, NODES, random.fork(), results);
     console.log(`${results.total} damaged nodes:\n${results.table()}`);
     expect(problems).toEqual([]);
   });
 
-  it("without the end of its newest log is caught by a peer that saw more, and answers nothing wrong before", async () => {
+  it("is detected by a peer if the tail of its newest log is lost, and serves no stale read before that", async () => {
     for (const [round, lost] of (["many", "few", "late"] as const).entries()) {
       expect(await cutTail(images, round, lost), lost).toMatchObject({ caught: true, stale: [] });
     }

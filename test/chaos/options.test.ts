@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { readOptions, UsageError } from "./options.ts";
 
-describe("the command line of chaos", () => {
-  it("runs for five minutes with a new seed unless it is told otherwise", () => {
+describe("chaos command line", () => {
+  it("defaults to a five-minute run and parses the flags of each kind of run", () => {
     expect(readOptions([]).what).toEqual({ kind: "chaos", minutes: 5 });
     expect(readOptions(["--minutes", "0.5", "--seed", "7"])).toMatchObject({
       what: { kind: "chaos", minutes: 0.5 },
@@ -24,7 +24,7 @@ describe("the command line of chaos", () => {
     ["--orders=5", "--witness"],
     ["--secure", "--minutes=1"],
     ["--no-such-flag"],
-  ])("refuses %s %s", (...argv) => {
+  ])("rejects %s %s", (...argv) => {
     expect(() => readOptions(argv)).toThrow(UsageError);
   });
 });

@@ -17,7 +17,7 @@ const stepMs = 120_000;
 const standby = "standby";
 const workerCount = 2;
 
-/** The node and worker processes of one shop, and the faults that they suffer. */
+/** The node and worker processes of one shop, with methods that inject faults into them. */
 export class ShopCluster {
   readonly counts = { nodeKills: 0, workerKills: 0, replacements: 0 };
   /** The administrator's token, once authentication is enabled. */
@@ -81,7 +81,7 @@ export class ShopCluster {
     this.#workers[index] = this.#startWorker();
   }
 
-  /** Kills a voter for good, and replaces it with a new node. */
+  /** Kills a voter permanently and replaces it with a new node. */
   async replaceVoter(): Promise<void> {
     const [old, name] = [this.#random.pick(this.#voters), `n${this.#urls.size + 1}`];
     await this.#start(name, ["--standby"]);
@@ -112,7 +112,7 @@ export class ShopCluster {
     return lines.map((line) => JSON.parse(line) as EffectRun);
   }
 
-  /** Throws if a worker or a voter has exited by itself. */
+  /** Throws if a worker or a voter has exited unexpectedly. */
   checkAlive(): void {
     if (this.#crash !== undefined) throw this.#crash;
     const dead = this.#voters.find((name) => !this.#cluster.node(name).running());

@@ -9,5 +9,5 @@ const { file, options } = JSON.parse(process.env["WORKER"] ?? "") as { file: str
 const handlers = handlersOf((run) => appendFileSync(file, `${JSON.stringify(run)}\n`));
 connect(options).work(order, handlers, { concurrency: 32, onError: () => {} });
 
-// The pipe closes when the parent exits, however it does.
+// The pipe closes when the parent exits for any reason.
 process.stdin.on("end", () => process.exit()).resume();

@@ -27,12 +27,12 @@ const ordersPerArticle = 50;
 const width = 32;
 /** The run fails if the shop makes no progress for this long. */
 const stallMs = 120_000;
-/** Orders are placed in batches. The nodes suffer one fault during each, and one worker is killed. */
+/** Orders are placed in batches. Each batch includes one node fault and one worker kill. */
 const batchMax = 400;
 const batchesMin = 6;
 /** The orders of a batch are spread over at least this long, so that faults and the backup find work in flight. */
 const batchMs = 4_000;
-/** The fates of the first orders. For every seed, they cause an expiry and a failed message, alarm and effect. */
+/** The outcomes of the first orders. For every seed, they cause an expiry and a failed message, alarm and effect. */
 const firstFates = ["late", "reviewed", "reminded", "held"] as const;
 const plainOrder: Placement = { sku: "a0", count: 1, fate: "paid", isDeleted: false };
 

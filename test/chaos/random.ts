@@ -16,7 +16,7 @@ export interface Random {
   fork(): Random;
 }
 
-/** Random numbers from a seed of 32 bits (mixing by multiplication and shifts, as in a hash). */
+/** Creates a generator from a 32-bit seed. It mixes a counter with multiplications and shifts, like a hash function. */
 export function seeded(seed: number): Random {
   let state = seed >>> 0;
   const unit = (): number => {

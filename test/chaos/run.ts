@@ -63,7 +63,7 @@ const OVERTIME_MS = 60_000;
 const HEALED_MS = 60_000;
 const STOPPED_MS = 15_000;
 
-/** Runs a cluster under load and faults. On failure, `keep` saves the evidence and returns its location. */
+/** Runs a cluster under load and faults. On failure, `saveEvidence` saves the evidence and returns its location. */
 export async function runChaos(
   options: ChaosOptions,
   keep: (evidence: Evidence) => Promise<string>,

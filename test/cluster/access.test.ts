@@ -4,7 +4,7 @@ import { eventually, withCluster } from "./support/bed.ts";
 
 const soonMs = 20_000;
 
-/** The token of a new user with a role. */
+/** Creates a user with a role and returns a token for that user. */
 async function userOf(
   client: Client,
   user: string,
@@ -16,7 +16,7 @@ async function userOf(
   return { token, id };
 }
 
-it("has every node know its users, those too that come later, and a revoked token ends what it held open", async () => {
+it("enforces permissions on every node, including one added later, and ends the open watch of a revoked token", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const clients: Client[] = [];
     const client = (node: string, token?: string): Client => {
@@ -50,7 +50,7 @@ it("has every node know its users, those too that come later, and a revoked toke
       await eventually("the next key", soonMs, () => (seen.includes("app/2") ? true : undefined));
       expect(seen).toEqual(["app/1", "app/2"]);
 
-      // Users are data: a member that comes has them, whoever leaves.
+      // Users are replicated like data, so a new member has them whichever member leaves.
       const { grpcUrl } = (await cluster.start("n4", ["--standby"])).info;
       await root.replaceMember("n1", "n4", grpcUrl);
       const late = client("n4", eve.token);

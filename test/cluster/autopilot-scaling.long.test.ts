@@ -98,7 +98,7 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   await Promise.all(first.map((name) => service.start(name, { peers })));
   const token = await enableAuthentication(clientWith(), clientWith);
   const admin = clientWith(token);
-  // No voter is ever silent for this long, so only handovers can keep the cluster alive.
+  // No voter is ever unreachable for this long, so only handovers can keep the cluster available.
   await admin.autopilot.set({ voters: 3, replaceAfterMs: 3_600_000 });
   const voters = async (): Promise<readonly string[]> => (await admin.members()).members.map(({ name }) => name);
   const sizes = new Set<number>();

@@ -1,5 +1,5 @@
 // One process of the service that `autopilot-scaling.long.test.ts` scales. It writes through its embedded node, reports
-// each result on stdout, and leaves for good on SIGTERM.
+// each result on stdout, and leaves the cluster on SIGTERM.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type OpenOptions, open } from "@quorate/node";
 

@@ -45,7 +45,9 @@ function untilStatus(
 
 const isHealthy = ({ reason }: AutopilotStatus): boolean => reason === "healthy";
 
-it("replaces no voter for a rolling reboot, a flapping link or a one-way partition", { timeout }, async () => {
+it("does not replace a voter during a rolling reboot, a flapping link or a one-way partition", {
+  timeout,
+}, async () => {
   onTestFailed(() => console.error(bed.cluster.logs()));
   const admin = bed.client(standbys);
   const { epoch } = await bed.client(["n1"]).members();

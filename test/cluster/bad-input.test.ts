@@ -11,13 +11,13 @@ const MEBIBYTE = 1024 * 1024;
 const machines = fileURLToPath(new URL("./support/fragile.ts", import.meta.url));
 
 let cluster: Cluster;
-/** Another cluster, of one node. */
+/** A second cluster with a single node. */
 let other: Cluster;
 let n1: RawNode;
 let grpcUrl = "";
 let httpUrl = "";
 let pids: readonly (number | undefined)[] = [];
-/** What was acknowledged, for the check after every test. */
+/** The acknowledged keys and values, which are verified after every test. */
 const held = new Map([
   ["first", "1"],
   ["second", "2"],
@@ -43,7 +43,7 @@ afterAll(async () => {
 
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
-  // Whatever was thrown at it, the same processes live and hold the same things.
+  // After any bad input, the same processes must still be running with the same data.
   expect(cluster.running().map(({ pid }) => pid)).toEqual(pids);
   expect((await viewOf(grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
   for (const [key, value] of held) {
@@ -54,8 +54,8 @@ afterEach(async ({ task }) => {
   expect(state).toMatchObject({ kind: "answered", response: { stateJson: '{"count":1}' } });
 });
 
-describe("a key, a value or a frame that is too large", () => {
-  it("as a key is INVALID_ARGUMENT", async () => {
+describe("size limits", () => {
+  it("rejects an oversized key with INVALID_ARGUMENT", async () => {
     const key = "k".repeat(1025);
     const value = Buffer.from("v");
     for (const method of [services.KV.Put, services.KV.Get, services.KV.Delete, services.KV.CompareAndSet]) {
@@ -64,7 +64,7 @@ describe("a key, a value or a frame that is too large", () => {
     }
     expect(await rest("PUT", `/v1/kv/${key}`, "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
     expect((await cli("put", key, "v")).code).toBe(3);
-    // Bytes count, not characters.
+    // The limit is in bytes, not characters.
     expect(await rest("PUT", `/v1/kv/${encodeURIComponent("é".repeat(513))}`, "v")).toEqual(
       problem(400, "INVALID_ARGUMENT"),
     );
@@ -73,13 +73,13 @@ describe("a key, a value or a frame that is too large", () => {
     expect((await cli("del", longest)).stdout).toBe("1\n");
   });
 
-  it("as an empty key is INVALID_ARGUMENT too", async () => {
+  it("rejects an empty key with INVALID_ARGUMENT", async () => {
     const empty = await n1.call(services.KV.Put, { key: "", value: Buffer.from("v") });
     expect(empty).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     expect(await rest("PUT", "/v1/kv/", "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
   });
 
-  it("as a value is VALUE_TOO_LARGE", async () => {
+  it("rejects an oversized value with VALUE_TOO_LARGE", async () => {
     const value = Buffer.alloc(MEBIBYTE + 1);
     expect(await n1.call(services.KV.Put, { key: "large", value })).toEqual(
       refused("INVALID_ARGUMENT", "VALUE_TOO_LARGE"),
@@ -90,12 +90,12 @@ describe("a key, a value or a frame that is too large", () => {
     const put = await quorate(["put", "large", "-", "--endpoints", grpcUrl], { input: value });
     expect(put).toMatchObject({ code: 3, stdout: "" });
     expect(put.stderr).toContain("VALUE_TOO_LARGE");
-    // The limit itself fits, through all three replicas.
+    // A value of exactly the maximum size is accepted and replicated.
     expect((await rest("PUT", "/v1/kv/large", value.subarray(1))).status).toBe(201);
     expect((await rest("DELETE", "/v1/kv/large")).status).toBe(204);
   });
 
-  it("as a frame is RESOURCE_EXHAUSTED by the transport, before anything is read", async () => {
+  it("rejects an oversized gRPC message with RESOURCE_EXHAUSTED before decoding it", async () => {
     const put = await n1.send("/quorate.v1.KV/Put", new Uint8Array(5 * MEBIBYTE));
     expect(put).toMatchObject({ kind: "broken", code: "RESOURCE_EXHAUSTED" });
     const exchanged = await exchangeBytes(grpcUrl, [Buffer.alloc(5 * MEBIBYTE)]);
@@ -103,10 +103,10 @@ describe("a key, a value or a frame that is too large", () => {
   });
 });
 
-describe("what cannot be read", () => {
+describe("malformed input", () => {
   const broken = '{"transition":"touch","input":{"by":1}';
 
-  it("as JSON is INVALID_ARGUMENT", async () => {
+  it("rejects invalid JSON with INVALID_ARGUMENT", async () => {
     const answer = await n1.call(services.Machine.Execute, {
       machine: "fragile",
       id: "one",
@@ -120,7 +120,7 @@ describe("what cannot be read", () => {
     expect((await cli("execute", "fragile", "one", "touch", "{")).code).toBe(3);
   });
 
-  it("as a number without changing it is INVALID_ARGUMENT", async () => {
+  it("rejects a JSON number that would lose precision with INVALID_ARGUMENT", async () => {
     const input = '{"by":12345678901234567890}';
     const request = { machine: "fragile", id: "one", transition: "touch", inputJson: input };
     expect(await n1.call(services.Machine.Execute, request)).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
@@ -131,8 +131,8 @@ describe("what cannot be read", () => {
     expect(command.stderr).toContain("12345678901234567890");
   });
 
-  it("as protobuf is INVALID_ARGUMENT with a reason, in every service", async () => {
-    // A field that says it is longer than the message, and one of a type that does not exist.
+  it("rejects invalid protobuf with INVALID_ARGUMENT in every service", async () => {
+    // One field is longer than its message, and the other has an invalid wire type.
     const malformed = [Buffer.of(0x0a, 0x7f, 0x01), Buffer.of(0x0f, 0x01, 0x01)];
     const { KV, Machine, Cluster, Maintenance } = services;
     for (const { path } of [KV, Machine, Cluster, Maintenance].flatMap((service) => Object.values(service))) {
@@ -141,7 +141,7 @@ describe("what cannot be read", () => {
     }
   });
 
-  it("as a frame between nodes is dropped, and whoever does not say hello is refused", async () => {
+  it("drops an invalid peer frame, and rejects a peer stream without a handshake", async () => {
     const garbage = await exchangeBytes(grpcUrl, [Buffer.from("not a frame at all"), Buffer.alloc(1000, 0xff)]);
     expect(garbage.code).toBe("still open");
     const unknown = await exchangeBytes(grpcUrl, [], { hello: false });
@@ -149,11 +149,11 @@ describe("what cannot be read", () => {
   });
 });
 
-describe("a refusal that repeats what it was given", () => {
+describe("error messages that quote the input", () => {
   const cut = "😀";
   const long = "漢".repeat(170);
 
-  it("ends no node when that is cut, and arrives when it is long", async () => {
+  it("are delivered without crashing the node when the quoted text is long or is truncated inside a character", async () => {
     const inputs = [cut, `{"by":"${cut}`, `{"${"漢".repeat(5_000)}":1}`];
     for (const inputJson of inputs) {
       const request = { machine: "fragile", id: "one", transition: "touch", inputJson };
@@ -170,7 +170,7 @@ describe("a refusal that repeats what it was given", () => {
   });
 });
 
-describe("what a machine does not know or refuses", () => {
+describe("invalid state machine requests", () => {
   it.each([
     ["an unknown machine", "unknown", "touch", { by: 1 }, "NOT_FOUND", "UNKNOWN_MACHINE", 404, 3],
     ["an unknown transition", "fragile", "fly", { by: 1 }, "NOT_FOUND", "UNKNOWN_TRANSITION", 404, 3],
@@ -185,39 +185,42 @@ describe("what a machine does not know or refuses", () => {
       4,
     ],
     ["an input of the wrong shape", "fragile", "touch", { by: "x" }, "INVALID_ARGUMENT", "INVALID_ARGUMENT", 400, 3],
-  ])("%s", async (_, machine, transition, input, code, reason, http, exit) => {
-    expect(await execute(input, machine, transition)).toEqual(refused(code, reason));
-    const body = JSON.stringify({ transition, input });
-    expect(await rest("POST", `/v1/machines/${machine}/one/execute`, body)).toEqual(problem(http, reason));
-    const command = await cli("execute", machine, "one", transition, JSON.stringify(input));
-    expect(command).toMatchObject({ code: exit, stdout: "" });
-    expect(command.stderr).toContain(`[${reason}, outcome: not-applied]`);
-  });
+  ])(
+    "rejects %s with the same reason over gRPC, REST and the CLI",
+    async (_, machine, transition, input, code, reason, http, exit) => {
+      expect(await execute(input, machine, transition)).toEqual(refused(code, reason));
+      const body = JSON.stringify({ transition, input });
+      expect(await rest("POST", `/v1/machines/${machine}/one/execute`, body)).toEqual(problem(http, reason));
+      const command = await cli("execute", machine, "one", transition, JSON.stringify(input));
+      expect(command).toMatchObject({ code: exit, stdout: "" });
+      expect(command.stderr).toContain(`[${reason}, outcome: not-applied]`);
+    },
+  );
 });
 
-describe("a change of the members that is refused", () => {
-  it("for a node of another cluster is CLUSTER_ID_MISMATCH", async () => {
+describe("requests that the cluster rejects", () => {
+  it("adding a node of another cluster fails with CLUSTER_ID_MISMATCH", async () => {
     const { grpcUrl: peerUrl } = other.node("alone").info;
     const answer = await change(services.Cluster.MemberAdd, { name: "alone", peerUrl });
     expect(answer).toEqual(refused("FAILED_PRECONDITION", "CLUSTER_ID_MISMATCH"));
     expect((await cli("member", "add", "alone", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
-  it("and so is any operation of a client that is pinned to another cluster", async () => {
+  it("a put by a client that is pinned to another cluster fails with CLUSTER_ID_MISMATCH", async () => {
     const client = connect({ endpoints: [grpcUrl], clusterId: other.node("alone").info.clusterId });
     const failure = await client.put("first", "changed").catch((error: QuorateError) => error);
     client.close();
     expect(failure).toMatchObject({ reason: "CLUSTER_ID_MISMATCH", outcome: "not-applied" });
   });
 
-  it("for a stale epoch is EPOCH_MISMATCH", async () => {
+  it("a membership change with a stale epoch fails with EPOCH_MISMATCH", async () => {
     const options = { expectedEpoch: 1 };
     const answer = await change(services.Cluster.MemberRemove, { name: "n3", options });
     expect(answer).toEqual(refused("FAILED_PRECONDITION", "EPOCH_MISMATCH"));
     expect((await cli("member", "remove", "n3", "--expected-epoch", "1")).code).toBe(4);
   });
 
-  it("for a duplicate member is MEMBER_EXISTS", async () => {
+  it("adding a duplicate member fails with MEMBER_EXISTS", async () => {
     const peerUrl = "http://127.0.0.1:1";
     const named = await change(services.Cluster.MemberAdd, { name: "n2", peerUrl });
     expect(named).toEqual(refused("ALREADY_EXISTS", "MEMBER_EXISTS"));
@@ -229,13 +232,13 @@ describe("a change of the members that is refused", () => {
     expect((await cli("member", "add", "n2", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
-  it("for an unknown member is MEMBER_NOT_FOUND", async () => {
+  it("removing an unknown member fails with MEMBER_NOT_FOUND", async () => {
     const answer = await change(services.Cluster.MemberRemove, { name: "n9" });
     expect(answer).toEqual(refused("NOT_FOUND", "MEMBER_NOT_FOUND"));
     expect((await cli("member", "remove", "n9")).code).toBe(4);
   });
 
-  it("for an unreachable new member is MEMBER_UNREACHABLE", async () => {
+  it("adding an unreachable member fails with MEMBER_UNREACHABLE", async () => {
     const peerUrl = "http://127.0.0.1:1";
     const answer = await change(services.Cluster.MemberAdd, { name: "n9", peerUrl });
     expect(answer).toEqual(refused("FAILED_PRECONDITION", "MEMBER_UNREACHABLE"));
@@ -244,7 +247,7 @@ describe("a change of the members that is refused", () => {
     expect(added.stderr).toContain("n9");
   });
 
-  it("for the last member is LAST_MEMBER", async () => {
+  it("removing the last member fails with LAST_MEMBER", async () => {
     const alone = rawNode(other.node("alone").info.grpcUrl);
     const answer = await alone.stream(services.Cluster.MemberRemove, { name: "alone" }, () => undefined);
     alone.close();
@@ -255,8 +258,8 @@ describe("a change of the members that is refused", () => {
     expect(empty).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
   });
 
-  it("for the loss of the quorum is UNSAFE_RECONFIG", async () => {
-    // Without n2 the new set would be n1 and n3, of which only n1 answers.
+  it("a removal that would lose the quorum fails with UNSAFE_RECONFIG", async () => {
+    // Without n2 the new set would be n1 and n3, of which only n1 responds.
     cluster.node("n3").pause();
     try {
       const answer = await change(services.Cluster.MemberRemove, { name: "n2" });
@@ -289,7 +292,7 @@ function cli(...args: readonly string[]): ReturnType<typeof quorate> {
   return quorate([...args, "--endpoints", grpcUrl]);
 }
 
-/** A REST request: its status and, of a problem document, what stays the same. */
+/** Sends a REST request. Returns its status and, for a problem document, the reason and outcome. */
 async function rest(method: string, path: string, body?: string | Buffer<ArrayBuffer>): Promise<Partial<Problem>> {
   const response = await fetch(`${httpUrl}${path}`, { method, ...(body === undefined ? {} : { body }) });
   const text = await response.text();

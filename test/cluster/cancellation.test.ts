@@ -51,14 +51,14 @@ interface Call {
 }
 
 interface Plan {
-  /** Calls are cancelled within this time, early more often than late. */
+  /** Calls are cancelled within this time, with a bias toward the start. */
   readonly withinMs: number;
   readonly atOnce?: number;
   /** Reasons with which a call may fail before it is cancelled. */
   readonly tolerated?: readonly string[];
 }
 
-/** Runs calls on random nodes until 100 were cancelled before they ended. */
+/** Runs calls on random nodes until 100 have been cancelled before they completed. */
 async function cancelOften({ withinMs, atOnce = 4, tolerated = [] }: Plan, run: (call: Call) => Promise<unknown>) {
   onTestFailed(() => console.error(`SEED=${seed}\n${cluster.logs()}`));
   const seeds = seeded(seed);
@@ -85,7 +85,7 @@ async function cancelOften({ withinMs, atOnce = 4, tolerated = [] }: Plan, run: 
 
 async function expectBaseline(): Promise<void> {
   await expectIdle(cluster, names);
-  // A few may differ for good reasons: LevelDB's tables, and this test's connections for the metrics.
+  // Allow a few extra descriptors for LevelDB's tables and this test's metrics connections.
   const growth = async () => Math.max(...(await descriptors()).map((count, at) => count - (baseline[at] ?? 0)));
   await expect.poll(growth, { timeout: 8_000 }).toBeLessThanOrEqual(3);
   for (const client of clients.values()) await client.put("alive", "");
@@ -95,7 +95,10 @@ async function drain(items: AsyncIterable<unknown>): Promise<void> {
   for await (const item of items) void item;
 }
 
-/** Cancels a stream by its signal, by `return()`, or by closing a client of its own. It may stop reading before that. */
+/**
+ * Cancels a stream through its signal, by `return()`, or by closing a dedicated client. It may stop reading before
+ * that.
+ */
 async function stream(
   { name, client, signal, due, random }: Call,
   open: (
@@ -122,7 +125,10 @@ async function stream(
   }
 }
 
-/** Makes a REST request on a connection of its own, and closes or resets that. Rejects for any status but 200. */
+/**
+ * Sends a REST request on a dedicated connection, then closes or resets the connection. Rejects for any status except
+ * 200.
+ */
 function rest({ name, due, random }: Call, path: string, body?: object): Promise<void> {
   const [isReset, isRead] = [random.chance(0.5), random.chance(0.5)];
   return new Promise((resolve, reject) => {
@@ -153,7 +159,7 @@ async function whileHeld(lock: string, wait: (call: Call) => Promise<unknown>): 
   await expectBaseline();
 }
 
-/** Like {@link cancelOften}, while a key is written again and again so that watches have events to send. */
+/** Like {@link cancelRepeatedly}, while a key is written continuously so that watches have events to send. */
 async function cancelUnderWrites(...given: Parameters<typeof cancelOften>): Promise<void> {
   let isOver = false;
   const write = async (): Promise<void> => {
@@ -164,15 +170,15 @@ async function cancelUnderWrites(...given: Parameters<typeof cancelOften>): Prom
 
 const ttlMs = 60_000;
 
-describe(`calls that are cancelled ${times} times at random points free what they held`, { timeout: 240_000 }, () => {
-  it("backup", async () => {
+describe(`cancelling a call ${times} times at random points`, { timeout: 240_000 }, () => {
+  it("frees the resources of a backup", async () => {
     await cancelUnderWrites({ withinMs: 400, atOnce: 3 }, (call) =>
       stream(call, async (client, signal) => (await client.backup({ signal })).entries),
     );
     await expectBaseline();
   });
 
-  it("backup while there is no quorum", async () => {
+  it("frees the resources of a backup while there is no quorum", async () => {
     for (const name of ["n2", "n3"]) cluster.node(name).pause();
     try {
       await cancelOften({ withinMs: 100 }, ({ signal }) => clientOf("n1").backup({ signal }));
@@ -183,7 +189,7 @@ describe(`calls that are cancelled ${times} times at random points free what the
     await expectBaseline();
   });
 
-  it("backup save, by SIGINT or SIGKILL once it writes", async () => {
+  it("frees the resources of a backup save that is stopped by SIGINT or SIGKILL while it writes", async () => {
     const random = seeded(seed);
     // Starting a process costs too much to do it 100 times; the client's part is covered above.
     for (let count = 0; count < 10; count++) {
@@ -198,7 +204,7 @@ describe(`calls that are cancelled ${times} times at random points free what the
     await expectBaseline();
   });
 
-  it("list", async () => {
+  it("frees the resources of a list", async () => {
     await cancelOften({ withinMs: 150 }, (call) => {
       const snapshot = call.random.chance(0.3);
       return stream(call, (client, signal) => client.list({ prefix: "key/", snapshot, signal }));
@@ -206,12 +212,12 @@ describe(`calls that are cancelled ${times} times at random points free what the
     await expectBaseline();
   });
 
-  it("list over REST", async () => {
+  it("frees the resources of a list over REST", async () => {
     await cancelOften({ withinMs: 50 }, (call) => rest(call, `/v1/kv?prefix=key/&snapshot=${call.random.chance(0.3)}`));
     await expectBaseline();
   });
 
-  it("watch", async () => {
+  it("frees the resources of a watch", async () => {
     await cancelUnderWrites({ withinMs: 300 }, (call) => {
       const prefix = call.random.pick(["key/", "key/0", `key/${call.random.below(100)}`]);
       return stream(call, (client, signal) => client.watch({ prefix }, { signal }));
@@ -219,22 +225,22 @@ describe(`calls that are cancelled ${times} times at random points free what the
     await expectBaseline();
   });
 
-  it("watch over REST", async () => {
+  it("frees the resources of a watch over REST", async () => {
     await cancelUnderWrites({ withinMs: 300 }, (call) =>
       rest(call, `/v1/watch?prefix=key/${call.random.pick(["", "0", `${call.random.below(100)}`])}`),
     );
     await expectBaseline();
   });
 
-  it("lock", async () => {
+  it("removes a lock waiter from the queue", async () => {
     await whileHeld("job", ({ client, signal }) => client.lock("job", { signal, ttlMs }));
   });
 
-  it("lock over REST", async () => {
+  it("removes a REST lock waiter from the queue", async () => {
     await whileHeld("rest", (call) => rest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: 60_000 }));
   });
 
-  it("lock that its waiters pass on to each other", async () => {
+  it("leaves a lock available while its waiters hand it over to each other", async () => {
     await cancelOften({ withinMs: 150, atOnce: 6 }, async ({ client, signal }) => {
       const lock = await client.lock("passed", { signal, ttlMs });
       await sleep(10);
@@ -244,17 +250,17 @@ describe(`calls that are cancelled ${times} times at random points free what the
     await expectBaseline();
   });
 
-  it("campaign", async () => {
+  it("removes a candidate from an election's queue", async () => {
     await whileHeld("leader", ({ client, signal }) => client.election("leader").campaign("me", { signal, ttlMs }));
   });
 
-  it("observe an election", async () => {
+  it("frees the resources of an election observer", async () => {
     await cancelOften({ withinMs: 200 }, ({ client, signal }) => drain(client.election("none").observe({ signal })));
     await expectBaseline();
   });
 
-  // A change that has begun continues without its caller, so later ones may be refused.
-  it("membership change", async () => {
+  // A change that has started continues without its caller, so later ones may be rejected.
+  it("frees the resources of a membership change", async () => {
     const sockets = new Set<Socket>();
     const mute = createServer((socket) => void sockets.add(socket.on("error", () => undefined).resume()));
     await once(mute.listen(0, "127.0.0.1"), "listening");

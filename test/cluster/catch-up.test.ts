@@ -7,11 +7,11 @@ import { inParallel, withCluster } from "./support/bed.ts";
 
 const KEYS = 20_000;
 const SEEDERS = 256;
-/** Every so many keys one is deleted right before the change. */
+/** One in this many keys is deleted right before the change. */
 const DELETED_EVERY = 100;
 const PREFIX = "copied/";
 
-it("copies every key to a new member, values, revisions and deletions alike, while clients write", async () => {
+it("copies all values, revisions and deletions to a new member while clients write", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints() });
     const keys = Array.from({ length: KEYS }, (_, index) => `${PREFIX}${index}`);
@@ -40,7 +40,7 @@ it("copies every key to a new member, values, revisions and deletions alike, whi
     });
     isOver = true;
     await writing;
-    // Once for every range at least.
+    // Progress is reported at least once per range.
     expect(phases.filter((phase) => phase === "CATCH_UP").length).toBeGreaterThan(10);
     expect(keysDone).toBeGreaterThanOrEqual(KEYS - deleted.size);
     expect(bytesDone).toBeGreaterThan(KEYS * "first of ".length);
@@ -53,7 +53,7 @@ it("copies every key to a new member, values, revisions and deletions alike, whi
   });
 });
 
-/** What the new member holds on its own disk is what was written last, and it brings no deleted key back. */
+/** Checks that the new member's own store has the latest value of every key, and none of the deleted keys. */
 async function checkStore(cluster: Cluster, written: ReadonlyMap<string, string>): Promise<void> {
   const { directory } = cluster.node("n4");
   await Promise.all(cluster.running().map((node) => node.stop()));

@@ -4,18 +4,21 @@ import { describe, expect, it } from "vitest";
 import { eventually, inParallel, withCluster } from "./support/bed.ts";
 import { quorate } from "./support/cli.ts";
 
-// Collection (R14) with real processes, disks and sockets.
+// Tests garbage collection (R14) with real processes, disks and sockets.
 
 const NAMES = ["n1", "n2", "n3"];
 const KEYS = Array.from({ length: 2_000 }, (_, index) => `orders/${index}`);
 const WIDTH = 256;
-/** That of the configuration. Counting at the start may find a promise, too, which the first look at readiness left. */
+/**
+ * Only the configuration register remains. A count taken at the start could also include a promise left by the first
+ * readiness check.
+ */
 const REGISTERS_LEFT = 1;
 const COLLECTED_MS = 40_000;
 const BLOCKED_MS = 20_000;
 
-describe.concurrent("deleted keys", () => {
-  it("leave no trace in any store, two thousand of them, nor do missing ones that were asked for", async () => {
+describe.concurrent("garbage collection of deleted keys", () => {
+  it("removes 2,000 deleted keys, and the registers of missing keys that were accessed, from every store", async () => {
     await withClients(async (cluster, clients) => {
       const startedAt = performance.now();
       const client = (key: string): Client => pick(clients, key.length);
@@ -38,7 +41,7 @@ describe.concurrent("deleted keys", () => {
     });
   });
 
-  it("wait for a member that does not answer; status and metrics name it, and they go when it does", async () => {
+  it("waits for an unresponsive member, names it in the status and metrics, and completes when it responds", async () => {
     await withClients(async (cluster, clients) => {
       await pick(clients, 0).put("key", "value");
       cluster.node("n3").pause();
@@ -90,7 +93,7 @@ function pick(clients: readonly Client[], index: number): Client {
   return client;
 }
 
-/** Rejects with what every node says of its collection while a store holds more than is to be left. */
+/** Rejects with every node's garbage collection status while any store has more registers than expected. */
 async function isGone(cluster: Cluster, clients: readonly Client[]): Promise<true> {
   const found = await statusesOf(cluster, clients);
   if (found.every(({ registers }) => registers === REGISTERS_LEFT)) return true;
@@ -98,7 +101,7 @@ async function isGone(cluster: Cluster, clients: readonly Client[]): Promise<tru
   throw new Error(`${REGISTERS_LEFT} register is to be left: ${inWords.join(" ")}`);
 }
 
-/** How many registers each node's store holds. */
+/** Returns the number of registers in each node's store. */
 async function registersOf(cluster: Cluster, clients: readonly Client[]): Promise<readonly number[]> {
   return (await statusesOf(cluster, clients)).map(({ registers }) => registers);
 }

@@ -23,7 +23,7 @@ afterEach(({ task }) => {
 });
 
 describe("quorate put, get, cas, del", () => {
-  it("prints OK and the revision, then the key and the value, then how many it deleted", async () => {
+  it("put prints OK and the revision, get prints the key and value, and del prints the number deleted", async () => {
     expect(await cli("put", "a", "one")).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^OK \S+\n$/),
@@ -36,14 +36,14 @@ describe("quorate put, get, cas, del", () => {
     expect(await cli("get", "a")).toEqual({ code: 4, stdout: "", stderr: "" });
   });
 
-  it("takes a value from stdin byte for byte", async () => {
+  it("reads a value from stdin byte for byte", async () => {
     const bytes = Buffer.from([0x00, 0x0a, 0xff, 0x20, 0x0d, 0x0a]);
     await cliWith({ input: bytes }, "put", "bytes", "-");
     const got = await cli("get", "bytes", "-w", "json");
     expect(JSON.parse(got.stdout)).toMatchObject({ value: bytes.toString("base64"), encoding: "base64", version: 1 });
   });
 
-  it("gives a file back as it was put", async () => {
+  it("round-trips binary data through put and get --print-value-only", async () => {
     const script =
       'printf "\\377\\n" | "$0" "$1" put file - --endpoints "$2" && "$0" "$1" get file --print-value-only --endpoints "$2" | od -An -tx1';
     const { stdout } = await command("sh", [
@@ -56,7 +56,7 @@ describe("quorate put, get, cas, del", () => {
     expect(stdout).toMatch(/^OK \S+\n ff 0a\n$/);
   });
 
-  it("refuses a key in another encoding", async () => {
+  it("rejects a key that is not valid UTF-8", async () => {
     const script = '"$0" "$1" put "$(printf "men\\374")" v --endpoints "$2"';
     const { code, stderr } = await command("sh", [
       "-c",
@@ -69,7 +69,7 @@ describe("quorate put, get, cas, del", () => {
     expect(stderr).toContain("valid UTF-8");
   });
 
-  it("writes under a condition, else exits with 4", async () => {
+  it("performs a conditional write if the condition holds, and exits with 4 otherwise", async () => {
     const { stdout } = await cli("put", "b", "one", "--if-absent");
     const revision = stdout.trim().split(" ")[1] ?? "";
     expect((await cli("put", "b", "two", "--if-absent")).code).toBe(4);
@@ -97,7 +97,7 @@ describe("quorate execute, member, reconfig, endpoint, version", () => {
     expect(await cli("state", "icbm", "forgotten")).toEqual(await cli("state", "icbm", "never"));
   });
 
-  it("lists the members, and tries a change without making it", async () => {
+  it("lists the members, and changes nothing on a dry run", async () => {
     const list = JSON.parse((await cli("member", "list", "-w", "json")).stdout) as { members: { name: string }[] };
     expect(list.members.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
     expect(list).toMatchObject({ joint: false, clusterId: cluster.node("n1").info.clusterId });
@@ -119,7 +119,7 @@ describe("quorate execute, member, reconfig, endpoint, version", () => {
     expect(await n4.exited).toEqual({ code: 0, signal: null });
   });
 
-  it("asks each endpoint for its health and status, exit code 5 if any is unhealthy", async () => {
+  it("reports the health and status of each endpoint, and exits with 5 if any is unhealthy", async () => {
     const urls = cluster.endpoints().join(",");
     expect((await quorate(["endpoint", "health", "--endpoints", urls])).code).toBe(0);
     const dead = `http://127.0.0.1:${await freePort()}`;
@@ -133,18 +133,18 @@ describe("quorate execute, member, reconfig, endpoint, version", () => {
     ]);
   });
 
-  it("prints its version without asking anybody", async () => {
+  it("prints its version without contacting a node", async () => {
     const version = await quorate(["version", "--endpoints", "http://127.0.0.1:1"]);
     expect(version).toMatchObject({ code: 0, stdout: `quorate ${manifest.version}\n` });
   });
 });
 
-describe("the exit code", () => {
+describe("CLI exit code", () => {
   it.each([
     ["64 for an unknown verb", ["putt", "a", "b"], 64],
     ["64 for an unknown flag", ["put", "a", "b", "--if-absnt"], 64],
     ["64 for a missing argument", ["put", "a"], 64],
-    ["2 where nobody listens", ["get", "a", "--endpoints", "http://127.0.0.1:1", "--timeout", "1s"], 2],
+    ["2 if no node listens at the endpoint", ["get", "a", "--endpoints", "http://127.0.0.1:1", "--timeout", "1s"], 2],
   ])("is %s", async (_, args, code) => {
     expect(await quorate(args)).toMatchObject({ code, stdout: "" });
   });
@@ -162,7 +162,7 @@ describe("the exit code", () => {
     }
   });
 
-  it("is 7 where a node hangs and nothing was sent", async () => {
+  it("is 7 if the node hangs before the request is sent", async () => {
     cluster.node("n1").pause();
     const n1 = cluster.node("n1").info.grpcUrl;
     const put = await quorate(["put", "a", "b", "--timeout", "1s", "--endpoints", n1]);
@@ -172,7 +172,7 @@ describe("the exit code", () => {
 });
 
 describe("npm run -s quorate", () => {
-  it("leaves exit code, stdin, stdout and relative paths as they are", async () => {
+  it("passes through the exit code, stdin and stdout, and resolves relative paths from the caller's directory", async () => {
     const folder = await mkdtemp(join(tmpdir(), "quorate-caller-"));
     const npm = (options: CommandOptions, ...args: readonly string[]) =>
       command("npm", ["--prefix", repository, "run", "-s", "quorate", "--", ...args], { cwd: folder, ...options });

@@ -26,7 +26,7 @@ afterEach(({ task }) => {
 });
 
 describe("/v1/kv/{key}", () => {
-  it("creates with 201, replaces with 204, reads raw bytes, deletes with 204 and then is 404", async () => {
+  it("returns 201 on create, 204 on replace and delete, the raw bytes on read, and 404 after a delete", async () => {
     const bytes = Buffer.from([0, 1, 2, 0xff]);
     const created = await ask("PUT", "/v1/kv/a", { body: bytes });
     expect(created.status).toBe(201);
@@ -42,7 +42,7 @@ describe("/v1/kv/{key}", () => {
     await isProblem(await ask("GET", "/v1/kv/a"), 404, "KEY_NOT_FOUND");
   });
 
-  it("obeys If-Match and If-None-Match", async () => {
+  it("honors If-Match and If-None-Match", async () => {
     const first = await ask("PUT", "/v1/kv/b", { body: "one", headers: { "if-none-match": "*" } });
     expect(first.status).toBe(201);
     const etag = first.headers.get("etag") ?? "";
@@ -58,7 +58,7 @@ describe("/v1/kv/{key}", () => {
     expect((await ask("DELETE", "/v1/kv/b", current)).status).toBe(204);
   });
 
-  it("takes the percent-decoded rest of the path as the key", async () => {
+  it("uses the percent-decoded rest of the path as the key", async () => {
     const client = connect({ endpoints: cluster.endpoints("n2") });
     expect((await ask("PUT", "/v1/kv/a%2Fb/c%20d/%C3%A9", { body: "deep" })).status).toBe(201);
     expect(Buffer.from((await client.get("a/b/c d/é"))?.value ?? []).toString()).toBe("deep");
@@ -67,7 +67,7 @@ describe("/v1/kv/{key}", () => {
     await isProblem(await ask("GET", "/v1/kv/%ff"), 400, "INVALID_ARGUMENT");
   });
 
-  it("writes nothing when the body is cut off", async () => {
+  it("writes nothing if the request body is truncated", async () => {
     const { hostname, port } = new URL(base);
     const socket = new Socket();
     socket.connect(Number(port), hostname);
@@ -78,29 +78,39 @@ describe("/v1/kv/{key}", () => {
   });
 });
 
-describe("curl", () => {
+describe("a PUT with curl", () => {
   const file = fileURLToPath(import.meta.url);
 
   it.each<[string, readonly string[], string, string | undefined]>([
-    ["a length in characters", ["-X", "PUT", "-H", "content-length: 4", "-d", "café", "/v1/kv/c1"], "400", undefined],
     [
-      "a length one short",
+      "a Content-Length in characters instead of bytes",
+      ["-X", "PUT", "-H", "content-length: 4", "-d", "café", "/v1/kv/c1"],
+      "400",
+      undefined,
+    ],
+    [
+      "a Content-Length that is one byte short",
       ["-X", "PUT", "-H", "content-length: 11", "-d", "Müller GmbH", "/v1/kv/c1"],
       "400",
       undefined,
     ],
-    ["the node as its proxy", ["-x", "", "-X", "PUT", "-d", "green", "/v1/kv/c2"], "201", "green"],
-    ["an upload that goes on", ["-T", file, "-C", "6", "/v1/kv/c3"], "400", undefined],
+    ["the node as its HTTP proxy", ["-x", "", "-X", "PUT", "-d", "green", "/v1/kv/c2"], "201", "green"],
+    ["a resumed upload", ["-T", file, "-C", "6", "/v1/kv/c3"], "400", undefined],
     ["an unescaped question mark", ["-X", "PUT", "-d", "v", "/v1/kv/c4?id=1"], "400", undefined],
     [
-      "a text for another coding",
+      "an unsupported Content-Encoding",
       ["-X", "PUT", "-H", "content-encoding: gzip", "-d", "v", "/v1/kv/c5"],
       "415",
       undefined,
     ],
-    ["a foreign host", ["-X", "PUT", "-H", "host: evil.example", "-d", "v", "/v1/kv/c6"], "421", undefined],
-    ["a foreign page", ["-X", "PUT", "-H", "origin: http://evil.example", "-d", "v", "/v1/kv/c7"], "403", undefined],
-  ])("with %s is answered with what became of it", async (_, words, status, value) => {
+    ["a foreign Host header", ["-X", "PUT", "-H", "host: evil.example", "-d", "v", "/v1/kv/c6"], "421", undefined],
+    [
+      "a foreign Origin header",
+      ["-X", "PUT", "-H", "origin: http://evil.example", "-d", "v", "/v1/kv/c7"],
+      "403",
+      undefined,
+    ],
+  ])("with %s returns a status that matches whether the value was stored", async (_, words, status, value) => {
     const [path = ""] = words.slice(-1);
     const options = ["-sS", "--max-time", "10", "-w", "%{http_code}", "-o", "/dev/null"];
     const args = [...options, ...words.slice(0, -1).map((word) => (word === "" ? base : word)), `${base}${path}`];
@@ -128,8 +138,8 @@ describe("/v1/machines/{machine}/{id}", () => {
   });
 });
 
-describe("what operators look at", () => {
-  it("lists members and status, and speaks Prometheus", async () => {
+describe("operational endpoints", () => {
+  it("serve the members, the status and Prometheus metrics", async () => {
     const { clusterId } = cluster.node("n1").info;
     const members = (await (await ask("GET", "/v1/members")).json()) as { members: { name: string }[] };
     expect(members).toMatchObject({ clusterId, joint: false });
@@ -144,7 +154,7 @@ describe("what operators look at", () => {
     await isProblem(await ask("POST", "/v1/members"), 405, "METHOD_NOT_ALLOWED");
   });
 
-  it("answers grpc.health.v1 and reflection", async () => {
+  it("serve grpc.health.v1 and gRPC reflection", async () => {
     const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
     expect(await client.health(cluster.node("n1").info.grpcUrl)).toBe("serving");
     client.close();
@@ -160,7 +170,7 @@ describe("what operators look at", () => {
     expect(reflected.kind === "answered" && reflected.response.toString()).toContain("quorate.v1.KV");
   });
 
-  it("stays alive without a quorum, but is not ready", async () => {
+  it("report a node without a quorum as live but not ready", async () => {
     expect((await ask("GET", "/readyz")).status).toBe(200);
     for (const name of ["n2", "n3"]) cluster.node(name).pause();
     try {

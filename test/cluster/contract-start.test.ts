@@ -25,7 +25,7 @@ describe("quorate start", () => {
       for (const url of [grpcUrl, httpUrl]) expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
       expect(await node.stop()).toBe(0);
       for (const log of node.stderr().trim().split("\n")) expect(JSON.parse(log)).toMatchObject({ node: "n1" });
-      // On a member's directory the word is ignored, and no second cluster is made.
+      // On a member's directory the bootstrap flag is ignored, so no second cluster is formed.
       const again = shell.type(line);
       await eventually("the ready line", END_MS, () => again.stdout().includes("\n") || undefined);
       expect(JSON.parse(again.stdout())).toMatchObject({ clusterId, storeId });
@@ -34,7 +34,7 @@ describe("quorate start", () => {
     });
   });
 
-  it("is usage, exit code 64, without a word on an empty directory, and names the four", async () => {
+  it("exits with 64 on invalid flags, and lists the four bootstrap flags if an empty directory has none", async () => {
     await withEmptyCluster({ flags: [] }, async ({ directory }) => {
       const data = ["--data-dir", join(directory, "new"), ...anyPorts];
       const without = await quorate(["start", ...data]);
@@ -54,7 +54,7 @@ describe("quorate start", () => {
     });
   });
 
-  it("takes flags before the environment before the file", async () => {
+  it("prefers flags to environment variables, and environment variables to the configuration file", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const file = join(cluster.directory, "config.json");
       await writeFile(file, JSON.stringify({ "log-level": "error", "log-format": "console", form: true }));
@@ -62,7 +62,7 @@ describe("quorate start", () => {
         env: { QUORATE_LOG_LEVEL: "info" },
       });
       await node.stop();
-      // The level is the variable's, the format the flag's, the word the file's.
+      // The log level comes from the variable, the format from the flag, and the bootstrap option from the file.
       expect(node.logs().map((line) => (JSON.parse(line) as { level: number }).level)).toContain(30);
       const unknown = await quorate(["start", "--config-file", file, "--form"], { env: { QUORATE_LOG_LEVEL: "loud" } });
       expect(unknown.code).toBe(64);
@@ -70,7 +70,7 @@ describe("quorate start", () => {
     });
   });
 
-  it("forms a cluster from the same initial list on every node", async () => {
+  it("forms one cluster if every node has the same --initial-cluster list", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const names = ["n3", "n1", "n2"];
       const urls = new Map<string, string>();
@@ -83,7 +83,7 @@ describe("quorate start", () => {
     });
   });
 
-  it("warns of --insecure, and endpoint status shows it", async () => {
+  it("logs a warning for --insecure and shows it in endpoint status", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const flags = ["--form", "--insecure", "--listen-url", "http://0.0.0.0:0", "--advertise-url"];
       const port = await freePort();
@@ -96,8 +96,8 @@ describe("quorate start", () => {
   });
 });
 
-describe("a data directory that cannot be used is refused with a clear reason", () => {
-  it("when another process has it open, and that process goes on", async () => {
+describe("data directory validation at startup", () => {
+  it("fails with LOCKED if another process has the directory open, and does not disturb that process", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const node = await cluster.start("n1", ["--form"]);
       const client = connect({ endpoints: [node.info.grpcUrl] });
@@ -109,7 +109,7 @@ describe("a data directory that cannot be used is refused with a clear reason", 
     });
   });
 
-  it("when it holds something else", async () => {
+  it("fails with FOREIGN if the directory contains other files", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const directory = join(cluster.directory, "n1");
       await mkdir(directory);
@@ -119,7 +119,7 @@ describe("a data directory that cannot be used is refused with a clear reason", 
     });
   });
 
-  it("when bytes of it changed", async () => {
+  it("fails with CORRUPT if a byte of the log has changed", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const node = await cluster.start("n1", ["--form"]);
       const client = connect({ endpoints: [node.info.grpcUrl] });
@@ -131,7 +131,7 @@ describe("a data directory that cannot be used is refused with a clear reason", 
     });
   });
 
-  it("when it lost its root", async () => {
+  it("fails with INCOMPLETE if LevelDB's CURRENT file is missing", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const node = await cluster.start("n1", ["--form"]);
       await node.kill();
@@ -140,7 +140,7 @@ describe("a data directory that cannot be used is refused with a clear reason", 
     });
   });
 
-  it("but one whose making was interrupted is made again", async () => {
+  it("recreates a store whose creation was interrupted", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const directory = join(cluster.directory, "n1");
       await mkdir(directory);
@@ -151,7 +151,7 @@ describe("a data directory that cannot be used is refused with a clear reason", 
 });
 
 describe("with 128 open files allowed and 200 unfinished requests", () => {
-  it("a node serves its clients, refuses further ones in words, and takes them when there is room", async () => {
+  it("a node serves existing clients, rejects new ones with OVERLOADED, and accepts them again once sockets are free", async () => {
     await withEmptyCluster({ flags: [] }, async ({ directory }) => {
       const shell = await openShell(directory);
       const start = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
@@ -167,7 +167,7 @@ describe("with 128 open files allowed and 200 unfinished requests", () => {
         return answer.status === 429 ? ((await answer.json()) as unknown) : undefined;
       });
       expect(refusal).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
-      // Enough for the store to need new files.
+      // Write enough data that the store must open new files.
       for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000_000));
       for (const socket of crowd) socket.destroy();
       await eventually("an answer", END_MS, async () => (await read()).status === 200 || undefined);
@@ -178,7 +178,7 @@ describe("with 128 open files allowed and 200 unfinished requests", () => {
 });
 
 describe("SIGTERM", () => {
-  it("drains: what was taken is answered, nothing is in doubt, and the exit code is 0 within 10 s", async () => {
+  it("drains accepted requests, leaves no outcome unknown, and exits with 0 within 10 s", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const { info } = await cluster.start("n1", ["--form"]);
       await cluster.start("n2", ["--join", info.grpcUrl]);
@@ -207,7 +207,7 @@ describe("SIGTERM", () => {
 function unfinishedRequest(httpUrl: string): Socket {
   const { hostname, port } = new URL(httpUrl);
   const socket = dial(Number(port), hostname);
-  // Whoever is one too many is closed.
+  // The node closes connections beyond its limit.
   socket.on("error", () => undefined);
   socket.write(`PUT /v1/kv/other HTTP/1.1\r\nhost: ${hostname}\r\ncontent-length: 5\r\n\r\n`);
   return socket;

@@ -6,7 +6,7 @@ import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
 import { clientWrite, inTurn, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
 import { type RawNode, rawNode, viewOf } from "./support/raw.ts";
 
-/** Keys enough that copying them takes longer than stopping a process. */
+/** Enough keys that copying them takes longer than stopping a process. */
 const KEYS = 200;
 const KEYS_WRITTEN = 20;
 const RECONFIG_TIMEOUT_MS = 3_000;
@@ -15,16 +15,16 @@ const STEP_MS = 20_000;
 const SEED_MS = 30_000;
 const WRITES_MS = 10_000;
 
-/** How the coordinator comes to the step at which it is killed. */
+/** How the coordinator reaches the step at which it is killed. */
 type Path =
-  /** It replaces n1 by n4. */
+  /** It replaces n1 with n4. */
   | "replace"
-  /** It replaces n1 by n4 and adds n5, both of which stop answering as soon as they were probed. */
+  /** It replaces n1 with n4 and adds n5. Both stop responding right after they have been probed. */
   | "replace by silent nodes"
-  /** Another node's change hangs, and it is asked to abort that. */
+  /** It receives a request to abort another node's change, which hangs. */
   | "abort another's";
 
-// Every step is tried in virtual time by coordinator-killed.test.ts of @quorate/replica.
+// @quorate/replica has a test that kills the coordinator at every step, in virtual time.
 const cases: readonly (readonly [step: string, path: Path])[] = [
   ["reconfig-decide-joint", "replace"],
   ["reconfig-copy", "replace"],
@@ -33,13 +33,15 @@ const cases: readonly (readonly [step: string, path: Path])[] = [
   ["reconfig-consult", "abort another's"],
 ];
 
-/** At this one nothing is decided yet, so nothing changes; after the others a set is in force two epochs on. */
+/**
+ * At this step nothing is decided yet, so the configuration stays. After the other steps, the epoch advances by two.
+ */
 const undecided = "reconfig-decide-joint";
 const oldMembers = "n1,n2,n3";
 const newMembers = "n2,n3,n4";
 
-describe("when the coordinator of a change is killed, the others finish or abort it by themselves", () => {
-  it.concurrent.each(cases)("at %s", async (step, path) => {
+describe("when the coordinator of a membership change is killed", () => {
+  it.concurrent.each(cases)("at %s, the other members finish or abort the change", async (step, path) => {
     await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
       await startNodes(cluster, step, path);
       const ledger = new Ledger();
@@ -70,7 +72,7 @@ describe("when the coordinator of a change is killed, the others finish or abort
   });
 });
 
-/** Members n1, n2, n3, of which n3 is killed when it reaches the step, and who is to join. */
+/** Starts the members n1, n2 and n3 and the joining nodes. n3 is killed when it reaches the step. */
 async function startNodes(cluster: Cluster, step: string, path: Path): Promise<void> {
   const hangs = path === "abort another's" ? failpoint("reconfig-list=sleep:60000") : {};
   await Promise.all([
@@ -92,7 +94,7 @@ async function seed(client: Client, ledger: Ledger): Promise<void> {
   });
 }
 
-/** Brings n3 to its step, where it dies. */
+/** Drives n3 to the step at which it is killed. */
 async function killedAtStep(cluster: Cluster, path: Path): Promise<void> {
   const coordinator = rawNode(cluster.node("n3").info.grpcUrl);
   const other = rawNode(cluster.node("n2").info.grpcUrl);
@@ -128,7 +130,9 @@ function reconfigure(
   return node.stream(services.Cluster.Reconfigure, { members: wanted }, onProgress);
 }
 
-/** Resolves with the seconds it took until all who live agree; those who were silent speak again then. */
+/**
+ * Waits until all running nodes agree, then resumes the paused nodes. Resolves with the seconds until the agreement.
+ */
 async function untilHealed(cluster: Cluster, path: Path, epoch: number): Promise<string> {
   const startedAt = performance.now();
   const silent = path === "replace by silent nodes" ? ["n4", "n5"] : [];
@@ -139,7 +143,7 @@ async function untilHealed(cluster: Cluster, path: Path, epoch: number): Promise
   return seconds;
 }
 
-/** Whether all members that live are in one stable configuration, and all others belong to none or have ended. */
+/** Whether all running members have the same stable configuration, and all other nodes are blank or have exited. */
 async function isAgreed(cluster: Cluster, silent: readonly string[], wanted: number): Promise<true | undefined> {
   const nodes = cluster.running().filter(({ name }) => !silent.includes(name));
   const views = await Promise.all(nodes.map(async ({ name, info }) => ({ name, ...(await viewOf(info.grpcUrl)) })));
@@ -152,7 +156,7 @@ async function isAgreed(cluster: Cluster, silent: readonly string[], wanted: num
   return true;
 }
 
-/** Every key through every member that lives. */
+/** Reads back every key through every running member. */
 async function checkThroughEachMember(cluster: Cluster, ledger: Ledger): Promise<void> {
   for (const { info } of cluster.running()) {
     const node = rawNode(info.grpcUrl);

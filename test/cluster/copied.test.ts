@@ -5,7 +5,7 @@ import { freePort } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/bed.ts";
 
-it("a copy of a member's directory that is started elsewhere is refused, and the member goes on", async () => {
+it("rejects a node started on a copy of a member's directory, and the member keeps running", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags });
@@ -17,12 +17,12 @@ it("a copy of a member's directory that is started elsewhere is refused, and the
     const directory = join(cluster.directory, "copy-of-n2");
     await cp(n2.directory, directory, { recursive: true });
     const member = await cluster.start("n2", flags);
-    // Seen by n1, and not in the copy.
+    // n1 sees this write, which the copy does not have.
     await client.put("k", "after");
     const copy = cluster.spawn("n2", [], { directory });
     expect(await copy.exited).toEqual({ code: 5, signal: null });
     expect(copy.logs().join("\n")).toContain(`STORE_MISMATCH: n2 is already running at ${member.info.grpcUrl}`);
-    // Two members need each other for it.
+    // With two members, this write needs both.
     await client.put("k", "later");
     expect(member.running()).toBe(true);
     client.close();

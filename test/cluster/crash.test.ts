@@ -7,21 +7,22 @@ import { rawNode } from "./support/raw.ts";
 
 const ROUNDS = 3;
 const WRITERS_OF_NODE = 4;
-/** Writes of each writer before something happens to the nodes, and after it. */
+/** The number of writes per writer before and after each fault. */
 const WRITES = 30;
 const WRITES_MS = 20_000;
-/** A client has to notice first that its node is gone; on a busy machine that takes its time. */
+/** A client must first detect that its node is down, which can be slow on a busy machine. */
 const PAUSE_MAX_MS = 5_000;
 
-describe("nodes that are killed or hang", () => {
-  it("lose nothing acknowledged when all are killed at once under load, three times", async () => {
+describe("node crashes and pauses", () => {
+  it("lose no acknowledged write when all nodes are killed simultaneously under load, three times", async () => {
     await withFixedNodes(["n1", "n2", "n3"], async (cluster, restart) => {
       const ledger = new Ledger();
       for (let round = 1; round <= ROUNDS; round++) {
         const { clients, writers } = startLoad(cluster, ledger, round);
         await eachWrites(writers, WRITES);
         await Promise.all(cluster.running().map((node) => node.kill()));
-        // Writers go on until there is somebody again: what they sent into the crash must be in or not, but never lost.
+        // The writers keep trying until the nodes are back. A write in flight during the crash may or may not be
+        // applied, but an acknowledged one must not be lost.
         await Promise.all(["n1", "n2", "n3"].map(restart));
         await eachWrites(writers, WRITES);
         const reports = await stopAll(writers, clients);
@@ -32,7 +33,7 @@ describe("nodes that are killed or hang", () => {
     });
   });
 
-  it("let the clients of the others go on when one of five is paused, and when two of five are killed", async () => {
+  it("do not affect the clients of other nodes when one of five is paused or two of five are killed", async () => {
     await withFixedNodes(["n1", "n2", "n3", "n4", "n5"], async (cluster) => {
       const ledger = new Ledger();
       const others = ["n1", "n2", "n3"];
@@ -55,7 +56,7 @@ describe("nodes that are killed or hang", () => {
   });
 });
 
-/** A cluster whose nodes can be started again where they were. */
+/** Runs a test on a cluster whose nodes can be restarted on their old ports. */
 async function withFixedNodes(
   names: readonly string[],
   body: (cluster: Cluster, restart: (name: string) => Promise<unknown>) => Promise<void>,
@@ -74,7 +75,7 @@ interface Load {
   readonly writers: readonly Writer[];
 }
 
-/** Writers through each of the nodes; half of their writes create a key. */
+/** Starts writers on each node. Half of their writes create a key. */
 function startLoad(cluster: Cluster, ledger: Ledger, round: number, names?: readonly string[]): Load {
   const chosen = names ?? cluster.running().map(({ name }) => name);
   const clients = chosen.map((name) => connect({ endpoints: cluster.endpoints(name) }));
@@ -107,7 +108,9 @@ function inWords(reports: readonly WriterReport[]): string {
   return `${written}, ${failed}, longest pause ${longest} ms`;
 }
 
-/** Everything through each node that lives, by plain gRPC, so that no other node answers for it. */
+/**
+ * Reads back every key through each running node. It uses plain gRPC, so that no request fails over to another node.
+ */
 async function checkThroughEach(cluster: Cluster, ledger: Ledger): Promise<void> {
   for (const { info } of cluster.running()) {
     const node = rawNode(info.grpcUrl);

@@ -13,11 +13,11 @@ const KEYS = 400;
 const DAMAGED = 100;
 const WHOLE_MS = 60_000;
 
-it.concurrent("replaces its store by itself when records are found damaged while it runs", async () => {
+it.concurrent("a member automatically replaces its store when it reads a corrupt record at run time", async () => {
   await withMember(async ({ cluster, n2, again, ledger }) => {
     await n2.kill();
     await damageRecords(n2.directory, DAMAGED);
-    // The files are sound, so that it starts; the first damaged record that it reads ends that.
+    // The files are structurally valid, so the node starts. It fails at the first corrupt record that it reads.
     const node = await again();
     const raw = rawNode(node.info.grpcUrl);
     await inParallel(ledger.keys(), 16, async (key) => void (await raw.call(services.KV.Get, { key })));
@@ -26,7 +26,7 @@ it.concurrent("replaces its store by itself when records are found damaged while
   });
 });
 
-it.concurrent("replaces its store by itself when its files are damaged, or have lost what others saw", async () => {
+it.concurrent("a member automatically replaces its store when its log is corrupt, or has lost batches that peers saw", async () => {
   await withMember(async ({ cluster, n2, again, ledger }) => {
     await n2.kill();
     const name = (await readdir(n2.directory)).find((file) => file.endsWith(".log")) ?? "";
@@ -46,12 +46,12 @@ it.concurrent("replaces its store by itself when its files are damaged, or have 
 interface Bed {
   readonly cluster: Cluster;
   readonly n2: ReadyNode;
-  /** Starts n2 where it was. */
+  /** Restarts n2 on its old address and directory. */
   readonly again: () => Promise<ReadyNode>;
   readonly ledger: Ledger;
 }
 
-/** Three members that hold some keys. */
+/** Runs a test on three members that hold some keys. */
 async function withMember(body: (bed: Bed) => Promise<void>): Promise<void> {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
@@ -69,7 +69,7 @@ async function withMember(body: (bed: Bed) => Promise<void>): Promise<void> {
   });
 }
 
-/** The node is a member again with a new store that holds everything, and the damaged one is kept. */
+/** Expects the node to be a member again, with a new store that has all keys, and the damaged store to be kept. */
 async function expectWhole(cluster: Cluster, lostStore: string, node: ReadyNode, ledger: Ledger): Promise<Member> {
   const client = connect({ endpoints: cluster.endpoints("n1") });
   const member = await eventually("the new store to be a member", WHOLE_MS, async () => {
@@ -77,7 +77,7 @@ async function expectWhole(cluster: Cluster, lostStore: string, node: ReadyNode,
     return joining.length > 0 ? undefined : members.find(({ name, storeId }) => name === "n2" && storeId !== lostStore);
   }).finally(() => client.close());
   expect((await readdir(node.directory)).some((name) => name.startsWith("damaged-"))).toBe(true);
-  // With n1 paused no quorum is possible without it.
+  // With n1 paused, every quorum must include this node.
   cluster.node("n1").pause();
   const raw = rawNode(node.info.grpcUrl);
   try {
@@ -91,14 +91,14 @@ async function expectWhole(cluster: Cluster, lostStore: string, node: ReadyNode,
   return member;
 }
 
-/** As much of LevelDB's interface as damage takes. */
+/** The part of LevelDB's interface that is needed to corrupt records. */
 interface Database {
   iterator(range: object): { all(): Promise<[key: Buffer, value: Buffer][]> };
   batch(operations: readonly object[]): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Flips a bit in records of a store that is not open, in files that stay sound. */
+/** Flips a bit in some records of a closed store, leaving its files structurally valid. */
 async function damageRecords(directory: string, count: number): Promise<void> {
   const require = createRequire(createRequire(import.meta.url).resolve("@quorate/store-level/package.json"));
   const { Level } = require("level") as { readonly Level: new (path: string, options: object) => Database };

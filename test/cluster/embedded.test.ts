@@ -10,7 +10,7 @@ import { eventually } from "./support/bed.ts";
 
 const NAMES = ["a", "b", "c"];
 const WORKERS = 4;
-/** Orders that each worker of a surviving process takes before the kill, and after it. */
+/** The number of orders that each worker of a surviving process completes before and after the kill. */
 const ORDERS = 25;
 const READY_MS = 60_000;
 const ORDERS_MS = 45_000;
@@ -29,8 +29,8 @@ interface Service {
   readonly stderr: () => string;
 }
 
-describe("three processes of a web service that keep its orders themselves", () => {
-  it("lose no request but those that a killed one held", { timeout: 150_000 }, async () => {
+describe("a web service of three processes with embedded nodes", () => {
+  it("fails only the requests in flight at a killed process, and loses no order", { timeout: 150_000 }, async () => {
     await withServices(async (services, start) => {
       const [a, b, c] = services as [Service, Service, Service];
       const taken = new Set<string>();
@@ -43,7 +43,7 @@ describe("three processes of a web service that keep its orders themselves", () 
       await eachTakes(survivors, ORDERS);
       await Promise.all([...survivors, ...victims].map((worker) => worker.stop()));
       expect(failuresOf(survivors)).toEqual([]);
-      // Each of its clients sends one request at a time, and stops at the first that fails.
+      // Each client of the killed process sends one request at a time and stops at the first failure.
       expect(failuresOf(victims)).toHaveLength(WORKERS);
 
       const again = await start("c");
@@ -54,7 +54,7 @@ describe("three processes of a web service that keep its orders themselves", () 
     });
   });
 
-  it("end by themselves when they are told to", { timeout: 150_000 }, async () => {
+  it("exits cleanly on SIGTERM", { timeout: 150_000 }, async () => {
     await withServices(async (services) => {
       for (const { child } of services) child.kill("SIGTERM");
       for (const { child, url, stdout, stderr } of services) {
@@ -65,7 +65,7 @@ describe("three processes of a web service that keep its orders themselves", () 
   });
 });
 
-/** Runs a test's body with the three, and a way to start one again where it was. */
+/** Runs a test with the three processes, and a function that restarts one on its old directory. */
 async function withServices(
   body: (services: readonly Service[], start: (name: string) => Promise<Service>) => Promise<void>,
 ): Promise<void> {
@@ -101,13 +101,13 @@ async function withServices(
 
 interface Worker {
   readonly orders: () => number;
-  /** The request that failed, if one did. */
+  /** The failed request, if any. */
   readonly failures: () => readonly string[];
-  /** Ends after the order at hand. */
+  /** Stops after the current order. */
   stop(): Promise<void>;
 }
 
-/** Clients of one process, which fill and pay one order after the other until a request fails. */
+/** Starts the clients of one process. Each fills and pays orders sequentially until a request fails. */
 function workers(url: string, taken: Set<string>): readonly Worker[] {
   return Array.from({ length: WORKERS }, (_, index) => {
     let [orders, isStopped] = [0, false];
@@ -147,7 +147,7 @@ function failuresOf(all: readonly Worker[]): readonly string[] {
   return all.flatMap((worker) => worker.failures());
 }
 
-/** One request; the status is 0 where there was no answer. */
+/** Sends one request. The status is 0 if there was no response. */
 async function request(url: string, body?: string): Promise<{ readonly status: number; readonly text: string }> {
   const sent = body === undefined ? {} : { method: "POST", body };
   try {

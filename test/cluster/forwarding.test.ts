@@ -9,14 +9,14 @@ const CLIENTS_OF_NODE = 16;
 const FLAGS = machineFiles.flatMap((file) => ["--machines", file]);
 const LOAD_MS = 60_000;
 
-/** What became of the increments of one node's clients. */
+/** The outcomes of the increments of one node's clients. */
 interface Tally {
   acknowledged: number;
   unknown: number;
   readonly failures: string[];
 }
 
-/** Clients of one node that increment one counter, one increment after the other, without trying any again. */
+/** Clients of one node that increment one counter sequentially, without retries. */
 class Load {
   readonly tally: Tally = { acknowledged: 0, unknown: 0, failures: [] };
   readonly #raw: RawNode;
@@ -52,14 +52,14 @@ class Load {
         this.tally.unknown++;
       }
       this.tally.failures.push(JSON.stringify(answer));
-      // Its node is gone, or says no: going on would only count that again.
+      // The node is down or rejects requests. Continuing would only count the same failure again.
       return;
     }
   }
 }
 
-describe("one key that clients of all nodes use", () => {
-  it("is left to one of them: rounds are chained and nodes do not duel for it", async () => {
+describe("a key that clients of all nodes contend for", () => {
+  it("is forwarded to one owner, so that proposers rarely conflict", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const loads = NODES.map((name) => new Load(cluster, name));
       const total = () => loads.reduce((sum, { tally }) => sum + tally.acknowledged, 0);
@@ -70,14 +70,14 @@ describe("one key that clients of all nodes use", () => {
       const conflicts = await sumOf(cluster, "quorate_proposer_conflicts_total");
       const forwarded = await sumOf(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
       console.log(`${total()} increments, ${forwarded} of them forwarded, ${conflicts} conflicts`);
-      // Where one dies or is slow others try themselves; that is rare, even on a busy machine.
+      // Other nodes run their own rounds if the owner dies or is slow, which is rare even on a busy machine.
       expect(conflicts).toBeLessThan(total() / 20);
       expect(forwarded).toBeGreaterThan(total() / 4);
     });
   });
 
   it.each(["killed", "paused"] as const)(
-    "fails no client of the others and applies everything once when the node that it was left to is %s",
+    "fails no client of the other nodes and applies each increment once when its owner is %s",
     async (fate) => {
       await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
         const owner = new Load(cluster, "n3");
@@ -92,7 +92,7 @@ describe("one key that clients of all nodes use", () => {
         if (fate === "killed") await node.kill();
         else node.pause();
         const grew = (): boolean => others.every(({ tally }, index) => tally.acknowledged > (before[index] ?? 0) + 500);
-        // Clients that failed are not waited for: their failures are told below.
+        // Stop waiting if a client has failed. The assertions below report the failure.
         const failed = (): boolean => others.some(({ tally }) => tally.failures.length > 0);
         await eventually("increments without n3", LOAD_MS, () => (grew() || failed() ? true : undefined));
         node.resume();
@@ -104,7 +104,7 @@ describe("one key that clients of all nodes use", () => {
   );
 });
 
-/** Every acknowledged increment is in, once, and beside them none but those of unknown outcome. */
+/** Checks that every acknowledged increment was applied once, and that any others had an unknown outcome. */
 async function checkCount(cluster: Cluster, name: string, tallies: readonly Tally[]): Promise<void> {
   const raw = rawNode(cluster.node(name).info.grpcUrl);
   const answer = await raw.call(services.Machine.Get, { machine: "counter", id: "hot" });
@@ -122,7 +122,7 @@ async function checkCount(cluster: Cluster, name: string, tallies: readonly Tall
   expect(value).toBeLessThanOrEqual(acknowledged + unknown);
 }
 
-/** The sum of a metric over the nodes that run. */
+/** Returns the sum of a metric over the running nodes. */
 async function sumOf(cluster: Cluster, metric: string): Promise<number> {
   const texts = await Promise.all(
     cluster.running().map(async ({ info }) => (await fetch(`${info.httpUrl}/metrics`)).text()),

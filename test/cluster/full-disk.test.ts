@@ -12,14 +12,14 @@ const VALUE = "v".repeat(200_000);
 const NAMES = ["n1", "n2", "n3"] as const;
 
 it.skipIf(!isAllowedToMount())(
-  "answers reads and deletes while every disk is full to the last byte, and goes on by itself",
+  "serves reads and deletes while every disk is completely full, and resumes writes when space is freed",
   async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const disks = NAMES.map((name) => mounted(cluster, name));
       try {
         await tryFullDisks(cluster, disks);
       } finally {
-        // The cluster's directory goes with it.
+        // Unmount the disks so that the cluster's directory can be removed.
         for (const disk of disks) execFileSync("umount", ["-l", disk]);
       }
     });
@@ -35,7 +35,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
   const { httpUrl, grpcUrl } = cluster.node("n2").info;
   const stored: string[] = [];
   const refusals: unknown[] = [];
-  // More than the disks hold.
+  // More data than fits on the disks.
   const keys = Array.from({ length: 400 }, (_, index) => `key-${index}`);
   await inParallel(keys, 4, async (key) => {
     if (refusals.length > 0) return;
@@ -49,7 +49,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
     expect(error).toBeInstanceOf(QuorateError);
     expect(error).toMatchObject({ reason: "NOSPACE", outcome: "not-applied" });
   }
-  // Whatever is left others take, to the last byte.
+  // Fill the remaining space completely, as another program might.
   for (const disk of disks) execFileSync("sh", ["-c", `cat /dev/zero > ${join(disk, "others")} 2>/dev/null || true`]);
 
   const refused = await fetch(`${httpUrl}/v1/kv/new`, { method: "PUT", body: VALUE });
@@ -70,7 +70,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
   await eventually("room again", 30_000, async () => await client.put("new", VALUE));
   client.close();
   expect(NAMES.map((name) => cluster.node(name).running())).toEqual([true, true, true]);
-  // Each is the process that it was, and never began anew.
+  // No node has restarted.
   expect(cluster.logs()).not.toContain("restarting");
 }
 

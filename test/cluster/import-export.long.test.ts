@@ -70,7 +70,7 @@ function valueOf(index: number): string | Uint8Array {
   return index % 10 === 1 ? Buffer.alloc(200, index % 256) : `{"größe":${index}}\n`.repeat(10);
 }
 
-it("moves 100,000 keys from etcd, and they compare equal", { timeout: 600_000 }, async (context) => {
+it("imports 100,000 keys from etcd and exports identical keys and values", { timeout: 600_000 }, async (context) => {
   const [etcd, etcdctl] = [requireProgram(context, "etcd"), requireProgram(context, "etcdctl")];
   const [keys, batch] = [100_000, 2_000];
   const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];

@@ -8,7 +8,7 @@ import { rawNode } from "./support/raw.ts";
 const FOLLOWED_MS = 40_000;
 const names = ["n1", "n2", "n3"];
 
-/** Stops nodes and starts them on other ports, each with these words. */
+/** Stops nodes and restarts them on new ports. `flagsFor` supplies the flags for all but the first. */
 async function move(cluster: Cluster, moving: readonly string[], wordsOf: (first: string) => readonly string[]) {
   await Promise.all(moving.map((name) => cluster.node(name).stop()));
   const [first = "", ...rest] = moving;
@@ -23,7 +23,7 @@ async function urlsKnownTo(url: string): Promise<readonly string[]> {
   return answer.kind === "answered" ? answer.response.members.map(({ peerUrl }) => peerUrl) : [];
 }
 
-/** Resolves when every node knows where the others are now. */
+/** Resolves when every node's configuration has the current addresses of all nodes. */
 async function untilFollowed(cluster: Cluster): Promise<void> {
   await eventually("the configuration to follow", FOLLOWED_MS, async () => {
     const urls = names.map((name) => cluster.node(name).info.grpcUrl);
@@ -32,7 +32,7 @@ async function untilFollowed(cluster: Cluster): Promise<void> {
   });
 }
 
-it("a majority that starts at other addresses serves, and so do all, if they are told of one", async () => {
+it("keeps serving when a majority restarts at new addresses, and when all nodes do with one new address to join", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const read = async () => {
       const client = connect({ endpoints: cluster.endpoints("n3") });

@@ -9,13 +9,13 @@ import { viewOf } from "./support/raw.ts";
 
 const KEYS = 300;
 const RECONFIG_TIMEOUT_MS = 5_000;
-/** The coordinator n2 waits so long at the step at which n4 is lost. */
+/** How long the coordinator n2 sleeps at the step at which n4 is lost. */
 const FAILPOINT_MS = 1_000;
 const PAUSE_MS = 2_000;
 const STEP_MS = 30_000;
 const HEALED_MS = 30_000;
 
-/** What becomes of the members n1, n2 and n3. */
+/** The target member set of each change, starting from n1, n2 and n3. */
 const targets = {
   add: ["n1", "n2", "n3", "n4"],
   replace: ["n1", "n2", "n4"],
@@ -23,46 +23,51 @@ const targets = {
 } as const;
 type Change = keyof typeof targets;
 
-/** How n4 is lost; paused, it comes back before it is given up. */
+/** How n4 is lost. A paused node resumes before the coordinator gives up on it. */
 type Loss = "killed" | "cut off" | "paused";
 
-// Every step, with every loss, is tried in virtual time by newcomer-lost.test.ts of @quorate/replica.
+// @quorate/replica has a test that tries every step with every kind of loss, in virtual time.
 const cases: readonly (readonly [change: Change, loss: Loss, step: string])[] = [
   ["replace", "killed", "reconfig-copy"],
   ["3 to 5", "cut off", "reconfig-list"],
   ["add", "paused", "reconfig-copy"],
 ];
 
-describe("all new members hold everything, or the old ones are in force and the message names who was lost", () => {
-  it.concurrent.each(cases)("%s, and a newcomer is %s at %s", async (change, loss, step) => {
-    const network = new Network(seeded(1), () => new Map());
-    const settings = { flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] };
-    const losing = withEmptyCluster(settings, async (cluster) => {
-      const port = await freePort();
-      const url = await network.front("n4", port);
-      const n4 = ["--standby", "--listen-url", `http://127.0.0.1:${port}`, "--advertise-url", url];
-      await startNodes(cluster, change, n4, `${step}=sleep:${FAILPOINT_MS}`);
-      const { epoch } = await viewOf(cluster.node("n2").info.grpcUrl);
-      const ended = ask(cluster, change, url);
-      await eventually(step, STEP_MS, () => logs(cluster, "n2").includes(`: ${step}`) || undefined);
-      const back = await lose(cluster, network, loss, n4);
-      const end = await ended;
-      if (loss === "paused") {
-        expect(end).toMatchObject({ code: 0 });
-      } else {
-        expect(end).toMatchObject({ code: 4, stderr: expect.stringContaining(`n4 at ${url} did not answer`) });
-        expect(logs(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
-        expect(logs(cluster, "n2")).not.toContain("reconfig-done");
-      }
-      await back();
-      const members = loss === "paused" ? targets[change] : ["n1", "n2", "n3"];
-      await eventually("the members to agree and to be whole", HEALED_MS, () => areWhole(cluster, members, epoch + 2));
-    });
-    await losing.finally(() => void network.close());
-  });
+describe("a membership change that loses a joining node", () => {
+  it.concurrent.each(cases)(
+    "%s: completes with all data or aborts naming the node, if the node is %s at %s",
+    async (change, loss, step) => {
+      const network = new Network(seeded(1), () => new Map());
+      const settings = { flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] };
+      const losing = withEmptyCluster(settings, async (cluster) => {
+        const port = await freePort();
+        const url = await network.front("n4", port);
+        const n4 = ["--standby", "--listen-url", `http://127.0.0.1:${port}`, "--advertise-url", url];
+        await startNodes(cluster, change, n4, `${step}=sleep:${FAILPOINT_MS}`);
+        const { epoch } = await viewOf(cluster.node("n2").info.grpcUrl);
+        const ended = ask(cluster, change, url);
+        await eventually(step, STEP_MS, () => logs(cluster, "n2").includes(`: ${step}`) || undefined);
+        const back = await lose(cluster, network, loss, n4);
+        const end = await ended;
+        if (loss === "paused") {
+          expect(end).toMatchObject({ code: 0 });
+        } else {
+          expect(end).toMatchObject({ code: 4, stderr: expect.stringContaining(`n4 at ${url} did not answer`) });
+          expect(logs(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
+          expect(logs(cluster, "n2")).not.toContain("reconfig-done");
+        }
+        await back();
+        const members = loss === "paused" ? targets[change] : ["n1", "n2", "n3"];
+        await eventually("the members to agree and to be whole", HEALED_MS, () =>
+          areWhole(cluster, members, epoch + 2),
+        );
+      });
+      await losing.finally(() => void network.close());
+    },
+  );
 });
 
-/** Members n1, n2 and n3, of which n2 stops at the failpoint, and those who wait. */
+/** Starts the members n1, n2 and n3, and the joining nodes. n2 sleeps at the failpoint. */
 async function startNodes(cluster: Cluster, change: Change, n4: readonly string[], failpoint: string): Promise<void> {
   const env = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: failpoint };
   await Promise.all([
@@ -76,7 +81,7 @@ async function startNodes(cluster: Cluster, change: Change, n4: readonly string[
   client.close();
 }
 
-/** Asks n2 for the change as an operator does. */
+/** Requests the change from n2 through the CLI. */
 function ask(cluster: Cluster, change: Change, url: string): Promise<CommandEnd> {
   const urlOf = (name: string) => (name === "n4" ? url : cluster.node(name).info.grpcUrl);
   const words = {
@@ -87,7 +92,7 @@ function ask(cluster: Cluster, change: Change, url: string): Promise<CommandEnd>
   return quorate([...words[change](), "--endpoints", urlOf("n2")]);
 }
 
-/** Loses n4; the function that it resolves with brings it back, if it is not back by itself. */
+/** Injects the loss of n4. Resolves with a function that brings n4 back, unless it returns on its own. */
 async function lose(
   cluster: Cluster,
   network: Network,
@@ -104,7 +109,7 @@ async function lose(
       setTimeout(() => node.resume(), PAUSE_MS);
       return async () => undefined;
     case "cut off": {
-      // Nobody is a party of this network, so that all who come to n4 share one link.
+      // This network has no known parties, so all connections to n4 share one link.
       const link = network.link("stranger", "n4");
       link.set({ kind: "half-open" });
       return async () => link.heal();
@@ -112,13 +117,13 @@ async function lose(
   }
 }
 
-/** Whether exactly these are members, in one stable configuration, and each has every key. */
+/** Whether exactly these nodes are members of one stable configuration, and each has every key. */
 async function areWhole(cluster: Cluster, members: readonly string[], epoch: number): Promise<true | undefined> {
   for (const name of members) {
     const view = await viewOf(cluster.node(name).info.grpcUrl);
     const isRight = !view.joint && view.epoch === epoch && view.members.join() === members.join();
     const registers = await registersOf(cluster, name);
-    // The register of the configuration is one of them.
+    // The count includes the configuration register.
     if (!isRight || registers !== KEYS + 1) throw new Error(`${name}: ${registers} of ${JSON.stringify(view)}`);
   }
   return true;

@@ -17,7 +17,7 @@ function clientOf(endpoints: readonly string[], token?: string): Client {
   return client;
 }
 
-/** Returns the token of the administrator who enabled it. */
+/** Enables authentication and returns the administrator's token. */
 async function enableAuthentication(cluster: Cluster): Promise<string> {
   const { auth } = clientOf(cluster.endpoints());
   await auth.change({ addUser: "root" });
@@ -37,7 +37,7 @@ function restart(cluster: Cluster, name: string, ...flags: string[]): Promise<Re
   return cluster.start(name, ["--listen-url", cluster.node(name).info.grpcUrl, ...flags]);
 }
 
-it("warns in a cluster that release 0.2.0 enabled, and authenticates its peers after the upgrade", async () => {
+it("warns that peers are unauthenticated if release 0.2.0 enabled authentication, and authenticates them after the upgrade", async () => {
   const project = await createProject("0.2.0");
   onTestFinished(() => rm(project, { recursive: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -68,7 +68,7 @@ it("warns in a cluster that release 0.2.0 enabled, and authenticates its peers a
   });
 });
 
-it("replaces a damaged store, and restores a backup that does not hold the key", async () => {
+it("keeps peers authenticated after a damaged store is replaced, and after a restore from a backup without the peer key", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const token = await enableAuthentication(cluster);
     const client = clientOf(cluster.endpoints(), token);
@@ -99,7 +99,7 @@ it("replaces a damaged store, and restores a backup that does not hold the key",
   });
 });
 
-it("serves with a member that missed the key and a member that it has never heard of", async () => {
+it("forms a quorum of a member that missed the peer key and a member that was added while it was down", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     await cluster.node("n3").kill();
     const token = await enableAuthentication(cluster);
@@ -115,7 +115,7 @@ it("serves with a member that missed the key and a member that it has never hear
   });
 });
 
-it("admits a newcomer that was down when its first admission was aborted", async () => {
+it("admits a joining node that was down when its first join was aborted", async () => {
   await withEmptyCluster({ flags: ["--reconfig-timeout", "3s"] }, async (cluster) => {
     const failpoint = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-copy=sleep:1500" };
     const { grpcUrl } = (await cluster.start("n1", ["--form"], { env: failpoint })).info;
@@ -124,7 +124,7 @@ it("admits a newcomer that was down when its first admission was aborted", async
     const n2 = await cluster.start("n2", ["--standby"]);
     const added = quorate(["member", "add", "n2", "--peer-urls", n2.info.grpcUrl, "--endpoints", grpcUrl], { env });
     await expect.poll(() => cluster.node("n1").logs().join("\n")).toContain(": reconfig-copy");
-    // It has data by now, and has not read the users yet.
+    // The node has data by now, but has not read the users yet.
     expect((await exchangeBytes(n2.info.grpcUrl, [])).code).toBe("UNAUTHENTICATED");
     await n2.kill();
     expect(await added).toMatchObject({ code: 4 });

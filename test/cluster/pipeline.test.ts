@@ -8,7 +8,7 @@ const PUTS = 4_096;
 const PUTS_MS = 60_000;
 const SHARED_MIN = 4;
 
-it("shares frames and syncs among 256 concurrent puts", async () => {
+it("batches 256 concurrent puts into shared frames and fsyncs", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
     const keys = Array.from({ length: PUTS }, (_, index) => `key/${index}`);
@@ -34,7 +34,7 @@ it("shares frames and syncs among 256 concurrent puts", async () => {
   });
 });
 
-/** Every sample without labels on each node's /metrics, by node and name. */
+/** Scrapes the unlabelled samples from each node's /metrics, by node and metric name. */
 async function metricsOf(cluster: Cluster): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
   const pages = cluster.running().map(async ({ name, info }) => {
     const page = await (await fetch(`${info.httpUrl}/metrics`)).text();

@@ -8,7 +8,7 @@ import type { Context } from "../../deploy/src/pod/context.ts";
 import { prepareStart } from "../../deploy/src/pod/start.ts";
 import { prepareStop } from "../../deploy/src/pod/stop.ts";
 
-// The start and stop logic of the Kubernetes pods, with real nodes and the real CLI. The test plays the kubelet.
+// Tests the start and stop logic of the Kubernetes pods with real nodes and the real CLI. The test acts as the kubelet.
 
 describe.each([
   { name: "TLS and authentication", tls: true },

@@ -59,18 +59,18 @@ async function rest({ url }: Proxy, method: string, path: string, body?: string,
   const authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const ca = readFileSync(file("ca.pem"));
   const sent = request(url, { method, path, ca, agent: false, headers: { ...authorization, ...headers } });
-  // As `curl -X POST` sends it.
+  // Omit both length headers, as `curl -X POST` does.
   if (body === undefined) for (const name of ["content-length", "transfer-encoding"]) sent.removeHeader(name);
   const [response] = (await once(sent.end(body), "response")) as [IncomingMessage];
   return { status: response.statusCode, body: await text(response) };
 }
 
-/** What must work through any proxy. */
+/** Defines the tests that must pass through any proxy. */
 function commonTests(start: (context: TestContext) => Promise<Proxy>): void {
   it("a client writes several MiB, in sequence and concurrently", async (context) => {
     const client = clientOf(await start(context), { discovery: false });
     for (let index = 0; index < 220; index++) await client.put("sequence", "x".repeat(10_000));
-    // Multi-byte keys and mixed sizes, so that only the encoded size predicts the stream's.
+    // Use multi-byte keys and mixed sizes, so that only the encoded size predicts the size of the stream.
     const sizes = Array.from({ length: 1_500 }, (_, index) => (index % 300 === 7 ? 900_000 : 100));
     const keyOf = (index: number): string => `${"鍵".repeat(330)}${index}`;
     await Promise.all(sizes.map((size, index) => client.put(keyOf(index), new Uint8Array(size))));
@@ -133,7 +133,7 @@ describe("nginx with default settings, in front of a plaintext node", () => {
     await expect(client.get("secret", { timeoutMs: 1_000 })).rejects.toMatchObject({ outcome: "not-applied" });
   });
 
-  it("a value above the body size limit fails with the cause", async (context) => {
+  it("a value above the proxy's body size limit fails with an error that names the limit", async (context) => {
     const client = clientOf(await start(context));
     await expect(client.put("large", new Uint8Array(2 ** 20))).rejects.toThrow("body size limit");
     await client.put("small", "v");
@@ -178,7 +178,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
 
   commonTests(start);
 
-  it("passes the largest value, unusual keys, locks and watches", async (context) => {
+  it("supports the largest value, unusual keys, locks and watches", async (context) => {
     const proxy = await start(context);
     const client = clientOf(proxy, { discovery: false });
     await client.put("large", new Uint8Array(2 ** 20));

@@ -4,15 +4,15 @@ import { describe, expect, it } from "vitest";
 import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
 import { quorate } from "./support/cli.ts";
 
-// Repair (R29) with real processes, disks and sockets.
+// Tests repair (R29) with real processes, disks and sockets.
 
 const KEYS = 3_000;
 const MISSED = 1_000;
 const WIDTH = 256;
 const REPAIRED_MS = 30_000;
 
-describe.concurrent("a member that was away", () => {
-  it("holds all that it missed soon after its return, though nobody reads it, and is healthy then", async () => {
+describe.concurrent("a member that rejoins after downtime", () => {
+  it("catches up on all missed writes without being read, and then reports healthy", async () => {
     await withMembers(async (cluster, start) => {
       await written(cluster, keysOf(0, KEYS), "before");
       await cluster.node("n3").kill();
@@ -31,7 +31,7 @@ describe.concurrent("a member that was away", () => {
     });
   });
 
-  it("is catching up until it has compared itself with a majority, and says so", async () => {
+  it("reports that it is catching up until it has compared its data with a majority", async () => {
     await withMembers(async (cluster, start, urlOf) => {
       await written(cluster, keysOf(0, 10), "value");
       await cluster.node("n3").kill();
@@ -56,7 +56,7 @@ describe.concurrent("a member that was away", () => {
 
 type Start = (name: string) => Promise<ReadyNode>;
 
-/** Three members that can be started again where they were. */
+/** Runs a test on three members that can be restarted on their old ports. */
 async function withMembers(
   body: (cluster: Cluster, start: Start, urlOf: (name: string) => string) => Promise<void>,
 ): Promise<void> {
@@ -88,7 +88,7 @@ interface Page {
   readonly next: string | null;
 }
 
-/** What a node's own store accepted, and at which ballots; no other node is asked. */
+/** Returns the accepted ballot of each register in a node's own store, without contacting other nodes. */
 async function held({ info }: ReadyNode): Promise<ReadonlyMap<string, unknown>> {
   const found = new Map<string, unknown>();
   for (let after: string | null = ""; after !== null; ) {

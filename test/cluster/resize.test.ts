@@ -20,7 +20,7 @@ import { rawNode } from "./support/raw.ts";
 
 const KEYS = 10_000;
 const SEEDERS = 255;
-/** Keys rewritten in turn by one writer. */
+/** The number of keys that each writer rewrites in rotation. */
 const KEYS_OF_WRITER = 40;
 const EXIT_MS = 20_000;
 const SETTLE_WRITES = 20;
@@ -58,7 +58,7 @@ it("keeps every acknowledged write through 3 → 5 → 3 members and a full repl
   });
 });
 
-/** Every key once, through all nodes. */
+/** Writes every key once, spreading the writes over all nodes. */
 async function seed(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
   const nodes = cluster.running();
@@ -78,8 +78,8 @@ async function seed(cluster: Cluster, ledger: Ledger): Promise<void> {
 }
 
 /**
- * Two writers for every node: one through the client library, which prefers the node and also creates keys, one by
- * plain gRPC to it alone.
+ * Two writers per node. One uses the client library, prefers that node and also creates keys. The other uses plain gRPC
+ * to that node only.
  */
 class Load {
   readonly #cluster: Cluster;
@@ -109,7 +109,7 @@ class Load {
     this.#rawWriters.push(start("raw to", inTurn(this.#ownKeys()), rawWrite(raw)));
   }
 
-  /** Runs a change, in which every client must get on. */
+  /** Runs a membership change, and expects every client to make progress during it. */
   async during(what: string, change: () => Promise<void>): Promise<void> {
     const startedAt = performance.now();
     const before = this.#clientWriters.map((writer) => writer.acknowledged());
@@ -119,7 +119,7 @@ class Load {
     for (const count of written) expect(count).toBeGreaterThan(0);
   }
 
-  /** Waits until every client has written for a while with the nodes there are now. */
+  /** Waits until every client has completed some writes with the current members. */
   async settle(): Promise<void> {
     for (const writer of this.#clientWriters) {
       const enough = writer.acknowledged() + SETTLE_WRITES;
@@ -143,7 +143,7 @@ class Load {
   }
 }
 
-/** The running nodes of these names become the whole set of members. */
+/** Replaces the member set with the running nodes of these names. */
 async function reconfigure(cluster: Cluster, names: readonly string[]): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints() });
   try {
@@ -156,7 +156,7 @@ async function reconfigure(cluster: Cluster, names: readonly string[]): Promise<
   }
 }
 
-/** A third of the keys through each of the nodes that are left. */
+/** Reads back a third of the keys through each remaining node. */
 async function checkEverything(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
   const nodes = cluster.running();

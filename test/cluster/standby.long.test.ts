@@ -18,7 +18,8 @@ it("serves through a standby while its voters restart, die and are replaced, wit
   await Promise.all([bed.start("s", ...asStandby), bed.start("t", ...asStandby)]);
   const client = bed.client(["s"]);
 
-  // The common name of the client's certificate identifies it through the standby, whose own certificate has every right.
+  // The standby identifies the client by the common name of its certificate, although the standby's own certificate has
+  // all permissions.
   const certified = bed.client(["s"], { token: undefined });
   await expect(certified.get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   const user = "client";
@@ -51,7 +52,7 @@ it("serves through a standby while its voters restart, die and are replaced, wit
   await client.replaceMember("a", "t", bed.url("t"));
   await bed.untilRoles({ t: "voter", b: "voter", c: "voter" }, ["s", "t"]);
 
-  // Both restart with their first command, although it names a node that is gone.
+  // Both restart with their original flags, although these name a node that no longer exists.
   for (const name of ["s", "t"]) {
     await bed.process(name).kill();
     await bed.start(name, ...asStandby);

@@ -14,9 +14,9 @@ const members = 8;
 
 const decidedAt: readonly string[] = ["txn-decided", "txn-finished"];
 
-it("leaves its keys free and whole when the coordinator of a group of transactions is killed, at every step", async () => {
+it("releases the locks and keeps the keys consistent when the coordinator of a transaction group is killed at any step", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    // The last step first: whoever finishes what an earlier one has left reaches it, too.
+    // Test the last step first, because a node that resolves the locks left by an earlier step would also reach it.
     const steps = transactionFailpoints.toReversed();
     const [first = ""] = steps;
     await cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3", env: killedAt(first) });
@@ -27,7 +27,7 @@ it("leaves its keys free and whole when the coordinator of a group of transactio
       for (const step of steps) {
         if (step !== first) await cluster.start("n3", [], { env: killedAt(step) });
         const coordinator = cluster.node("n3");
-        // It would forward transactions on keys that it contends for, so it gets new keys, and writes them first.
+        // The coordinator would forward transactions on contended keys, so it gets fresh keys and writes them first.
         const shared = [`a/${step}`, `b/${step}`] as const;
         const direct = connect({ endpoints: [coordinator.info.grpcUrl], discovery: false });
         const before = await Promise.all(shared.map((key) => direct.put(key, "old"))).finally(() => direct.close());

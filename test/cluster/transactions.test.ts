@@ -14,7 +14,9 @@ const LOAD_MS = 60_000;
 
 const amountIn = (value: Uint8Array | undefined): number => Number(new TextDecoder().decode(value));
 
-/** Moves money between accounts, one transfer after the other, and counts each in a machine of its own. */
+/**
+ * A client that transfers money between accounts sequentially, and counts its transfers in its own machine instance.
+ */
 class Clerk {
   readonly name: string;
   readonly client: Client;
@@ -41,7 +43,7 @@ class Clerk {
       } catch (error) {
         const outcome = error instanceof QuorateError ? error.outcome : "none";
         if (outcome === "unknown") this.unknown++;
-        // Others were faster all the time, or their node was gone.
+        // A not-applied outcome is expected: the transaction lost every conflict, or its node was down.
         else if (outcome !== "not-applied") this.failures.push(String(error));
       }
     }
@@ -58,14 +60,16 @@ class Clerk {
   }
 }
 
-/** The sum of all accounts at one instant. */
+/** Reads the sum of all accounts in one transaction. */
 async function total(client: Client): Promise<number> {
   const { results } = await client.txn({ then: ACCOUNTS.map((key) => ({ get: { key } })) });
   return results.reduce((sum, { value }) => sum + amountIn(value), 0);
 }
 
-describe("transfers by clients of every node", () => {
-  it("keep the total at every instant, while one of three nodes is killed", { timeout: 150_000 }, async () => {
+describe("transactions on a three-node cluster", () => {
+  it("preserve the total of concurrent transfers at all times while one node is killed", {
+    timeout: 150_000,
+  }, async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const teller = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
       await teller.txn({ then: ACCOUNTS.map((key) => ({ put: { key, value: `${EACH}` } })) });
@@ -99,7 +103,7 @@ describe("transfers by clients of every node", () => {
     });
   });
 
-  it("is the same through the command line and HTTP", { timeout: 150_000 }, async () => {
+  it("behave the same through the CLI and HTTP", { timeout: 150_000 }, async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const input = JSON.stringify({
         compare: [{ key: "a", absent: true }],
@@ -126,7 +130,7 @@ describe("transfers by clients of every node", () => {
           { key: "b", value: "2" },
         ],
       });
-      // What a transaction says of a key is what a plain read says of it.
+      // A get in a transaction returns the same fields as a plain get.
       const { stdout } = await quorate(["get", "b", "-w", "json", ...endpoints]);
       expect(JSON.parse(stdout)).toMatchObject(again.results[1] ?? {});
       const text = String.raw`version("a") = "1"` + "\n\nput a 2\ndel b\nget a\n\n";

@@ -7,7 +7,10 @@ import { clientRead, clientWrite, inTurn, Ledger, readBack, startWriter } from "
 import { rawNode, viewOf } from "./support/raw.ts";
 
 const RECONFIG_TIMEOUT_MS = 4_000;
-/** The coordinator stops here right after the joint configuration was chosen, so long that its newcomers can be lost. */
+/**
+ * The coordinator sleeps right after the joint configuration is chosen, long enough for the test to fail the joining
+ * nodes.
+ */
 const FAILPOINT = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-adopt-joint=sleep:1000" };
 const CHOSEN_MS = 10_000;
 const ABORTED_MS = 20_000;
@@ -18,9 +21,9 @@ const losses = [
   ["silent", (cluster: Cluster) => newcomers(cluster).forEach((node) => node.pause())],
 ] as const;
 
-describe("when all new members are lost right after the joint configuration was chosen", () => {
+describe("when all joining nodes are lost right after the joint configuration is chosen", () => {
   it.concurrent.each(losses)(
-    "and are %s, writes stall no longer than --reconfig-timeout and a second, then go on after the abort",
+    "writes stall for at most --reconfig-timeout plus one second and resume after the abort (nodes %s)",
     async (how, lose) => {
       await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
         await startNodes(cluster);
@@ -67,7 +70,7 @@ describe("when all new members are lost right after the joint configuration was 
   );
 });
 
-/** Members n1, n2, n3, of which n3 stops at the failpoint, and n4, n5, n6 who are to replace them. */
+/** Starts the members n1, n2 and n3, and their replacements n4, n5 and n6. n3 sleeps at the failpoint. */
 async function startNodes(cluster: Cluster): Promise<void> {
   await Promise.all([
     cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3", env: FAILPOINT }),
@@ -79,7 +82,7 @@ function newcomers(cluster: Cluster): ReturnType<Cluster["node"]>[] {
   return ["n4", "n5", "n6"].map((name) => cluster.node(name));
 }
 
-/** Asks n3 to replace all members by the newcomers. */
+/** Requests from n3 that the joining nodes replace all members. */
 async function replaceAll(cluster: Cluster): Promise<unknown> {
   const node = rawNode(cluster.node("n3").info.grpcUrl);
   try {
@@ -90,7 +93,10 @@ async function replaceAll(cluster: Cluster): Promise<unknown> {
   }
 }
 
-/** Newcomers that speak again learn of the abort, are made blank, and the same change then succeeds. */
+/**
+ * Resumes the joining nodes, waits until they learn of the abort and become blank, and expects the same change to
+ * succeed.
+ */
 async function changeAgain(cluster: Cluster): Promise<void> {
   for (const node of newcomers(cluster)) node.resume();
   for (const { info } of newcomers(cluster)) {

@@ -5,18 +5,18 @@ import { askAsFirstRelease } from "./support/peer-stream.ts";
 
 const wire = services.Peer.Exchange;
 
-/** A question that a later version may bring: its attempt, and a body in field 103. */
+/** A request that a future version might send: its attempt number, and a body in field 103. */
 const later = Buffer.concat([wire.requestSerialize({ messages: [{ attempt: 8 }] }).subarray(2), Buffer.of(0xba, 6, 0)]);
 
-describe("a node of today", () => {
-  it("serves a peer of release 0.1.0, and refuses what only a later one asks without a loss of the rest", async () => {
+describe("peer protocol compatibility", () => {
+  it("serves a peer of release 0.1.0, and rejects an unknown message without dropping the rest of the frame", async () => {
     await withCluster({ names: ["n1"], flags: [] }, async (cluster) => {
       const known = wire.requestSerialize({ processes: ["p"], messages: [{ attempt: 7, probe: {} }] });
       const asked = Buffer.concat([known, Buffer.of(0x5a, later.length), later]);
       const { hello, messages } = await askAsFirstRelease(cluster.node("n1").info.grpcUrl, asked, 2);
-      // Any other number is refused by a node of that release.
+      // A node of that release rejects any other protocol number.
       expect(hello).toMatchObject({ protocol: 3, speaks: 5, node: "n1" });
-      // Each is answered when its answer is there, in one frame or in two.
+      // Each response is sent as soon as it is ready, so they may arrive in one frame or two.
       expect(messages.toSorted((one, other) => one.attempt - other.attempt)).toMatchObject([
         { attempt: 7, probed: { node: "n1" } },
         { attempt: 8, refused: { why: "UNKNOWN_MESSAGE" } },

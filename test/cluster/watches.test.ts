@@ -8,10 +8,10 @@ import { eventually, withCluster } from "./support/bed.ts";
 const NAMES = ["n1", "n2", "n3"];
 const KEYS = 20;
 const EVENT_MS = 20_000;
-/** A second where nothing else runs. */
+/** The pause is about one second on an idle machine. */
 const PAUSE_MAX_MS = 3_000;
 
-/** Somebody who writes ever higher numbers under the same keys, and deletes one now and then. */
+/** Writes increasing numbers to a fixed set of keys, and occasionally deletes one. */
 function startWriting(client: Client) {
   const held = new Map<string, number | undefined>();
   let [isOver, turn] = [false, 0];
@@ -34,7 +34,7 @@ function startWriting(client: Client) {
   };
 }
 
-/** Takes events until an end is written, and notes what must never come. */
+/** Consumes watch events until the end marker is written, and records duplicate or out-of-order events. */
 function witness(watching: Watching<KeyEvent>) {
   const held = new Map<string, number>();
   const highest = new Map<string, number>();
@@ -63,7 +63,7 @@ function witness(watching: Watching<KeyEvent>) {
     held,
     wrong,
     events: () => events,
-    /** The longest time without an event since this was asked last. */
+    /** Returns the longest time without an event since the previous call. */
     pauseMs: () => {
       const ms = longestMs;
       longestMs = 0;
@@ -78,7 +78,7 @@ function clientOf(cluster: Cluster, preferred: string): Client {
 
 type Witness = ReturnType<typeof witness>;
 
-/** Waits for so many more events, and resolves with the longest time without one. */
+/** Waits for 100 more events, and resolves with the longest time without one. */
 async function goingOn(seen: Witness): Promise<number> {
   seen.pauseMs();
   const before = seen.events();
@@ -86,7 +86,7 @@ async function goingOn(seen: Witness): Promise<number> {
   return seen.pauseMs();
 }
 
-/** Checks that the last states came, and nothing that must not. */
+/** Checks that the watch delivered the final state of every key, and no duplicate or out-of-order event. */
 async function checkEnd(writer: Client, writing: ReturnType<typeof startWriting>, seen: Witness): Promise<void> {
   const written = await writing.stop();
   await writer.put("w/end", "");
@@ -95,7 +95,7 @@ async function checkEnd(writer: Client, writing: ReturnType<typeof startWriting>
   expect(seen.held).toEqual(written);
 }
 
-/** The node that has the only stream of watches. */
+/** Finds the node that serves the only watch stream. */
 function teller(cluster: Cluster): Promise<string> {
   return eventually("a node that tells", EVENT_MS, async () => {
     for (const { name, info } of cluster.running()) {
@@ -106,8 +106,8 @@ function teller(cluster: Cluster): Promise<string> {
   });
 }
 
-describe("watches of a cluster that is being written", () => {
-  it("go on at once when their node is killed: nothing comes twice, goes back or is missing", async () => {
+describe("watches on a cluster under write load", () => {
+  it("resume promptly when their node is killed, with no duplicate, out-of-order or missing event", async () => {
     await withCluster({ names: NAMES, flags: [] }, async (cluster) => {
       const [writer, reader] = [clientOf(cluster, "n2"), clientOf(cluster, "n1")];
       const writing = startWriting(writer);
@@ -123,7 +123,7 @@ describe("watches of a cluster that is being written", () => {
     });
   });
 
-  it("go on when their node hangs, stops or leaves the cluster", async () => {
+  it("resume when their node hangs, stops or leaves the cluster", async () => {
     await withCluster({ names: [...NAMES, "n4", "n5"], flags: [] }, async (cluster) => {
       const [writer, reader] = [clientOf(cluster, "n5"), clientOf(cluster, "n1")];
       const writing = startWriting(writer);
@@ -145,8 +145,8 @@ describe("watches of a cluster that is being written", () => {
   });
 });
 
-describe("watches of a node", () => {
-  it("are resumed over HTTP where they were left, and end on the command line by a signal or without a reader", async () => {
+describe("watches over HTTP and the CLI", () => {
+  it("resume from Last-Event-ID over HTTP, and exit on SIGINT or a closed stdout in the CLI", async () => {
     await withCluster({ names: ["n1"], flags: [] }, async (cluster) => {
       const client = clientOf(cluster, "n1");
       const { httpUrl, grpcUrl } = cluster.node("n1").info;

@@ -10,7 +10,7 @@ import { openShell } from "./support/shell.ts";
 const KEYS = 200;
 const END_MS = 20_000;
 
-it.concurrent("refuses a node with a wiped directory under its old name, and the printed commands bring it back", async () => {
+it.concurrent("rejects a node with a wiped directory under its old name, and prints commands that bring it back", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flagsOfN2 = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags: flagsOfN2 }, { name: "n3" });
@@ -33,7 +33,7 @@ it.concurrent("refuses a node with a wiped directory under its old name, and the
       "quorate member replace",
     ]);
 
-    // Exactly what was printed, in a shell.
+    // Run the printed commands verbatim in a shell.
     const shell = await openShell(cluster.directory);
     const [start = "", replace = ""] = commands;
     const standby = shell.type(start);
@@ -47,7 +47,7 @@ it.concurrent("refuses a node with a wiped directory under its old name, and the
       expect(standby.stdout()).toContain(storeOf("n2"));
       expect(storeOf("n2")).not.toBe(before.storeId);
 
-      // It holds everything: with n1 gone no quorum is possible without it.
+      // With n1 down, every quorum must include n2, so this shows that n2 has all the data.
       await cluster.node("n1").kill();
       const n2 = rawNode(before.grpcUrl);
       expect(await readBack(rawRead(n2), ledger, ledger.keys())).toEqual([]);
@@ -59,7 +59,7 @@ it.concurrent("refuses a node with a wiped directory under its old name, and the
   });
 });
 
-it.concurrent("ends a removed node with exit code 0, and refuses it with NOT_A_MEMBER when it is started again", async () => {
+it.concurrent("a removed node exits with 0, and is rejected with NOT_A_MEMBER when it is restarted", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const { info } = await cluster.start("n1", ["--form"]);
     const removed = await cluster.start("n2", ["--join", info.grpcUrl]);
@@ -69,7 +69,7 @@ it.concurrent("ends a removed node with exit code 0, and refuses it with NOT_A_M
     expect(await within("the removed node to end", END_MS, removed.exited)).toEqual({ code: 0, signal: null });
     expect(removed.logs().join("\n")).toContain("was removed");
     await refusedAgain(cluster, []);
-    // A word of how to begin changes nothing.
+    // A bootstrap flag makes no difference.
     await refusedAgain(cluster, ["--join", info.grpcUrl]);
     await refusedAgain(cluster, ["--standby"]);
     expect((await viewOf(info.grpcUrl)).members).toEqual(["n1"]);

@@ -8,12 +8,14 @@ const prefixLength = 37;
 
 const lease = "$lease";
 
-/** A size from `least` to `most`: the maximum for half of the draws, and otherwise uniform on a logarithmic scale. */
+/** Returns a size from `least` to `most`. It is the maximum half of the time, and otherwise log-uniform. */
 function size(random: Random, least: number, most: number): number {
   return random.chance(0.5) ? most : Math.min(most, least - 1 + Math.floor((most - least + 2) ** random.unit()));
 }
 
-/** A name of the case that has up to `bytesMax` bytes. The letters of `$lease` and `Revision` do not occur in it. */
+/**
+ * Returns a case-local name of up to `bytesMax` bytes that cannot be mistaken for `$lease` or a revision placeholder.
+ */
 function name(random: Random, start: string, bytesMax: number): string {
   return `$${start}-`.padEnd(size(random, 1, bytesMax - prefixLength + 1), "k");
 }
@@ -38,7 +40,10 @@ function transaction(random: Random, start: string, expiry: () => Expiry): Reque
   };
 }
 
-/** The requests of cases whose sizes and counts are drawn up to the stated limits. Every seed gives the same kinds of requests. */
+/**
+ * Returns the requests of cases with random sizes and counts, up to the documented limits. Every seed gives the same
+ * kinds of requests.
+ */
 export function drawnRequests(random: Random): readonly (readonly Request[])[] {
   const single = (): readonly Request[] => {
     const write = {

@@ -87,7 +87,7 @@ async function leaseWith({ clients: [client] }: Cluster, prefix: string, count: 
 }
 
 const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
-  async "the largest put has a condition, an idempotency key, and a TTL or a lease"({ clients, value }) {
+  async "the largest put succeeds with a condition, an idempotency key, and a TTL or a lease"({ clients, value }) {
     const [client, , relayed] = clients;
     const { id: lease } = await client.leases.grant(ttlMs);
     for (const [index, expiry] of [{}, { ttlMs }, { lease }].entries()) {
@@ -99,7 +99,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await expect(client.put("k", `${value()}v`)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   },
 
-  async "the largest transaction is watched as a whole"(cluster) {
+  async "the largest transaction reaches watchers atomically"(cluster) {
     const [client, , relayed] = cluster.clients;
     const { id: lease } = await client.leases.grant(ttlMs);
     const seen = await observe(cluster, "txn/");
@@ -114,7 +114,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await expect.poll(seen).toEqual(times(3, () => [128, 0]));
   },
 
-  async "a full lease with the largest value and lock ends as a whole"(cluster) {
+  async "a full lease with the largest value and a lock is revoked atomically"(cluster) {
     const [client, other, relayed] = cluster.clients;
     const lease = await leaseWith(cluster, "lease/", 999);
     await client.put(longest("lease/last"), cluster.value(), { lease, ...once() });
@@ -145,7 +145,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     expect(await collect(client.listKeys({ prefix: "heavy/" }), (key) => key)).toEqual([]);
   },
 
-  async "concurrent large transactions on one key all commit, and no watch shows a part"(cluster) {
+  async "concurrent large transactions on one key all commit, and no watch shows a partial one"(cluster) {
     const seen = await observe(cluster, "group/");
     const value = cluster.value(1 / 32);
     const run = (index: number) => {
@@ -179,7 +179,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await expect(auth.change({ deleteRole: role })).resolves.toBeDefined();
   },
 
-  async "a session batches no valid requests into an invalid message"({ clients: [client], value }) {
+  async "a session never batches valid requests into an oversized message"({ clients: [client], value }) {
     const compare = [{ key: "a", value: value() }];
     const reads = times(128, () => ({ get: { key: "a" } }));
     const results = await Promise.allSettled([

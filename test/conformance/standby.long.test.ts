@@ -7,7 +7,8 @@ import { writeCertificates } from "../../apps/node/src/net/tls/issuing.ts";
 import { counter, valueBytesMax } from "./model.ts";
 import { type Cluster, conformanceSuite } from "./suite.ts";
 
-// Every case on every interface of a standby. Its node certificate has every right, and its clients must get none of them.
+// Runs every case on every interface of a standby. Its node certificate has all permissions, and its clients must not
+// inherit them.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
 const caFile = join(folder, "ca.pem");

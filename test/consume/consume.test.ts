@@ -8,7 +8,8 @@ import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, publishedPackages, readManifest } from "../../tools/workspace.ts";
 
-// The published packages as a stranger gets them: packed, installed by npm into an empty project, examples run there.
+// Tests the published packages as a user gets them: packed, and installed by npm into an empty project, where the
+// examples run.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-consume-"));
 const project = join(folder, "project");
@@ -16,7 +17,9 @@ const binaries = join(project, "node_modules/.bin");
 const packages = publishedPackages();
 const examples = packages.flatMap(({ path }) => readExamples(path));
 
-/** What the examples import besides quorate, at the versions the workspace pins: "zod@4.6.7". */
+/**
+ * Returns the third-party packages that the examples import, at the workspace's pinned versions, such as "zod@4.6.7".
+ */
 function others(all: readonly Example[]): readonly string[] {
   const names = new Set(all.flatMap(importedPackages));
   return [...names]
@@ -43,7 +46,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe("the packages installed from their tarballs", () => {
   const libraries = packages.filter(({ manifest }) => manifest.exports?.["."] !== undefined);
 
-  it.each(libraries.map(({ manifest }) => manifest.name))("%s loads by its name", async (name) => {
+  it.each(libraries.map(({ manifest }) => manifest.name))("%s can be imported by its name", async (name) => {
     const code = `import * as all from ${JSON.stringify(name)}; process.stdout.write(String(Object.keys(all).length));`;
     const ended = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
@@ -53,7 +56,7 @@ describe("the packages installed from their tarballs", () => {
     expect(Number(ended.stdout)).toBeGreaterThan(0);
   });
 
-  it("contain no path into this workspace", async () => {
+  it("resolve to the project's node_modules, not to this workspace", async () => {
     const code = `console.log(import.meta.resolve("@quorate/client"))`;
     const ended = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
@@ -70,12 +73,15 @@ describe("the packages installed from their tarballs", () => {
 });
 
 describe("the examples of the READMEs, run outside of the workspace", () => {
-  it.each(examples.map((example) => [example.place, example] as const))("%s", async (_place, example) => {
-    const ended = await runExample(example, { cwd: project, binaries, nodeArguments: [] });
-    expect(ended.code, ended.output).toBe(0);
-  });
+  it.each(examples.map((example) => [example.place, example] as const))(
+    "%s runs successfully",
+    async (_place, example) => {
+      const ended = await runExample(example, { cwd: project, binaries, nodeArguments: [] });
+      expect(ended.code, ended.output).toBe(0);
+    },
+  );
 
-  it("are there for every package", () => {
+  it("exist for every package", () => {
     const without = packages.filter(({ path }) => readExamples(path).length === 0);
     expect(without.map(({ path }) => path)).toEqual([]);
   });
@@ -115,7 +121,7 @@ describe("a program with the client, bundled into one file", () => {
     }
     void main(process.argv[2]!);`;
 
-  it.each(["esm", "cjs"] as const)("works without any package beside it, as %s", async (format) => {
+  it.each(["esm", "cjs"] as const)("runs as %s without any installed package", async (format) => {
     const alone = mkdtempSync(join(folder, "alone-"));
     const entry = join(project, `program-${format}.ts`);
     writeFileSync(entry, program);
@@ -154,7 +160,7 @@ END
   });
 });
 
-describe("a tree with a copy of grpc-js for each package", () => {
+describe("a dependency tree with a separate copy of grpc-js for each package", () => {
   const joining = `
     start() { quorate start --name "$1" --data-dir "$folder/$1" --listen-url http://127.0.0.1:0 \\
       --listen-http-url http://127.0.0.1:0 "\${@:2}" > "$folder/$1.json" & }
@@ -170,7 +176,7 @@ describe("a tree with a copy of grpc-js for each package", () => {
     quorate get greeting --endpoints "$(url n2)"
     quorate member list`;
 
-  it("forms a cluster and takes in a member", async () => {
+  it("forms a cluster and adds a member", async () => {
     const scope = join(project, "node_modules/@quorate");
     for (const name of ["client", "node", "protos", "transport-grpc"]) {
       cpSync(join(project, "node_modules/@grpc/grpc-js"), join(scope, name, "node_modules/@grpc/grpc-js"), {

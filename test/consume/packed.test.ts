@@ -5,13 +5,13 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
 
-// What `npm run pack` makes, as it is installed by somebody who has nothing else of this repository.
+// Tests the output of `npm run pack`, installed without anything else from this repository.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-packed-"));
 const branch = `packed-by-test-${process.pid}`;
 const packed = (name: string): string => join(folder, "packed", `quorate-${name}.tgz`);
 
-/** An empty project. */
+/** Creates an empty project. */
 function project(name: string): string {
   const path = join(folder, name);
   mkdirSync(path);
@@ -36,10 +36,10 @@ async function git(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it("installs the program from one tarball with npm, in an empty home", async () => {
+it("installs the CLI from a single tarball with npm and an empty home directory", async () => {
   const [cwd, home] = [project("with-npm"), join(folder, "home")];
   mkdirSync(home);
-  // What was downloaded once need not come again.
+  // Reuse the existing npm cache to avoid downloading packages again.
   const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: 20_000 });
   const installed = await run("npm", ["install", "--prefer-offline", "--cache", cache.stdout.trim(), packed("node")], {
     cwd,
@@ -61,7 +61,7 @@ it("installs the program from one tarball with npm, in an empty home", async () 
   expect(ended.stdout).toContain("greeting\nhello\n");
 }, 200_000);
 
-it("commits the program to a branch as npm takes it from there: built, with all that a registry may not have", async () => {
+it("commits the built program to a branch that npm can install, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {
     readonly bin: { readonly quorate: string };
     readonly scripts: object;

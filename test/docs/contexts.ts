@@ -190,7 +190,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "docs/guides/machines.md": {
     blocks: {
       "quorate execute": { before: "start_node --machines counter.ts", prints: /2\n$/ },
-      // The node of the previous example has the default ports.
+      // The node from the previous example still uses the default ports.
       "quorate dev": {
         replace: ["counter.ts", "counter.ts --listen-url http://127.0.0.1:0 --listen-http-url http://127.0.0.1:0"],
         prints: /loaded counter/,
@@ -278,7 +278,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/operations/deployment.md": {
     blocks: {
-      // All three machines are this one. Its users are left alone, so remote commands are only parsed.
+      // All three machines are this host. Remote commands are only parsed, so that its user accounts are not changed.
       "quorate cert": {
         before: `mkdir -p /etc/quorate
           ssh() { bash -n -c "\${*:2}"; }

@@ -22,7 +22,7 @@ it("finds fenced, nested and indented blocks", () => {
   ]);
 });
 
-it("takes a text block that follows an example directly for its output", () => {
+it("treats a text block that directly follows an example as its expected output", () => {
   const text = "```sh\none\n```\n\n```text\n1\n```\n\n```sh\ntwo\n```\n\nA diagram:\n\n```text\n2\n```\n";
   expect(parseBlocks("a.md", text).map(({ output }) => output)).toEqual(["1\n", undefined, undefined, undefined]);
 });
@@ -34,7 +34,7 @@ it("no README states the output of a block in prose, where nothing checks it", (
 });
 
 describe("every code block", () => {
-  it("is run, is `text`, or has a reason in contexts.ts", () => {
+  it("is run, is marked as `text`, or has a reason in contexts.ts for not running", () => {
     expect(placesOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
   });
 

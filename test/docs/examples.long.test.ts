@@ -48,7 +48,7 @@ const pages = [...readPages()]
   .filter(({ steps }) => steps.length > 0);
 
 for (const { page, steps } of pages) {
-  it.concurrent(`follows ${page}`, { timeout: 2 * deadlineMs }, async (test) => {
+  it.concurrent(`the examples of ${page} run as written`, { timeout: 2 * deadlineMs }, async (test) => {
     if (!canIsolate) test.skip("network namespaces are not available");
     const { setup = "", programs = [] } = contexts[page] ?? {};
     const ip = requireProgram(test, "ip");

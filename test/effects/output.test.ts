@@ -56,7 +56,7 @@ const machines: Readonly<Record<"handler" | "promise actor", (charge: (kind: str
 };
 
 describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => {
-  it("is converted like JSON.stringify does, or else listed as a failure without onError or another run", async () => {
+  it("is converted as by JSON.stringify or, if it cannot be stored, listed as a failure without calling onError or running again", async () => {
     const runs: string[] = [];
     let outputs: Readonly<Record<string, unknown>> = { ...unstorable, converted };
     const machine = machineOf((kind) => {
@@ -88,14 +88,14 @@ describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => 
   });
 });
 
-it("leaves an output that cannot be stored to the worker, whose report a node of release 0.3.0 also lists", async () => {
+it("returns an unstorable output to the worker unchanged, so that a node of release 0.3.0 also lists the failure", async () => {
   const { handlers } = machines["promise actor"](() => ({ cents: 1n }));
   const effect = { effectId: "e", id: "1", attempt: 1, signal: new AbortController().signal };
   const output: unknown = await handlers?.["order:invoke:0"]?.("x", effect);
   expect(() => JSON.stringify(output)).toThrow("BigInt");
 });
 
-it("lets a handler of the worker replace an inline actor", async () => {
+it("lets a worker's handler override an inline actor", async () => {
   const machine = machines["promise actor"](() => "own");
   const cluster = await testCluster({ machines: [machine] });
   onTestFinished(() => cluster.close());

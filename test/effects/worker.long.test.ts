@@ -44,7 +44,7 @@ async function setUp() {
   };
 }
 
-it("runs the handlers of the definition, unless the worker replaces them", async () => {
+it("runs the machine definition's handlers unless the worker overrides them", async () => {
   const { cluster, work, start, state } = await setUp();
   const worker = work({ nothing: () => {} });
   await Promise.all([start("1", { type: "greet", input: "ann" }), start("2", { type: "nothing" })]);
@@ -56,7 +56,7 @@ it("runs the handlers of the definition, unless the worker replaces them", async
   expect([await state("1"), await state("2")]).toEqual([["hello ann", ["1", 1]], ["nothing"]]);
 });
 
-it("runs no more handlers than its concurrency, and refills a slot promptly", async () => {
+it("runs no more handlers than the worker's concurrency, and refills a free slot promptly", async () => {
   const { cluster, work, start } = await setUp();
   await Promise.all(Array.from({ length: 30 }, (_, id) => start(String(id), { type: "slow" })));
   let [running, most, runs] = [0, 0, 0];
@@ -98,7 +98,7 @@ it("passes what a handler throws to onError of the worker and of the effect", as
   expect(errors).toHaveLength(7);
 });
 
-it("aborts the signal on timeout and on cancellation, also without a free slot", async () => {
+it("aborts a handler's signal on timeout and on cancellation, even if the worker has no free slot", async () => {
   const { cluster, work, start, state, aborts } = await setUp();
   work(undefined, { concurrency: 1 });
   await start("1", { type: "wait", timeoutMs: 2_000, ...once });
@@ -119,7 +119,7 @@ it("frees the slot of a handler that ignores its signal", async () => {
   expect(await state("1")).toEqual(["done"]);
 });
 
-it("keeps its claim on a long effect while nodes restart", async () => {
+it("keeps a worker's claim on a long-running effect while nodes restart", async () => {
   const { cluster, work, start, state } = await setUp();
   work({ long: (_, { attempt, signal }) => cluster.sleep("3m").then(() => [attempt, signal.aborted]) });
   await start("1", { type: "long", ...hour });
@@ -137,7 +137,7 @@ it("keeps its claim on a long effect while nodes restart", async () => {
   expect(await state("1")).toEqual([[1, false]]);
 });
 
-it("aborts a handler whose worker is cut off, before another worker gets the effect", async () => {
+it("aborts the handler of a partitioned worker before another worker gets the effect", async () => {
   const { cluster, work, start, state, aborts } = await setUp();
   const worker = work();
   await start("1", { type: "wait", ...hour });
@@ -162,7 +162,7 @@ it("reports a result after an outage instead of running the effect again", async
   expect([await state("1"), runs]).toEqual([[1], 1]);
 });
 
-it("returns its effects without using up an attempt when it is closed or its signal is aborted", async () => {
+it("releases a worker's effects without using up an attempt when the worker is closed or its signal is aborted", async () => {
   const { cluster, work, start, state, aborts, errors } = await setUp();
   await start("1", { type: "wait", ...hour, ...once });
   const worker = work();
@@ -177,7 +177,7 @@ it("returns its effects without using up an attempt when it is closed or its sig
   expect([await state("1"), aborts.length, errors]).toEqual([[1], 2, []]);
 });
 
-it("keeps its claims during a grace period that exceeds its TTL", async () => {
+it("keeps a worker's claims during a close grace period that exceeds its TTL", async () => {
   const { cluster, work, start, state } = await setUp();
   const worker = work({ slow: (_, { signal }) => cluster.sleep("40s").then(() => signal.aborted) });
   await start("1", { type: "slow", ...hour, ...once });
@@ -234,7 +234,7 @@ it("reports an unknown machine and keeps trying, even if onError throws", async 
   expect(errors.length).toBeLessThan(10);
 });
 
-it("rejects invalid arguments", async () => {
+it("rejects invalid worker options and handlers", async () => {
   const { cluster, work } = await setUp();
   expect(() => work({}, { concurrency: 0 })).toThrow("concurrency must be an integer between 1 and 1000, got 0");
   expect(() => work({}, { ttlMs: 10 })).toThrow("ttlMs must be an integer between 1000 and 86400000, got 10");
@@ -243,7 +243,7 @@ it("rejects invalid arguments", async () => {
   expect(() => cluster.client.work("job", {})).toThrow("a worker needs a handler");
 });
 
-it("is retried for weeks while the test cluster skips the delays", async () => {
+it("retries an effect for weeks of virtual time", async () => {
   const { cluster, work, start, state } = await setUp();
   const dayMs = 86_400_000;
   work({ flaky: (_, { attempt }) => (attempt < 20 ? Promise.reject(new Error("busy")) : cluster.now) });

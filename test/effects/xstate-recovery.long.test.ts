@@ -61,7 +61,7 @@ it("finds a spawned grandchild by its system id, and delivers its promise's resu
   expect(await state()).toMatchObject({ context: { type: "DONE" } });
 });
 
-it("lists a result whose transition starts work that is too large, too much or not JSON, without running it again", async () => {
+it("records a failure, without rerunning the effect, if its result starts work that is too large, too numerous or not JSON", async () => {
   const many = enqueueActions(({ enqueue }) => {
     for (let id = 0; id < 101; id++) enqueue.spawnChild("next" as never, { id: String(id) });
   });
@@ -94,7 +94,7 @@ it.each([
   expect(await state()).toHaveProperty("context.error");
 });
 
-it("stores an output as it was returned, although it is changed later", async () => {
+it("stores an actor's output as it was returned, even if the object is mutated later", async () => {
   const output = { count: 1 };
   const src = fromPromise(async () => {
     setImmediate(() => output.count++);

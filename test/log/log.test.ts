@@ -22,7 +22,7 @@ async function withClients(
   });
 }
 
-/** Somebody who appends one number after the other, and notes the position of each. */
+/** Appends numbered events sequentially and records the position of each. */
 function startAppending(client: Client, writer: string) {
   const log = openLog<string>(client, "notes");
   const positions: number[] = [];
@@ -30,7 +30,7 @@ function startAppending(client: Client, writer: string) {
   const done = (async () => {
     while (!isOver) positions.push((await log.append([`${writer} ${positions.length}`])).position);
   })();
-  // It is for whoever stops it.
+  // Avoids an unhandled rejection. `stop` reports the failure.
   done.catch(() => undefined);
   return {
     positions,
@@ -42,7 +42,7 @@ function startAppending(client: Client, writer: string) {
 }
 
 describe("a log on three nodes", () => {
-  it("has every event once and in the order of its writer, while nodes are killed and it is followed", async () => {
+  it("stores every event once and in its writer's order while a node is killed and a reader follows the log", async () => {
     await withClients({}, async ([a, b, c], cluster) => {
       if (a === undefined || b === undefined || c === undefined) throw new Error("there are three clients");
       const followed: string[] = [];
@@ -59,7 +59,7 @@ describe("a log on three nodes", () => {
         );
       };
       await further();
-      // The one through which the first writer goes, so that an append is cut off.
+      // Kill the first writer's node, so that an append is interrupted.
       await cluster.node("n1").kill();
       await further();
       await cluster.start("n1", []);
@@ -81,7 +81,7 @@ describe("a log on three nodes", () => {
     });
   });
 
-  it("tells who is reading it that it was trimmed, and goes on", async () => {
+  it("rejects reads of trimmed positions with LOG_TRIMMED, and lets followers continue after a trim", async () => {
     await withClients({}, async ([a, b]) => {
       if (a === undefined || b === undefined) throw new Error("there are clients");
       const [log, reader] = [openLog<number>(a, "numbers"), openLog<number>(b, "numbers")];
@@ -95,7 +95,7 @@ describe("a log on three nodes", () => {
       await expect(reader.read({ from: 500 }).next()).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
       await log.append([-1]);
       expect((await reading.next()).value).toEqual({ position: 20_000, event: -1 });
-      // It had read ahead.
+      // This follower had already buffered the trimmed events.
       for (let event = 1; event < 2_000; event++) await behind.next();
       expect((await behind.next()).value).toEqual({ position: 20_000, event: -1 });
       const left: string[] = [];
@@ -105,7 +105,7 @@ describe("a log on three nodes", () => {
   });
 });
 
-it("runs the launch machine on a register and on a log, unchanged", async () => {
+it("runs the same state machine definition on a register and on a log", async () => {
   const flags = machineFiles.flatMap((file) => ["--machines", file]);
   await withClients({ flags }, async ([a, b]) => {
     if (a === undefined || b === undefined) throw new Error("there are clients");

@@ -7,20 +7,20 @@ import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { needDebian } from "./support/programs.ts";
 
-// What Prometheus' own tool makes of the alerts, on half an hour of samples from healthy and from troubled clusters.
+// Evaluates the alerts with promtool, on half an hour of samples from healthy and unhealthy clusters.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-alerts-"));
 beforeAll(() => needDebian(["promtool"], ["prometheus"]));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A value a minute, in Prometheus' notation: "1x30" is 1 for half an hour, "0+60x30" grows by 60 each time. */
+/** One value per minute, in promtool's notation: "1x30" is 1 for half an hour, and "0+60x30" grows by 60 per minute. */
 type Samples = string;
 type Changes = Readonly<Record<string, Samples>>;
 
 const minutes = 30;
 const constant = (value: number): Samples => `${value}x${minutes}`;
 const growing = (by: number): Samples => `0+${by}x${minutes}`;
-/** What holds for some minutes, and not before or after. */
+/** A series that has `value` for `during` minutes, and `otherwise` before and after. */
 const briefly = (value: number, during: number, otherwise: number): Samples =>
   `${otherwise}x4 ${value}x${during - 1} ${otherwise}x${minutes - 5 - during}`;
 
@@ -38,7 +38,9 @@ const lost = (labels: string, how: "fails" | "disappears"): object[] => [
   { series: `quorate_build_info{${labels}}`, values: "1x4 stale" },
 ];
 
-/** The samples of one node that reaches these peers; `changes` replaces some, by the name with all labels but `instance`. */
+/**
+ * The samples of one node with these peers. `changes` overrides series by name, including all labels except `instance`.
+ */
 function node(name: string, peers: Readonly<Record<string, Samples>>, changes: Changes = {}): object[] {
   const series: Changes = {
     ...Object.fromEntries(Object.entries(peers).map(([peer, up]) => [`quorate_network_peer_up{peer="${peer}"}`, up])),
@@ -75,11 +77,11 @@ function node(name: string, peers: Readonly<Record<string, Samples>>, changes: C
 
 const [up, down] = [constant(1), constant(0)];
 const healthy = { n2: up, n3: up };
-/** Two healthy nodes beside n1. */
+/** The two healthy nodes other than n1. */
 const others = [...node("n2", { n1: up, n3: up }), ...node("n3", { n1: up, n2: up })];
 const troubled = (changes: Changes): object[] => [...node("n1", healthy, changes), ...others];
 
-/** A node that relays runs no reads of its own. */
+/** A node that proxies requests runs no reads of its own. */
 const relaying = (role: string, changes: Changes = {}): Changes => ({
   [`quorate_node_info{role="${role}"}`]: up,
   'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(0),
@@ -175,12 +177,12 @@ const cases: readonly Case[] = [
   ],
   ["two of three members down", node("n1", { n2: down, n3: down }), ["QuorateMembersDown", "QuorateNoQuorum"]],
   [
-    "a node that hears all others and reads nothing",
+    "a node that reaches all peers but completes no read",
     troubled({ 'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(7) }),
     ["QuorateNoQuorum"],
   ],
   [
-    "a node that waits for its admission",
+    "a node that waits to be added",
     [
       ...others,
       ...node(
@@ -194,10 +196,10 @@ const cases: readonly Case[] = [
     ],
     [],
   ],
-  ["a member that stays behind", troubled({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
+  ["a member that keeps lagging", troubled({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
   ["a member that catches up", troubled({ 'quorate_repair_behind{member="n3"}': briefly(1, 6, 0) }), []],
   [
-    "a write in doubt",
+    "a write with an unknown outcome",
     troubled({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
     ["QuorateOutcomeUnknown"],
   ],
@@ -208,13 +210,17 @@ const cases: readonly Case[] = [
   ],
   ["a full disk", troubled({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
   ["a damaged store", troubled({ quorate_store_damaged: up }), ["QuorateCorruption"]],
-  ["an absurd counter", troubled({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }), ["QuorateAbsurdCounters"]],
-  ["a change of members that ends", troubled({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
-  ["a change of members that does not", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
-  ["an upgrade that was cut off", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
+  [
+    "an implausibly high ballot counter",
+    troubled({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
+    ["QuorateAbsurdCounters"],
+  ],
+  ["a membership change that finishes", troubled({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
+  ["a membership change that is stuck", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
+  ["an interrupted upgrade", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
   ["a failure that is retried", troubled({ 'quorate_machine_failures_stored{kind="effect"}': briefly(1, 3, 0) }), []],
   [
-    "a failure that remains",
+    "an unresolved failure",
     troubled({ 'quorate_machine_failures_stored{kind="effect"}': up }),
     ["QuorateUnresolvedFailures"],
   ],
@@ -261,11 +267,11 @@ const cases: readonly Case[] = [
   ],
 ];
 
-it("knows a case in which each alert fires", () => {
+it("has a test case in which each alert fires", () => {
   expect(new Set(cases.flatMap(([, , firing]) => firing))).toEqual(new Set(alerts.map(({ name }) => name)));
 });
 
-it.for(cases)("%s", async ([, series, firing, stepMinutes = 1]) => {
+it.for(cases)("fires exactly the expected alerts for %s", async ([, series, firing, stepMinutes = 1]) => {
   const file = join(folder, "test.json");
   const expr = `group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[${minutes * stepMinutes}m]))`;
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));

@@ -9,7 +9,7 @@ import { Apart } from "./support/apart.ts";
 import { needConda, needDebian } from "./support/programs.ts";
 import { commandsFor } from "./support/readme.ts";
 
-// The commands for Docker in the README of `deploy`, as they stand there, with Docker's own engine.
+// Runs the Docker commands in the README of `deploy` verbatim, on a real Docker engine.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-docker-"));
 const env = { DOCKER_HOST: `unix://${folder}/socket`, DOCKER_CONFIG: folder };
@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
-it("the README's commands build the image, start three nodes and talk to them", async () => {
+it("the README's Docker commands build the image, start three nodes, and write and read a key", async () => {
   const commands = commandsFor("docker");
   expect(commands).toContain("docker compose");
   const { code, output, stdout } = await run("bash", ["-euxo", "pipefail", "-c", commands], {

@@ -7,7 +7,7 @@ import { eventually } from "../cluster/support/bed.ts";
 import { layOut } from "./support/image.ts";
 import { needDebian } from "./support/programs.ts";
 
-// The image, built by buildah without a network and run by podman without any right.
+// Tests the image, built by buildah without a network and run by podman without privileges.
 
 const image = `localhost/quorate:rehearsal-${process.pid}`;
 const folder = mkdtempSync(join(tmpdir(), "quorate-image-"));
@@ -19,12 +19,12 @@ async function command(name: string, ...args: readonly string[]): Promise<Ended>
   return ended;
 }
 
-/** A node with its volume, as strictly as a platform may run it. */
+/** Starts a node container with a volume, under the strictest settings that a platform may apply. */
 async function start(name: string, flags: readonly string[], words: readonly string[]): Promise<string> {
   const id = `${name}-${process.pid}`;
   containers.push(id);
   const strict = ["--read-only", "--read-only-tmpfs=false", "--cap-drop=all", "--security-opt=no-new-privileges"];
-  // Files and processes are no more than those of whoever runs this.
+  // Keep the file and process limits within those of the user who runs the test.
   const limits = ["--memory=256m", "--ulimit=nofile=1024:1024", "--ulimit=nproc=4096:4096"];
   const settings = ["--env=QUORATE_INSECURE=true", "--env=QUORATE_ADVERTISE_URL=http://127.0.0.1:4270"];
   const own = ["--network=none", "--volume", `${id}:/data`, ...settings, ...flags];
@@ -49,7 +49,7 @@ const quorate = (id: string, ...args: readonly string[]) => command("podman", "e
 beforeAll(async () => {
   await needDebian(["buildah", "podman", "runc"], ["buildah", "podman", "runc"]);
   const context = await layOut(folder);
-  // A network of its own has no way out.
+  // A new network namespace has no external access.
   const build = ["buildah", "build", "--format=docker", "--isolation=chroot", "--tag", image, context];
   await command("unshare", "--net", ...build);
 });
@@ -62,7 +62,7 @@ afterAll(async () => {
 });
 
 describe("the image", () => {
-  it("runs as process 1 without root, on a root file system that nobody writes to, and keeps its data in the volume", async () => {
+  it("runs as PID 1 without root on a read-only root file system, and keeps its data in the volume", async () => {
     const id = await start("kept", [], ["start", "--form", "--name", "n1"]);
     await eventually("the node", 30_000, async () => {
       const { code } = await run("podman", ["exec", id, "quorate", "endpoint", "health"], { deadlineMs: 20_000 });
@@ -71,7 +71,7 @@ describe("the image", () => {
     await quorate(id, "put", "greeting", "hello");
     const processes = await command("podman", "top", id, "pid", "user", "args");
     expect(processes.stdout).toMatch(/^1\s+65532\s+.*quorate start --form/m);
-    // V8 was given its part of the container's 256 MiB, not of the machine's memory.
+    // V8's heap limit is derived from the container's 256 MiB, not from the host's memory.
     expect(processes.stdout).toMatch(/--max-old-space-size=1\d\d /);
     await command("podman", "exec", id, "quorate-pod", "live");
 
@@ -87,7 +87,7 @@ describe("the image", () => {
     });
   });
 
-  it("runs as any user that a platform invents", async () => {
+  it("runs under an arbitrary user ID", async () => {
     const id = await start("any", ["--user=1000620000:0"], ["start", "--form", "--name", "n1"]);
     await eventually("the node", 30_000, async () => {
       const { code } = await run("podman", ["exec", id, "quorate-pod", "live"], { deadlineMs: 20_000 });
@@ -95,13 +95,13 @@ describe("the image", () => {
     });
   });
 
-  it("says what is missing, and with which exit code, when it is told nothing", async () => {
+  it("exits with 64 and lists the bootstrap flags if started without arguments", async () => {
     const id = await start("told-nothing", [], []);
     expect((await command("podman", "wait", id)).stdout.trim()).toBe("64");
     expect((await command("podman", "logs", id)).output).toContain("--initial-cluster");
   });
 
-  it("asks for its health whether the process answers", async () => {
+  it("declares the liveness probe as its health check", async () => {
     const inspected = await command("podman", "inspect", "--type=image", "--format", "{{json .HealthCheck}}", image);
     expect(JSON.parse(inspected.stdout)).toMatchObject({ Test: ["CMD", "quorate-pod", "live"] });
   });

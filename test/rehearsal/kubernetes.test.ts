@@ -8,7 +8,8 @@ import { eventually } from "../cluster/support/bed.ts";
 import { type Credentials, Kubernetes, type Used } from "./support/cluster.ts";
 import { blockWith, commandsFor } from "./support/readme.ts";
 
-// The manifests in a real Kubernetes with one machine: its scheduler, controllers and kubelet, and pods of the image.
+// Tests the manifests on a real single-node Kubernetes, with its scheduler, controllers and kubelet, and pods that run
+// the image.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-kubernetes-"));
 let kubernetes: Kubernetes;
@@ -30,7 +31,7 @@ const settled = (): Promise<string> => kubectl("rollout", "status", "statefulset
 const quorateIn = (pod: string, ...words: readonly string[]): Promise<string> =>
   kubectl("exec", pod, "--", "quorate", ...words, ...(credentials === undefined ? [] : ["--token", credentials.token]));
 
-/** The commands of the README, on the machine with the cluster. */
+/** Runs the README's commands for TLS on the Kubernetes host. */
 async function encrypt(): Promise<void> {
   const cli = join(root, "apps/node/dist/main.js");
   const quorate = `quorate() { ${process.execPath} ${cli} "$@"; }`;
@@ -65,13 +66,13 @@ function expectWhole({ reports, wrong }: Used): void {
   );
 }
 
-it("three pods become one cluster", async () => {
+it("three pods form one cluster", async () => {
   await kubernetes.deploy();
   await settled();
   expect(await members()).toEqual(["quorate-0", "quorate-1", "quorate-2"]);
 });
 
-it("a rollout restarts one after the other, and no write fails", async () => {
+it("a rollout restarts the pods one at a time without a failed write", async () => {
   const used = await kubernetes.used(async () => {
     await kubectl("rollout", "restart", "statefulset/quorate");
     await settled();
@@ -80,7 +81,7 @@ it("a rollout restarts one after the other, and no write fails", async () => {
   expect(await members()).toHaveLength(3);
 });
 
-it("is scaled to 5, to 1 and to 3, and no write fails", async () => {
+it("scales to 5, 1 and 3 pods without a failed write", async () => {
   const used = await kubernetes.used(async () => {
     await scale(5);
     expect(await members()).toHaveLength(5);
@@ -92,14 +93,14 @@ it("is scaled to 5, to 1 and to 3, and no write fails", async () => {
   expectWhole(used);
 });
 
-it("goes on with its data after it was scaled to nothing", async () => {
+it("keeps its data after being scaled to zero and back", async () => {
   await kubectl("exec", "quorate-0", "--", "quorate", "put", "greeting", "hello");
   await scale(0);
   await scale(3);
   expect(await kubectl("exec", "quorate-1", "--", "quorate", "get", "greeting")).toBe("greeting\nhello\n");
 });
 
-it("the first pod fills a new volume from the others, and makes no second cluster", async () => {
+it("pod 0 with an empty volume copies the data from the others instead of forming a second cluster", async () => {
   await kubectl("cordon", "machine");
   await kubectl("delete", "pod/quorate-0");
   rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
@@ -110,7 +111,7 @@ it("the first pod fills a new volume from the others, and makes no second cluste
   expect(readdirSync(kubernetes.volumeOf(0))).toEqual(["store"]);
 });
 
-it("a drain may take one node, and who is left without a quorum is not restarted", async () => {
+it("a drain evicts only one pod, and a pod without a quorum is not restarted", async () => {
   await expect(kubectl("drain", "machine", "--ignore-daemonsets", "--timeout=30s")).rejects.toThrow(
     "disruption budget",
   );
@@ -119,14 +120,14 @@ it("a drain may take one node, and who is left without a quorum is not restarted
     .split("\n");
   expect(left).toHaveLength(2);
   const [lone = "", other = ""] = left;
-  // The pod waits for the drained one until it is stopped as the README describes, which may cut off that command.
+  // The pod waits for the drained one until it is stopped as the README describes, which may interrupt that command.
   await kubectl("delete", other, "--wait=false");
   await kubernetes.shell(blockWith("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
   await eventually("the end of the second pod", 60_000, async () => {
     const running = await kubectl("get", "pods", "--field-selector=status.phase=Running", "--output=name");
     return running.trim() === lone || undefined;
   });
-  // Longer than the probe of a node that does not live would wait.
+  // Wait longer than the liveness probe takes to restart a failing pod.
   await sleep(75_000);
   const state = "jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}";
   expect(await kubectl("get", lone, `--output=${state}`)).toBe("0 false");

@@ -10,7 +10,7 @@ import { root } from "../../tools/workspace.ts";
 import { needDebian } from "./support/programs.ts";
 import { blockWith } from "./support/readme.ts";
 
-it("systemd knows every word of the unit, and finds that it sees little of its machine", async () => {
+it("systemd-analyze accepts every directive of the unit and rates its exposure as low", async () => {
   await needDebian(["systemd-analyze"], ["systemd"]);
   const folder = mkdtempSync(join(tmpdir(), "quorate-unit-"));
   try {
@@ -18,7 +18,7 @@ it("systemd knows every word of the unit, and finds that it sees little of its m
     const text = readFileSync(join(root, "deploy/quorate.service"), "utf8");
     // The program need not be installed here.
     writeFileSync(unit, text.replace("ExecStart=quorate ", `ExecStart=${process.execPath} `));
-    // It says what it does not know, and ends with 0.
+    // It prints unknown directives but still exits with 0, so the output must be empty.
     expect(await run("systemd-analyze", ["verify", unit], { deadlineMs: 60_000 })).toMatchObject({
       code: 0,
       output: "",
@@ -31,7 +31,7 @@ it("systemd knows every word of the unit, and finds that it sees little of its m
   }
 });
 
-it("the node understands the file of the README", () => {
+it("the node parses the README's environment file", () => {
   const settings = parseEnv(blockWith("sh", "QUORATE_NAME"));
   expect(readOptions(gather({}, settings))).toMatchObject({
     name: "n1",

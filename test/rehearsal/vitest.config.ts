@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-// What needs a machine to itself and programs that a fresh one does not have: `npm run rehearse`.
+// The tests that need a dedicated machine and additional programs: `npm run rehearse`.
 
 export default defineConfig({
   resolve: { conditions: ["@quorate/source", "module", "node", "development|production"] },
@@ -10,7 +10,7 @@ export default defineConfig({
     include: ["*.test.ts"],
     execArgv: ["--conditions=@quorate/source"],
     pool: "forks",
-    // One after the other: each has a whole cluster.
+    // Run the files sequentially, because each starts a full cluster.
     maxWorkers: 1,
     bail: 0,
     testTimeout: 300_000,

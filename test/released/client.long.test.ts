@@ -8,11 +8,11 @@ import { createProject, dataOf, releases } from "./support/release.ts";
 
 const program = "every-operation.ts";
 
-it.each(releases)("every operation of release %s's client works with today's nodes", async (release) => {
+it.each(releases)("every operation of release %s's client works with current nodes", async (release) => {
   const project = await createProject(release);
   try {
     copyFileSync(join(import.meta.dirname, "support", program), join(project, program));
-    // The machine's file is one that was written for that release, too.
+    // The state machine file was also written for that release.
     await unpack(dataOf(release), project, ["./tally.ts"]);
     await withEmptyCluster({ flags: ["--machines", join(project, "tally.ts")] }, async (cluster) => {
       const words = { n1: "--form", n2: "--standby", n3: "--standby" };

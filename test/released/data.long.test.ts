@@ -46,8 +46,8 @@ async function expectPendingWork(target: Target, stored: PendingWork | undefined
   expect(await finishPendingWork(target)).toEqual([{ received: ["first", "second"] }, { received: ["sent"] }]);
 }
 
-describe.each(releases)("what release %s stored", (release) => {
-  it("is served by today's nodes as it was, and can be changed", async () => {
+describe.each(releases)("data stored by release %s", (release) => {
+  it("is served unchanged by current nodes, and can be modified", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await unpack(dataOf(release), cluster.directory);
       const { directory } = cluster;
@@ -87,7 +87,7 @@ describe.each(releases)("what release %s stored", (release) => {
     });
   });
 
-  it("holds no byte that today's code does not read", async () => {
+  it("decodes and re-encodes byte for byte with the current code", async () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-stored-"));
     try {
       await unpack(dataOf(release), folder);
@@ -97,7 +97,7 @@ describe.each(releases)("what release %s stored", (release) => {
         const { entries, last } = await store.list(undefined, 10_000, 2 ** 26);
         await store.close();
         expect(last).toBe(true);
-        // What the cluster keeps for itself is no envelope.
+        // The values of reserved keys are not envelopes.
         const values = entries.flatMap(([key, { value }]) => (isReserved(key) || value === undefined ? [] : [value]));
         expect(values.length).toBeGreaterThan(0);
         for (const value of values) expect(Buffer.compare(encodeEnvelope(decodeEnvelope(value)), value)).toBe(0);

@@ -8,9 +8,9 @@ import { compile, compileAgainstToday, type Grown } from "./support/interfaces.t
 import { createProject, releases } from "./support/release.ts";
 
 /**
- * What has grown since a release: what a program is given may have more cases and fields than there were, such as one more
- * reason of an error, and a class with private members is nobody else's. A program that makes such a thing itself, or asks
- * for all of its cases, has to follow.
+ * The types that have been extended since each release. A value that a program receives may have more cases and fields
+ * than before, such as a new error reason, and a class with private members is compatible only with itself. A program
+ * that constructs such a value, or switches over all of its cases, must be updated.
  */
 const grown: Readonly<Record<string, Grown>> = {
   "0.1.0": {
@@ -70,7 +70,7 @@ const grown: Readonly<Record<string, Grown>> = {
 
 const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;
 
-describe.each(releases)("what was written for release %s", (release) => {
+describe.each(releases)("code written for release %s", (release) => {
   const examples: Example[] = [];
   let nobody: Server;
   let [old, today] = ["", ""];
@@ -90,7 +90,10 @@ describe.each(releases)("what was written for release %s", (release) => {
     for (const project of [old, today]) rmSync(project, { recursive: true, force: true });
   });
 
-  /** Its addresses may be anybody's here. At those below 1024 it expects nobody. */
+  /**
+   * Replaces an example's ports with free ones, because the originals may be in use here. An example expects ports
+   * below 1024 to be closed, so they map to a server that drops every connection.
+   */
   async function elsewhere(code: string): Promise<string> {
     const own = new Map<string, number>();
     for (const [port] of code.matchAll(loopbackPort)) {
@@ -100,13 +103,13 @@ describe.each(releases)("what was written for release %s", (release) => {
     return code.replaceAll(loopbackPort, (port) => String(own.get(port)));
   }
 
-  it("compiles as it did: the examples of its READMEs", async () => {
+  it("still compiles, for the examples in that release's READMEs", async () => {
     const programs = examples.flatMap(({ language, code }, index) => {
       if (language !== "ts") return [];
       for (const project of [old, today]) writeFileSync(join(project, `example${index}.ts`), code);
       return `example${index}.ts`;
     });
-    // In some, plain strings stand for ids, which only runs.
+    // Some examples use plain strings as ids, so they run but never compiled.
     const { output: complaints } = await compile(old, programs);
     const compiling = programs.filter((file) => !complaints.includes(`${file}(`));
     expect(compiling.length).toBeGreaterThan(programs.length / 2);
@@ -114,7 +117,7 @@ describe.each(releases)("what was written for release %s", (release) => {
     expect(compiled.code, compiled.output).toBe(0);
   });
 
-  it("runs as it did: the examples of its READMEs", async () => {
+  it("still runs, for the examples in that release's READMEs", async () => {
     const binaries = mkdtempSync(join(today, "binaries-"));
     const quorate = `#!/bin/sh\nexec "${process.execPath}" "${quorateScript()}" "$@"\n`;
     writeFileSync(join(binaries, "quorate"), quorate, { mode: 0o755 });
@@ -124,7 +127,7 @@ describe.each(releases)("what was written for release %s", (release) => {
     }
   });
 
-  it("finds every name with its signature", async () => {
+  it("finds every exported name with a compatible signature", async () => {
     const { code, output } = await compileAgainstToday(old, grown[release] ?? {});
     expect(code, output).toBe(0);
   });

@@ -11,12 +11,13 @@ import { saveBackup, writeFeatures } from "./support/features.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataOf, packagesOf } from "./support/release.ts";
 
-// Keeps the packages of the present version, and what its nodes store, for the tests beside this file. `npm run keep`
+// Archives the packages of the current version and the data that its nodes store, for the tests in this directory: `npm
+// run keep`.
 
 const machines = ["tally.ts", "order.ts", "desk.ts"].map((file) => join(import.meta.dirname, "support", file));
 const [registers, visits, width] = [300, 25, 16];
 
-/** Writes through changes, deletions and a replaced member; returns every key that was written. */
+/** Writes, updates and deletes keys, and replaces a member. Returns every key that was written. */
 async function write(client: Client, replace: () => Promise<unknown>): Promise<readonly string[]> {
   const keys = Array.from({ length: registers }, (_, index) => `config/service-${index}`);
   await inParallel(keys.entries(), width, async ([index, key]) => {
@@ -55,7 +56,7 @@ async function keepData(archive: string): Promise<void> {
         cluster.running().map(({ info }) => info.httpUrl),
         keys,
       )),
-      // After the keys, because it enables authentication.
+      // This comes after reading the keys, because it enables authentication.
       features: await writeFeatures(target),
       pendingWork: await writePendingWork(target),
     };

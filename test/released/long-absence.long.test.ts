@@ -8,11 +8,11 @@ import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
-/** More than the 256 links that a store retains. */
+/** More than the 256 configuration entries that a store retains. */
 const backups = 300;
 
 describe("a member that was down for 300 backups", () => {
-  it("forms a majority with the newcomer that joined meanwhile", async () => {
+  it("forms a majority with a member that joined during its absence", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name })));
       await cluster.node("n3").kill();
@@ -21,7 +21,7 @@ describe("a member that was down for 300 backups", () => {
     });
   });
 
-  it("does so in a cluster of release 0.2.0 before its upgrade, and restarts with a truncated chain after it", async () => {
+  it("forms a majority with a new member before the upgrade from release 0.2.0, and restarts with a truncated history after it", async () => {
     const project = await createProject("0.2.0");
     onTestFinished(() => rmSync(project, { recursive: true, force: true }));
     const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -59,7 +59,7 @@ async function backUp(cluster: Cluster, times: number): Promise<void> {
   expect((await client.members()).epoch).toBeGreaterThan(times);
 }
 
-/** n4 replaces n2, n1 dies, and n3 returns, with this program if one is given. */
+/** Replaces n2 with n4, kills n1, and restarts n3, with `script` if one is given. */
 async function returnToNewcomer(cluster: Cluster, script?: string): Promise<void> {
   const n4 = await cluster.start("n4", ["--standby"]);
   await clientOf(cluster, "n1").replaceMember("n2", "n4", n4.info.grpcUrl);

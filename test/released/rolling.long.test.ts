@@ -8,7 +8,7 @@ import { clientWrite, Ledger, paced, rawRead, readBack, startWriter, type Writer
 import { rawNode } from "../cluster/support/raw.ts";
 import { createProject, releases } from "./support/release.ts";
 
-/** In this order they change to today's release, and in the other one back. */
+/** The nodes are upgraded in this order, and rolled back in reverse order. */
 const names = ["n3", "n2", "n1"];
 const writesEach = 20;
 const writesMs = 30_000;
@@ -33,7 +33,7 @@ describe.each(releases)("a cluster of release %s", (release) => {
   });
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-  it("becomes one of today's node by node, each after the one before is ready, and goes back, without a failed write", {
+  it("is upgraded and rolled back node by node, waiting for each to be ready, without a failed write", {
     timeout: rolloutMs + 10_000,
   }, async () => {
     const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -49,12 +49,12 @@ describe.each(releases)("a cluster of release %s", (release) => {
         for (const name of isBack ? names.toReversed() : names) {
           const { grpcUrl } = cluster.node(name).info;
           await cluster.node(name).stop();
-          // Both others are needed. In the middle they are one of each release.
+          // Both remaining nodes are needed for a quorum. Halfway through, they run different releases.
           await eachWrites(writers);
           const { info } = await cluster.start(name, ["--listen-url", grpcUrl], { script: next });
-          // Whoever rolls out waits for this, with two of either release around the node.
+          // A rollout waits for this endpoint, whichever releases the other two nodes run.
           await ready(`${info.httpUrl}${isBack ? "/readyz" : "/healthz"}`);
-          // The first one is of today's until the end, and knows lists.
+          // The first node runs the current release, which supports lists, until the last step.
           if (isBack && name === names[0]) continue;
           const lister = connect({ endpoints: [cluster.node(names[0] ?? "").info.grpcUrl] });
           await seeAllKeys(lister, new Set(ledger.keys()));
@@ -73,7 +73,10 @@ describe.each(releases)("a cluster of release %s", (release) => {
   });
 });
 
-/** Lists from both ends and at one instant: members of the release before list in one direction, and compare nothing. */
+/**
+ * Lists keys in both directions and reads a snapshot. Members of an older release list only in ascending order, and do
+ * not support comparisons.
+ */
 async function seeAllKeys(client: Client, keys: ReadonlySet<string>): Promise<void> {
   const listed = async (options: ListOptions): Promise<readonly string[]> => {
     const all: string[] = [];
@@ -83,7 +86,7 @@ async function seeAllKeys(client: Client, keys: ReadonlySet<string>): Promise<vo
   const inOrder = await listed({});
   expect(new Set(inOrder)).toEqual(keys);
   expect(await listed({ reverse: true })).toEqual(inOrder.toReversed());
-  // Their writers go on.
+  // The writers of these keys are still running.
   const [first = "", second = ""] = inOrder;
   expect(await client.snapshot([first, second])).toMatchObject([{ version: expect.any(Number) }, {}]);
 }

@@ -9,21 +9,23 @@ import { createProject, releases } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
-/** The levels that n1 (old release), n2 and n3 (today's) report before the upgrade. Release 0.1.0 reports none. */
+/**
+ * The levels that n1 (old release), n2 and n3 (current release) report before the upgrade. Release 0.1.0 reports none.
+ */
 const levelsBefore: Readonly<Record<string, readonly number[]>> = {
   "0.1.0": [0, 1, 1],
   "0.2.0": [3, 3, 3],
   "0.3.0": [4, 4, 4],
 };
 
-describe.each(releases)("a cluster of release %s that today's release was rolled in to", (release) => {
+describe.each(releases)("a cluster of release %s with the current release rolled out", (release) => {
   let project = "";
   beforeAll(async () => {
     project = await createProject(release);
   });
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-  it("goes back until it is upgraded; then it serves, its members change, and the old release refuses its data", async () => {
+  it("can roll back until its format is upgraded, then serves and changes members while the old release rejects its data", async () => {
     const script = join(project, "node_modules/@quorate/node/dist/main.js");
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? undefined : script })));
@@ -63,7 +65,7 @@ describe.each(releases)("a cluster of release %s that today's release was rolled
   });
 });
 
-/** Starts these nodes again one after the other, with another program. */
+/** Restarts these nodes one at a time with another release's script. */
 async function rollIn(cluster: Cluster, which: readonly string[], script: string | undefined): Promise<void> {
   for (const name of which) {
     const { grpcUrl } = cluster.node(name).info;

@@ -45,7 +45,7 @@ it("a node of release 0.2.0 rejects the write options that it lacks, and expires
         await write(current, key, lease);
         expect(await old.get(key), key).toMatchObject({ version: 1 });
       }
-      // The combinations that it has still work.
+      // The option combinations that release 0.2.0 supports still work.
       await old.put("plain", "v", { ifAbsent: true, idempotencyKey: "plain" });
       await old.put("ttl", "v", { ttlMs });
 

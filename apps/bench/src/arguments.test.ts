@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { matches, readArguments, UsageError } from "./arguments.ts";
 
 describe("readArguments", () => {
-  it("measures what is usual unless told otherwise", () => {
+  it("returns the defaults for an empty command line", () => {
     expect(readArguments([])).toEqual({
       mode: "normal",
       results: undefined,
@@ -12,7 +12,7 @@ describe("readArguments", () => {
     });
   });
 
-  it("reads every flag", () => {
+  it("parses every flag", () => {
     const given = ["--full", "--only", "put/*", "--only=get/*", "--repetitions", "7", "--results", "there", "--list"];
     expect(readArguments(given)).toEqual({
       mode: "full",
@@ -24,7 +24,7 @@ describe("readArguments", () => {
     expect(readArguments(["--quick"])).toMatchObject({ mode: "quick" });
   });
 
-  it("asks for nothing but the usage with --help", () => {
+  it("ignores the other flags if --help is given", () => {
     expect(readArguments(["--help", "--full"])).toBe("help");
   });
 
@@ -37,20 +37,20 @@ describe("readArguments", () => {
     [["--repetitions", "101"], "from 1 to 100"],
     [["--results="], "--results must be a directory"],
     [["--only"], "--only"],
-  ])("refuses %j and says what is wrong", (given, message) => {
+  ])("rejects %j with a UsageError that names the problem", (given, message) => {
     expect(() => readArguments(given)).toThrow(UsageError);
     expect(() => readArguments(given)).toThrow(message);
   });
 });
 
-describe("matches", () => {
+describe("matchesPattern", () => {
   it.each([
     ["put/*", "put/256/128B", true],
     ["*/256/*", "put/256/128B", true],
     ["put", "put/256/128B", false],
     ["*", "anything", true],
     ["change/3.to", "change/3-to", false],
-  ])("%s matches %s: %s", (pattern, name, expected) => {
+  ])("for pattern %s and name %s, returns %s", (pattern, name, expected) => {
     expect(matches(pattern, name)).toBe(expected);
   });
 });

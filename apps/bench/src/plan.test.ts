@@ -8,30 +8,30 @@ function planFor(...given: string[]): Plan {
   return planOf(read);
 }
 
-it("names every cell once", () => {
+it("gives every cell a unique id", () => {
   for (const mode of ["--quick", "--full"]) {
     const ids = planFor(mode).cells.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
   }
 });
 
-it("measures five times, or once for a quick look, or as often as asked", () => {
+it("defaults to five repetitions, or one with --quick, unless --repetitions is given", () => {
   expect(planFor().repetitions).toBe(5);
   expect(planFor("--quick").repetitions).toBe(1);
   expect(planFor("--quick", "--repetitions", "3").repetitions).toBe(3);
 });
 
-it("keeps only the cells that were asked for", () => {
+it("selects only the cells that match --only", () => {
   const ids = planFor("--only", "put/1/*", "--only", "faults").cells.map(({ id }) => id);
   expect(ids).toEqual(["put/1/128B", "faults"]);
 });
 
-it("names the cells there are when none was meant", () => {
+it("lists the available cells in the error if --only matches none", () => {
   expect(() => planFor("--quick", "--only", "faults")).toThrow(UsageError);
   expect(() => planFor("--quick", "--only", "faults")).toThrow("put/256/128B");
 });
 
-it("covers the whole matrix of a full run", () => {
+it("includes every combination of operation, concurrency and value size in a full run", () => {
   const ids = planFor("--full").cells.map(({ id }) => id);
   for (const operation of ["put", "get", "modify", "mixed", "hot"]) {
     for (const inFlight of [1, 16, 64, 256, 1024]) {

@@ -24,7 +24,7 @@ function runOf(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<rea
   return runPlan(plan, { folder, say: (line) => said.push(line) });
 }
 
-it("measures the other cells where one breaks, and says which", async () => {
+it("reports a failed cell and still measures the others", async () => {
   const broken = cellOf("put/1/128B", () => Promise.reject(new Error("no quorum")));
   const good = cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)]);
   expect(await runOf([broken, good])).toEqual(["put/1/128B"]);
@@ -32,7 +32,7 @@ it("measures the other cells where one breaks, and says which", async () => {
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1\/128B +quorate session/);
 });
 
-it("measures again only what an earlier full run did not finish", async () => {
+it("skips the cells that an earlier full run finished", async () => {
   let runs = 0;
   const good = cellOf("get/1/128B", async () => {
     runs += 1;
@@ -45,7 +45,7 @@ it("measures again only what an earlier full run did not finish", async () => {
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1[^]*put\/1/);
 });
 
-it("leaves a table, every sample and a picture", async () => {
+it("writes a table, a JSON file with every sample, and a chart", async () => {
   await runOf([cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)])], "quick");
   expect(readdirSync(folder).toSorted()).toEqual(["quick.json", "quick.svg", "quick.txt"]);
   const { machine, cells } = JSON.parse(readFileSync(join(folder, "quick.json"), "utf8")) as Record<string, unknown>;

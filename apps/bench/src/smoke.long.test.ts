@@ -77,7 +77,7 @@ it.each(applications)(
 );
 
 it(
-  "moves money with every client, and neither makes nor loses any",
+  "preserves the total balance across transfers with every driver",
   async () => {
     for (const [name, driver] of await drivers()) {
       const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
@@ -97,7 +97,7 @@ it(
 );
 
 it(
-  "tells watchers the last states with every client that can",
+  "delivers the final values to watchers with every driver that supports watches",
   async () => {
     for (const [name, driver] of await drivers()) {
       if (driver.watch === undefined) continue;

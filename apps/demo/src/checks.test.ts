@@ -25,23 +25,23 @@ const state = (changes: Partial<CounterState> = {}): Record<string, CounterState
 });
 const failed = (checks: readonly Check[]): string[] => checks.filter(({ passed }) => !passed).map(({ claim }) => claim);
 
-describe("the increments", () => {
-  it("pass with unknown ones in or not in", () => {
+describe("checkIncrements", () => {
+  it("passes whether or not increments with an unknown outcome were applied", () => {
     expect(failed(checkIncrements(sent(), state()))).toEqual([]);
     expect(failed(checkIncrements(sent(), state({ value: 5, applied: { a: [[1, 5]] } })))).toEqual([]);
   });
 
-  it("fail if one that was acknowledged is lost, and name it", () => {
+  it("fails and names the increment if an acknowledged increment is lost", () => {
     const checks = checkIncrements(sent(), state({ value: 3, applied: { a: [[1, 3]] } }));
     expect(failed(checks)).toEqual([ALL_IN]);
     expect(checks.find(({ claim }) => claim === ALL_IN)?.detail).toBe("1: c a/4");
   });
 
-  it("fail if the whole counter is lost", () => {
+  it("fails if an entire counter is lost", () => {
     expect(failed(checkIncrements(sent(), {}))).toEqual([ALL_IN]);
   });
 
-  it("fail if one is in twice, acknowledged or unknown", () => {
+  it("fails if any increment was applied twice", () => {
     for (const doubledFirst of [["a/2"], ["a/3"]]) {
       const checks = checkIncrements(sent(), state({ value: 5, doubled: 1, doubledFirst }));
       expect(failed(checks)).toEqual([ONCE]);
@@ -49,7 +49,7 @@ describe("the increments", () => {
     }
   });
 
-  it("fail if one that was refused is in, or one nobody sent", () => {
+  it("fails if a rejected or unsent increment was applied", () => {
     const refused = state({
       value: 5,
       applied: {
@@ -64,21 +64,21 @@ describe("the increments", () => {
     expect(failed(checkIncrements(sent(), stranger))).toEqual([NONE_INVENTED]);
   });
 
-  it("fail if the value is not the number of increments", () => {
+  it("fails if a counter's value differs from the number of its increments", () => {
     expect(failed(checkIncrements(sent(), state({ value: 3 })))).toEqual([SUMS]);
   });
 });
 
-describe("the launches", () => {
+describe("checkLaunches", () => {
   const told = { Lee: ["l1"], Ross: ["l1"] };
   const launch = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
 
-  it("pass with two different generals", () => {
+  it("passes if two different generals signed the launch", () => {
     expect(failed(checkLaunches(launch(["Ross", "Lee"]), told))).toEqual([]);
   });
 
   it.each([[["Lee"]], [["Lee", "Lee"]], [["Lee", "Ross", "Lee"]], [["Lee", "Kong"]], [[]]])(
-    "fail if %j launched",
+    "fails if a launch was signed by %j",
     (by) => {
       expect(failed(checkLaunches(launch(by), told))).toEqual([
         "every launch had sign-offs from two different clients",
@@ -86,7 +86,7 @@ describe("the launches", () => {
     },
   );
 
-  it("fail if a launch a general was told of is undone or gone", () => {
+  it("fails if a launch that was reported to a general is undone or missing", () => {
     const claim = "every launch reported to a client happened";
     expect(failed(checkLaunches(launch(null), told))).toContain(claim);
     expect(failed(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], told))).toEqual([
@@ -94,19 +94,19 @@ describe("the launches", () => {
     ]);
   });
 
-  it("fail if there was none", () => {
+  it("fails if no launch happened", () => {
     expect(failed(checkLaunches([], { Lee: [], Ross: [] }))).toHaveLength(1);
   });
 });
 
-describe("the nodes", () => {
-  it("fail if one of them reads something else, or only one was asked", () => {
+describe("final cluster checks", () => {
+  it("fail if the nodes return different counters, or only one node was read", () => {
     expect(checkAgreement({ n1: state(), n2: state() }).passed).toBe(true);
     expect(checkAgreement({ n1: state(), n2: state({ value: 3 }) })).toMatchObject({ passed: false, detail: "1: n2" });
     expect(checkAgreement({ n1: state() }).passed).toBe(false);
   });
 
-  it("fail if other members are in force, or a change still runs", () => {
+  it("fail if the membership is not as expected, or a change is in progress", () => {
     expect(checkMembers(["n1", "n2"], ["n2", "n1"], false).passed).toBe(true);
     expect(checkMembers(["n1", "n2"], ["n1", "n3"], false).passed).toBe(false);
     expect(checkMembers(["n1", "n2"], ["n1"], false).passed).toBe(false);
@@ -114,7 +114,7 @@ describe("the nodes", () => {
   });
 });
 
-describe("the load", () => {
+describe("checkLoad", () => {
   const phase = (changes: Partial<Phase>): Phase => ({
     name: "p",
     startedAtMs: 0,
@@ -128,7 +128,7 @@ describe("the load", () => {
     ...changes,
   });
 
-  it("fails if a client stood still for a whole phase or paused too long, and says who and where", () => {
+  it("fails if a client made no progress in a phase or paused too long, and names the client and the phase", () => {
     expect(failed(checkLoad([phase({})], ["Lee"], 1_000))).toEqual([]);
     expect(checkLoad([phase({})], ["Lee", "Ross"], 1_000)[0]).toMatchObject({
       passed: false,

@@ -7,11 +7,11 @@ import { createCluster } from "./cluster.ts";
 import { DeadlineError, within } from "./deadline.ts";
 import { spawnNode, startNode } from "./node-process.ts";
 
-// Real processes on a machine that may be busy.
+// The tests start real processes, and the machine may be busy.
 const SLOW = { timeout: 60_000 };
 
-describe("the harness", () => {
-  it("leaves no process and no directory behind, even of a node that is paused", SLOW, async () => {
+describe("process cluster harness", () => {
+  it("stops every process and removes its directory on close, even if a node is paused", SLOW, async () => {
     const cluster = await createCluster({ flags: [] });
     const node = await cluster.start("n1", ["--form"]);
     expect(cluster.endpoints()).toEqual([node.info.grpcUrl]);
@@ -24,7 +24,7 @@ describe("the harness", () => {
     await expect(cluster.start("n2", ["--form"])).rejects.toThrow("the cluster is closed");
   });
 
-  it("says how a node ended that was killed, and no longer counts it", SLOW, async () => {
+  it("reports the exit status of a killed node and no longer lists it as running", SLOW, async () => {
     const cluster = await createCluster({ flags: [] });
     try {
       const node = await cluster.start("n1", ["--form"]);
@@ -39,7 +39,7 @@ describe("the harness", () => {
     }
   });
 
-  it("tells why a node did not start, in the node's own words", SLOW, async () => {
+  it("includes the node's log in the error if the node fails to start", SLOW, async () => {
     const directory = await mkdtemp(join(tmpdir(), "quorate-harness-"));
     try {
       const options = { name: "n1", directory: join(directory, "n1"), flags: [] };
@@ -53,8 +53,8 @@ describe("the harness", () => {
   });
 });
 
-describe("a deadline", () => {
-  it("names what took too long", async () => {
+describe("withTimeout", () => {
+  it("rejects with a DeadlineError that names what timed out", async () => {
     const late = within("the answer", 5, new Promise<never>(() => undefined));
     await expect(late).rejects.toThrow(DeadlineError);
     await expect(late).rejects.toThrow(/0\.005 s .*the answer/);

@@ -8,8 +8,8 @@ function fakeNode(name: string): { readonly node: NodeProcess; readonly end: (ex
   return { node, end: resolve };
 }
 
-describe("the watch", () => {
-  it("tells of a node that ends though nobody asked it to, with its last words", async () => {
+describe("ExitMonitor", () => {
+  it("rejects with the node's last log lines if a node exits unexpectedly", async () => {
     const watch = createExitMonitor();
     const { node, end } = fakeNode("n1");
     watch.add(node);
@@ -17,7 +17,7 @@ describe("the watch", () => {
     await expect(watch.lost).rejects.toThrow(/n1 exited unexpectedly \(exit code 1\)[^]*its last words/);
   });
 
-  it("says nothing of a node that was released, or of any after the end", async () => {
+  it("ignores a node that is allowed to exit, and every exit after the monitor has ended", async () => {
     const watch = createExitMonitor();
     const [first, second, third] = [fakeNode("n1"), fakeNode("n2"), fakeNode("n3")];
     for (const { node } of [first, second, third]) watch.add(node);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { contains, insert, type Intervals, size } from "./intervals.ts";
 
-describe("intervals", () => {
-  it("join their neighbours and keep apart what is apart", () => {
+describe("interval set", () => {
+  it("merges adjacent numbers into one interval and keeps the others separate", () => {
     let set: Intervals = [];
     for (const number of [5, 1, 2, 9, 4, 3, 3]) set = insert(set, number);
     expect(set).toEqual([
@@ -12,7 +12,7 @@ describe("intervals", () => {
     expect(size(set)).toBe(6);
   });
 
-  it("hold exactly what was put in, whatever the order of six numbers", () => {
+  it("contains exactly the inserted numbers, for every insertion order", () => {
     const orders = permutations([0, 1, 2, 4, 5, 7]);
     for (const order of orders) {
       const set = order.reduce<Intervals>((at, number) => insert(at, number), []);

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { freePort } from "./ports.ts";
 
-it("does not give a port to a second process, although nothing listens on it", async () => {
+it("does not return a reserved port to a second process, even if nothing listens on it", async () => {
   const port = await freePort();
   // The first candidate of the other process is the same port.
   const program = `

@@ -30,8 +30,8 @@ const PHASES: readonly Phase[] = [
   },
 ];
 
-describe("the report", () => {
-  it("says a check and a phase in one line each", () => {
+describe("demo report", () => {
+  it("formats each check and each phase as one line", () => {
     expect(checkLine({ passed: true, claim: "all is well", detail: "3" })).toBe("PASS all is well (3)");
     expect(checkLine({ passed: false, claim: "all is well", detail: "1: x" })).toBe("FAIL all is well (1: x)");
     expect(PHASES.map(phaseLine)).toEqual([
@@ -44,7 +44,7 @@ describe("the report", () => {
     expect(totals(PHASES)).toEqual({ operations: 105, longestPauseMs: 900, longestPauseClient: "Ross" });
   });
 
-  it("is written as JSON into a folder that may not exist yet, and has passed only if every check has", async () => {
+  it("is written as JSON into a new directory, and passes only if every check passed", async () => {
     const folder = await mkdtemp(join(tmpdir(), "quorate-report-"));
     try {
       const file = join(folder, "deep", "report.json");

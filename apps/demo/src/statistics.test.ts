@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createStatistics } from "./statistics.ts";
 
-describe("the account", () => {
+describe("Statistics", () => {
   it("counts operations and failures in the phase they end in", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
@@ -27,7 +27,7 @@ describe("the account", () => {
     ]);
   });
 
-  it("shows the longest pause of any one client, not of all together", () => {
+  it("reports the longest pause of a single client, even while other clients make progress", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
     statistics.enter("slow", 0);
@@ -37,7 +37,7 @@ describe("the account", () => {
     expect(statistics.phases()).toMatchObject([{ longestPauseMs: 500, longestPauseClient: "slow" }]);
   });
 
-  it("counts a pause for every phase it touches, and for no other", () => {
+  it("counts a pause in every phase that it overlaps, and in no other", () => {
     const statistics = createStatistics();
     statistics.beginPhase("before", 0);
     statistics.enter("a", 0);
@@ -52,7 +52,7 @@ describe("the account", () => {
     expect(statistics.phases().map(({ longestPauseMs }) => longestPauseMs)).toEqual([10, 100, 100, 100, 5]);
   });
 
-  it("counts the pause of a client that never comes back, when it leaves", () => {
+  it("counts the final pause of a client when the client is removed", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
     statistics.enter("a", 0);

@@ -16,7 +16,9 @@ const heard = "(sum without (peer) (quorate_network_peer_up) + 1)";
 const readsNothing =
   'sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0';
 
-/** Nodes that relay requests. They run no reads of their own, and need a voter rather than a majority of the members. */
+/**
+ * Nodes that proxy requests. They run no reads of their own, and need a voter rather than a majority of the members.
+ */
 const relays = 'on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}';
 /** One alert per cluster for a condition that every node reports. */
 const perCluster = "max without (instance, pod)";
@@ -27,7 +29,10 @@ const nodes = '(up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d])
 const byCluster = "group by (job, namespace)";
 
 const expiry = "quorate_tls_certificate_expiry_timestamp_seconds";
-/** The share of the lifetime keeps short-lived certificates that are renewed on time from alerting. */
+/**
+ * The threshold is also capped at a share of the lifetime, so that short-lived certificates that are renewed on time do
+ * not fire the alert.
+ */
 const expiresWithin = (days: number, share: number): string =>
   `${expiry} - time() < clamp_max((${expiry} - quorate_tls_certificate_start_timestamp_seconds) * ${share}, ${days} * 86400)`;
 const certificate = "The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }}";

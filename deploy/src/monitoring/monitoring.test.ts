@@ -7,32 +7,32 @@ const panels = rowsFor(metricDescriptions.keys()).flatMap(([, all]) => all);
 const metricsIn = (expr: string): readonly string[] =>
   [...expr.matchAll(/quorate_\w+/g)].map(([name]) => name.replace(/_bucket$/, ""));
 
-describe("the alerts", () => {
-  it("ask only for metrics that the manual has", () => {
+describe("alerts", () => {
+  it("query only documented metrics", () => {
     const asked = alerts.flatMap(({ expr }) => metricsIn(expr));
     expect(asked.length).toBeGreaterThan(alerts.length);
     expect(asked.filter((name) => !metricDescriptions.has(name))).toEqual([]);
   });
 
-  it("each have a heading in the manual, which says what to do", () => {
+  it("each have a runbook heading in the manual", () => {
     expect(headings.filter((heading) => heading.startsWith("Quorate"))).toEqual(alerts.map(({ name }) => name));
   });
 });
 
-describe("the dashboard", () => {
-  it("shows every metric of the manual, and no other one of the node's", () => {
+describe("dashboard", () => {
+  it("shows exactly the documented metrics", () => {
     const shown = panels.flatMap(({ queries }) => queries.flatMap(([, expr]) => metricsIn(expr)));
     expect([...new Set(shown)].toSorted()).toEqual([...metricDescriptions.keys()].toSorted());
   });
 
-  it("has a place for a metric that is new", () => {
+  it("puts a metric without a dedicated panel in the Others row", () => {
     expect(rowsFor([...metricDescriptions.keys(), "quorate_new_total"]).at(-1)).toMatchObject([
       "Others",
       [{ metric: "quorate_new_total" }],
     ]);
   });
 
-  it("names the metric of each panel in its queries", () => {
+  it("uses each panel's metric in all of its queries", () => {
     for (const { metric, queries } of panels) for (const [, expr] of queries) expect(expr).toContain(metric);
   });
 });

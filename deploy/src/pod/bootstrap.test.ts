@@ -10,19 +10,19 @@ const url = (ordinal: number): string => pod(ordinal).url;
 const stages = (...all: readonly Stage[]): ReadonlyMap<string, Stage> =>
   new Map(all.map((stage, index) => [url(index + 1), stage]));
 
-describe("a pod without a membership", () => {
-  it("looks for all others that there are to be", () => {
+describe("bootstrap of a pod that is not a member", () => {
+  it("lists the URLs of all other pods of the StatefulSet", () => {
     expect(othersOf(pod(1), set)).toEqual([url(0), url(2)]);
     expect(othersOf(pod(5), { replicas: 2, first: 5 })).toEqual([url(6)]);
   });
 
-  it("makes the cluster only as the first one, and when every other one belongs to none", () => {
+  it("forms a cluster only in the first pod, and only if no other pod belongs to one", () => {
     expect(bootstrapActionOf(pod(0), set, stages("blank", "blank"))).toEqual({ kind: "form" });
     expect(bootstrapActionOf(pod(0), { ...set, replicas: 1 }, new Map())).toEqual({ kind: "form" });
     expect(bootstrapActionOf(pod(1), set, stages("blank", "blank"))).toEqual({ kind: "join" });
   });
 
-  it("waits where another one may belong to a cluster, whose data would be out of reach", () => {
+  it("waits if another pod may belong to an existing cluster", () => {
     expect(bootstrapActionOf(pod(0), set, stages("blank", undefined))).toMatchObject({
       kind: "wait",
       because: expect.stringContaining(url(2)),
@@ -30,7 +30,7 @@ describe("a pod without a membership", () => {
     expect(bootstrapActionOf(pod(0), set, stages("blank", "joining")).kind).toBe("wait");
   });
 
-  it("asks a member, whatever its number: its own volume may have been lost", () => {
+  it("queries an existing member regardless of its own ordinal, because its volume may have been lost", () => {
     for (const ordinal of [0, 2]) {
       expect(bootstrapActionOf(pod(ordinal), set, stages(undefined, "member"))).toEqual({
         kind: "ask",
@@ -40,12 +40,12 @@ describe("a pod without a membership", () => {
   });
 });
 
-describe("a pod that ends", () => {
-  it("leaves the cluster when the set was scaled down below it, and not when it is restarted", () => {
+describe("a terminating pod", () => {
+  it("leaves the cluster only if its ordinal is beyond the replica count", () => {
     expect([0, 1, 2, 3, 4].filter((ordinal) => isLeaving(pod(ordinal), set))).toEqual([3, 4]);
   });
 
-  it("stays a member when the set is deleted, or scaled to nothing to stop it for a while", () => {
+  it("stays a member if the StatefulSet is deleted or scaled to zero", () => {
     expect(isLeaving(pod(0), undefined)).toBe(false);
     expect(isLeaving(pod(0), { ...set, replicas: 0 })).toBe(false);
   });

@@ -15,7 +15,7 @@ export interface StatefulSet {
   readonly pods?: number;
 }
 
-/** Another node's membership stage, or undefined if it does not answer. */
+/** Another node's membership stage, or undefined if it does not respond. */
 export type Stage = "blank" | "forming" | "joining" | "member" | "retired" | undefined;
 
 /** The bootstrap action of a pod that is not a member. */

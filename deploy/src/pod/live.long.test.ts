@@ -11,7 +11,9 @@ import { expect, it } from "vitest";
 const run = promisify(execFile);
 const quorate = ["--conditions=@quorate/source", join(import.meta.dirname, "../../../apps/node/src/main.ts")];
 
-it("finds a node alive and healthy that serves nobody without a certificate", { timeout: 30_000 }, async () => {
+it("passes the liveness and health probes against a server that requires a client certificate", {
+  timeout: 30_000,
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-live-"));
   const [cert, key] = [join(folder, "n1.pem"), join(folder, "n1.key")];
   try {

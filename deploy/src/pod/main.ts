@@ -48,7 +48,7 @@ switch (verb) {
     process.exitCode = 64;
 }
 
-/** Exits with 0 if this container's node answers `path` with 200. Health paths require no token. */
+/** Exits with 0 if this container's node responds to `path` with 200. Health paths require no token. */
 function ask(path: string): void {
   const { port, protocol } = new URL(process.env["QUORATE_LISTEN_HTTP_URL"] ?? "http://127.0.0.1:4280");
   const fail = (): void => process.exit(1);

@@ -52,7 +52,8 @@ async function leave(context: Context, set: StatefulSet): Promise<void> {
   const { pod, quorate, log } = context;
   const endpoints = context.othersIn(set);
   const members = await listMembers(quorate, endpoints);
-  // A surplus pod that is down never runs this hook, and the cluster refuses to lose a live member before a dead one.
+  // A surplus pod that is down never runs this hook, and the cluster rejects the removal of a live member while a dead
+  // one remains.
   const surplus = members.filter(
     (member) => member.name !== pod.name && setOf(member) === setOf(pod) && isLeaving(member, set),
   );
@@ -83,8 +84,8 @@ async function checkHealth(
 }
 
 /**
- * Falls back to the last answer while the API server is unavailable. Without any answer the stop counts as a restart:
- * a member that should have left can be removed later, but a removal cannot be undone.
+ * Falls back to the last response while the API server is unavailable. Without any response the stop counts as a
+ * restart: a member that should have left can be removed later, but a removal cannot be undone.
  */
 function tolerantReader({ readSet, log }: Context): Context["readSet"] {
   let last: StatefulSet | undefined;

@@ -1,32 +1,32 @@
 /// <reference lib="dom" />
 import type { Locator, Page } from "playwright-core";
 
-// What people do and see: everything goes through roles, names and texts of the page, nothing through its insides.
+// User-level actions and queries. They use only the page's roles, names and texts, never its internals.
 
-/** A panel of the page. */
+/** Locates a panel by its name. */
 export function region(page: Page, name: string): Locator {
   return page.getByRole("region", { name, exact: true });
 }
 
-/** A button in a panel; `at` is the row that it stands in, by its title. */
+/** Locates a button in a panel. `at` is the title of the row that contains it. */
 export function button(page: Page, panel: string, name: string, at?: string): Locator {
   const full = at === undefined ? name : `${name} ${at}`;
   return region(page, panel).getByRole("button", { name: full, exact: true });
 }
 
-/** A list to choose one thing from. */
+/** Locates a drop-down list by its name. */
 export function choice(page: Page, name: string): Locator {
   return page.getByRole("combobox", { name, exact: true });
 }
 
-/** Presses a button in a panel with the mouse, now: rejects if it is not there, or disabled. */
+/** Clicks a button in a panel. Rejects if the button is missing or disabled. */
 export async function press(page: Page, panel: string, name: string, at?: string): Promise<void> {
   const target = button(page, panel, name, at);
   if (!(await target.isEnabled())) throw new Error(`${panel}: ${name} ${at ?? ""} is disabled`);
   await target.click();
 }
 
-/** Resolves when the page has shown what was done to it. */
+/** Resolves after the page has repainted. */
 export async function drawn(page: Page): Promise<void> {
   await page.evaluate(
     () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(resolve)))),
@@ -38,10 +38,10 @@ export async function deliver(page: Page, ...titles: readonly string[]): Promise
   for (const title of titles) await press(page, "Network", "Deliver", title);
 }
 
-/** What the answers to the questions of a proposer are called. */
+/** The name of the response to each request of a proposer. */
 const answers = { prepare: "promise", accept: "accepted" } as const;
 
-/** Delivers a request, such as `prepare 100`, to each of the acceptors, and each answer back. */
+/** Delivers a request, such as `prepare 100`, to each acceptor, and delivers each response. */
 export async function exchange(
   page: Page,
   question: `${keyof typeof answers} ${number}`,
@@ -64,12 +64,12 @@ export async function messages(page: Page): Promise<readonly string[]> {
   return await rows.evaluateAll((all) => all.map((row) => row.getAttribute("aria-label") ?? ""));
 }
 
-/** The text of a panel as it is shown, without its buttons' names, one space between words. */
+/** Returns the visible text of a panel, without button names and with whitespace collapsed. */
 export async function textOf(page: Page, panel: string): Promise<string> {
   return (await region(page, panel).innerText()).replaceAll(/\s+/g, " ");
 }
 
-/** The texts of several panels, all of one moment. Rejects if one of them is not there. */
+/** Reads the texts of several panels atomically. Rejects if a panel is missing. */
 export async function textsOf(page: Page, panels: readonly string[]): Promise<Readonly<Record<string, string>>> {
   const found = await page
     .getByRole("region")
@@ -86,5 +86,5 @@ export async function textsOf(page: Page, panels: readonly string[]): Promise<Re
   );
 }
 
-/** Panels that together show a moment of a run. */
+/** The panels that together show the current state of a run. */
 export const statePanels = ["Lee", "Ross", "Network", "Acceptors", "Watch", "Operations", "Verdict"];

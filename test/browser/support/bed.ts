@@ -3,28 +3,28 @@ import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { BROWSER_MS, launchChromium } from "./chromium.ts";
 import { type Site, startSite } from "./site.ts";
 
-/** Pages of a real browser for the tests of one file. */
+/** Opens pages in a real browser for the tests of one file. */
 export interface Visits {
-  /** Where the site is; ends with a slash. */
+  /** Returns the site's base URL, which ends with a slash. */
   address(): string;
-  /** Opens a page in a new context of its own, as somebody sees it who comes for the first time. */
+  /** Opens a page in a new browser context, like a first-time visitor. */
   open(url: string, options?: BrowserContextOptions): Promise<Page>;
-  /** Lets problems whose words match pass until the end of the test: it brings them about. */
+  /** Ignores page errors that match the pattern until the end of the test, for tests that cause them on purpose. */
   forgive(words: RegExp): void;
-  /** Opens a part of the served page: the rest of the address after its folder, such as `#lessons`. */
+  /** Opens the served site. `rest` is appended to the base URL, such as `#lessons`. */
   visit(rest?: string, options?: BrowserContextOptions): Promise<Page>;
 }
 
 const desktop = { width: 1280, height: 800 };
 const CLOSE_MS = 20_000;
-/** Every wait for something on a page. */
+/** The timeout of every page action. */
 const ACTION_MS = 30_000;
-/** Of the text of a page whose test failed. */
+/** The maximum length of page text that is printed for a failed test. */
 const SHOWN_MAX = 6_000;
 
 /**
- * Starts a browser and the site for the tests of this file. After each test its pages are closed, and whatever they
- * wrote to the console as an error, threw, or failed to load fails it; a failed test tells what its pages showed.
+ * Starts a browser and the site for the tests of this file. After each test its pages are closed. A console error, an
+ * uncaught exception or a failed request fails the test, and a failed test prints the text of its pages.
  */
 export function useVisits(): Visits {
   let browser: Browser | undefined;
@@ -44,7 +44,7 @@ export function useVisits(): Visits {
     await Promise.all(pages.splice(0).map((page) => page.context().close()));
     const allowed = forgiven.splice(0);
     const wrong = problems.splice(0).filter((problem) => !allowed.some((words) => words.test(problem)));
-    expect(wrong, "what went wrong on the pages").toEqual([]);
+    expect(wrong, "page errors").toEqual([]);
   }, CLOSE_MS);
 
   const open = async (url: string, options: BrowserContextOptions = {}): Promise<Page> => {
@@ -76,7 +76,7 @@ function hear(page: Page, problems: string[]): void {
   page.on("pageerror", (error) => problems.push(`uncaught: ${error.stack ?? error.message}`));
   page.on("requestfailed", (request) => {
     const why = request.failure()?.errorText ?? "";
-    // What a page gives up when it is left, or after its own deadline, did not go wrong.
+    // A request that the page aborted, on navigation or at its own timeout, is not an error.
     if (why !== "net::ERR_ABORTED") problems.push(`not loaded: ${request.url()} ${why}`);
   });
 }

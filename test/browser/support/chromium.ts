@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { findChromium, type Machine } from "./find-chromium.ts";
 
-/** Within this a browser is found, installed if it must be, and started. */
+/** The timeout for finding, installing if necessary, and starting a browser. */
 export const BROWSER_MS = 460_000;
 const LAUNCH_MS = 30_000;
 const flags = [
@@ -18,12 +18,12 @@ const flags = [
 ];
 
 /**
- * Starts a headless Chromium with a new empty profile. It ends with this process at the latest, and all that it wrote
- * goes with it.
+ * Starts a headless Chromium with an empty profile. The browser is closed and its files are removed when this process
+ * exits, at the latest.
  */
 export async function launchChromium(): Promise<Browser> {
   const executablePath = await findChromium(thisMachine);
-  // Besides its profile it leaves the folder of a socket where it may.
+  // Besides its profile, Chromium leaves a socket directory in TMPDIR.
   const folder = mkdtempSync(join(tmpdir(), "quorate-browser-"));
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   process.once("exit", remove);
@@ -35,7 +35,7 @@ export async function launchChromium(): Promise<Browser> {
     const browser = await chromium.launch({
       executablePath,
       args: flags,
-      // It does not work for root, as whom tests run in a container; only our own pages are opened.
+      // The sandbox does not work for root, which runs the tests in a container. Only our own pages are opened.
       chromiumSandbox: false,
       headless: true,
       env: { ...process.env, TMPDIR: folder },

@@ -1,7 +1,9 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
 
-/** Text in one pair of colours, and how well it stands out (WCAG 2: 1 is not at all, 21 is black on white). */
+/**
+ * A sample of text in one pair of colours, with its WCAG 2 contrast ratio (from 1 for none to 21 for black on white).
+ */
 export interface Contrast {
   readonly text: string;
   readonly colours: string;
@@ -9,8 +11,8 @@ export interface Contrast {
 }
 
 /**
- * The contrast of every pair of colours in which the page shows text, with an example. Disabled controls and large
- * text are not looked at.
+ * Returns the contrast of every pair of text and background colours on the page, with a sample text. Disabled controls
+ * and large text are skipped.
  */
 export async function contrastsOf(page: Page): Promise<readonly Contrast[]> {
   return await page.evaluate(() => {

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { textOf } from "./acting.ts";
 
-/** An expectation of what comes true within 30 s. */
+/** Returns an expectation that polls until it holds, for 30 s by default. */
 export function soon<Value>(
   look: () => Value | Promise<Value>,
   timeoutMs = 30_000,

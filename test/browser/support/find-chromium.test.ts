@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { findChromium, type Machine } from "./find-chromium.ts";
 
 describe("findChromium", () => {
-  it("takes the browser that QUORATE_CHROMIUM names, before any other", async () => {
+  it("prefers the browser that QUORATE_CHROMIUM names", async () => {
     const { machine } = machineWith({
       files: ["/opt/mine", "/usr/bin/chromium"],
       env: { QUORATE_CHROMIUM: "/opt/mine" },
@@ -10,18 +10,18 @@ describe("findChromium", () => {
     expect(await findChromium(machine)).toBe("/opt/mine");
   });
 
-  it("does not replace a chosen browser that is not there by another one", async () => {
+  it("rejects instead of falling back if QUORATE_CHROMIUM names a missing file", async () => {
     const { machine } = machineWith({ files: ["/usr/bin/chromium"], env: { QUORATE_CHROMIUM: "/opt/gone" } });
     await expect(findChromium(machine)).rejects.toThrow('QUORATE_CHROMIUM is "/opt/gone": no program is there');
   });
 
-  it("finds an installed browser by its names in the folders of PATH, and installs nothing", async () => {
+  it("finds an installed browser in PATH and installs nothing", async () => {
     const { machine, commands } = machineWith({ files: ["/opt/google/google-chrome", "/usr/bin/apt-get"] });
     expect(await findChromium(machine)).toBe("/opt/google/google-chrome");
     expect(commands).toEqual([]);
   });
 
-  it("installs the browser with apt-get where there is none, each command with a deadline", async () => {
+  it("installs the browser with apt-get if none is found, with a deadline for each command", async () => {
     const { machine, commands } = machineWith({ files: ["/usr/bin/apt-get"], installs: "/usr/bin/chromium" });
     expect(await findChromium(machine)).toBe("/usr/bin/chromium");
     expect(commands).toEqual([
@@ -34,8 +34,8 @@ describe("findChromium", () => {
     ["is not root", { files: ["/usr/bin/apt-get"], isRoot: false }, "there is none, and it cannot be installed"],
     ["has no apt-get", { files: [] }, "there is none, and it cannot be installed"],
     ["has no network", { files: ["/usr/bin/apt-get"], failure: "no route\nmore" }, "apt-get failed: no route."],
-    ["gets no browser", { files: ["/usr/bin/apt-get"] }, "apt-get installed none"],
-  ])("says in one line what to do where the machine %s", async (_, settings, why) => {
+    ["still has no browser after the installation", { files: ["/usr/bin/apt-get"] }, "apt-get installed none"],
+  ])("rejects with one line of advice if the host %s", async (_, settings, why) => {
     const error = await findChromium(machineWith(settings).machine).catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(Error);
     const { message } = error as Error;
@@ -49,12 +49,12 @@ interface Settings {
   readonly files: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly isRoot?: boolean;
-  /** The file that is there after the installation. */
+  /** The file that the installation creates. */
   readonly installs?: string;
   readonly failure?: string;
 }
 
-/** A machine that only claims to run commands, and keeps them. */
+/** A fake host that records commands instead of running them. */
 function machineWith({ files, env = {}, isRoot = true, installs, failure }: Settings) {
   const there = new Set(files);
   const commands: string[] = [];

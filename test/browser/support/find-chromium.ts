@@ -1,12 +1,12 @@
 import { delimiter, join } from "node:path";
 
-/** What the search for a browser needs of the machine it runs on. */
+/** The host facilities that the search for a browser needs. */
 export interface Machine {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly isRoot: boolean;
-  /** Whether the file is there and may be run. */
+  /** Whether the file exists and is executable. */
   readonly isExecutable: (path: string) => boolean;
-  /** Runs a command to its end; rejects, with what it said, if it fails or takes longer than the deadline. */
+  /** Runs a command to completion. Rejects with its output if it fails or exceeds the deadline. */
   readonly run: (program: string, args: readonly string[], deadlineMs: number) => Promise<void>;
 }
 
@@ -16,8 +16,8 @@ const UPDATE_MS = 120_000;
 const INSTALL_MS = 300_000;
 
 /**
- * The path of a Chromium: the one that QUORATE_CHROMIUM names, else an installed one, else one that apt-get installs.
- * Rejects with one line that says what to do where none of this is possible.
+ * Returns the path of a Chromium: the one that QUORATE_CHROMIUM names, or else an installed one, or else one that
+ * apt-get installs. If all of these fail, rejects with a one-line message that says what to do.
  */
 export async function findChromium(machine: Machine): Promise<string> {
   const chosen = machine.env["QUORATE_CHROMIUM"];

@@ -3,13 +3,13 @@ import type { Page } from "playwright-core";
 import { drawn, textOf } from "./acting.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 
-/** A line of one of the texts, counted from 1. */
+/** A line in one of the two code editors, numbered from 1. */
 export interface Place {
   readonly text: "Engine" | "Machine";
   readonly number: number;
 }
 
-/** A place with what is written there. */
+/** A highlighted line and its text. */
 export interface Highlight extends Place {
   readonly line: string;
 }
@@ -17,11 +17,11 @@ export interface Highlight extends Place {
 const WITHIN_MS = 5_000;
 
 /**
- * The line that is highlighted for a general and has the first letter of the name beside it, once it is the one that
- * the general's card names. Both texts have to be on the screen as a whole.
+ * Waits until the line that is highlighted for a proposer, and marked with its initial, is the line that the proposer's
+ * card names, and returns it. Both editors must be fully visible.
  */
 export async function highlightOf(page: Page, general: string): Promise<Highlight> {
-  // Right after a step the card and the highlight may both be those of the line before.
+  // Right after a step, both the card and the highlight may still show the previous line.
   await drawn(page);
   const wanted = placeIn(await textOf(page, general));
   const found = await eventually(`the highlight of ${general}`, WITHIN_MS, async () => {
@@ -32,7 +32,7 @@ export async function highlightOf(page: Page, general: string): Promise<Highligh
   return found;
 }
 
-/** The place in the words of a card; undefined while they name none, as for a general that waits. */
+/** Parses the source position in a card's text. Returns undefined if it names none, as for a waiting proposer. */
 function placeIn(words: string): Place | undefined {
   const [, text, number] = /at (engine|machine) line (\d+)/.exec(words) ?? [];
   return text === undefined ? undefined : { text: text === "engine" ? "Engine" : "Machine", number: Number(number) };

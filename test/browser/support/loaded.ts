@@ -1,13 +1,13 @@
 import { gzipSync } from "node:zlib";
 import type { BrowserContext, Response } from "playwright-core";
 
-/** A file that a page fetched, and how large it is as servers send it. */
+/** A file that a page fetched, with its gzipped size. */
 export interface LoadedFile {
   readonly path: string;
   readonly gzippedBytes: number;
 }
 
-/** Listens to what pages of a context fetch; call the result to get all of it so far. */
+/** Records the files that the pages of a context fetch. The returned function lists all files fetched so far. */
 export function listenToFiles(context: BrowserContext): () => Promise<readonly LoadedFile[]> {
   const responses: Response[] = [];
   context.on("response", (response) => responses.push(response));

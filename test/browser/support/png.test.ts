@@ -4,7 +4,7 @@ import { smallerPng } from "./png.ts";
 
 const visits = useVisits();
 
-it("keeps every pixel of a screenshot, in fewer bytes", async () => {
+it("makes a screenshot smaller without changing its pixels", async () => {
   const page = await visits.visit();
   const png = await page.screenshot();
   const smaller = smallerPng(png);
@@ -14,11 +14,11 @@ it("keeps every pixel of a screenshot, in fewer bytes", async () => {
   expect(new Set(pixels[0]).size).toBeGreaterThan(10);
 });
 
-it("says what it cannot read", () => {
+it("throws if the input is not a PNG", () => {
   expect(() => smallerPng(Buffer.from("no picture at all, but long enough to have a chunk"))).toThrow("not a PNG");
 });
 
-/** What a browser makes of a picture, as text. */
+/** Decodes a PNG in the browser and returns a sample of its pixels as a string. */
 async function pixelsOf(page: Awaited<ReturnType<typeof visits.visit>>, png: Buffer): Promise<string> {
   return await page.evaluate(async (base64) => {
     const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));

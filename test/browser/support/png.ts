@@ -4,8 +4,8 @@ const SIGNATURE_BYTES = 8;
 const PIXEL_BYTES = 3;
 
 /**
- * The same picture in about a fifth fewer bytes: a browser filters the rows of a PNG, which flat areas and repeated
- * letters do not gain from. Takes what browsers write: 8 bits for each of red, green and blue.
+ * Recompresses a PNG losslessly, to about four fifths of its size. Browsers filter the rows of a PNG, which does not
+ * help with flat areas and repeated letters. Supports only the 8-bit RGB format that browsers write.
  */
 export function smallerPng(png: Buffer): Buffer {
   const parts = new Map<string, Buffer[]>();
@@ -27,7 +27,7 @@ export function smallerPng(png: Buffer): Buffer {
   ]);
 }
 
-/** The rows without their filters (PNG specification, 9.2): each begins with a zero. */
+/** Removes the row filters (PNG specification, 9.2), so that each row starts with filter type 0. */
 function unfiltered(filtered: Buffer, rowBytes: number): Buffer {
   const rows = Buffer.alloc(filtered.length);
   for (let start = 0; start < filtered.length; start += rowBytes + 1) {

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { within } from "@quorate/demo";
 
-/** The built page, served by the command that users run. */
+/** The built visualizer, served by the command that users run. */
 export interface Site {
   /** Ends with a slash. */
   readonly url: string;
-  /** Ends the command; it does not outlive this process in any case. */
+  /** Stops the server. It is also killed when this process exits. */
   close(): Promise<void>;
 }
 
@@ -15,7 +15,7 @@ const root = join(import.meta.dirname, "../../..");
 const READY_MS = 20_000;
 const END_MS = 10_000;
 
-/** Runs `tools/visualizer.ts`, which is `npm run visualizer` without its build, at a free port. */
+/** Runs `tools/visualizer.ts` on a free port. This is `npm run visualizer` without the build step. */
 export async function startSite(): Promise<Site> {
   const child = spawn(process.execPath, [join(root, "tools/visualizer.ts"), "--port", "0"], {
     cwd: root,

@@ -10,7 +10,7 @@ import { Tally } from "./tally.ts";
 const seed = Number(process.env["SEED"]);
 const DEADLINE = { timeout: 20_000, interval: 20 };
 
-it(`keeps whom a change of unknown end may have made a member, until a later epoch tells (seed ${seed})`, async () => {
+it(`keeps a joining node running after a change with an unknown outcome, until a later epoch shows the result (seed ${seed})`, async () => {
   const askedAt: string[] = [];
   const nodes = await muteNodes((epoch) => askedAt.push(epoch));
   const slots = ["n1", "n2", "n3", "n4"].map((name) => slotOf(name, nodes.port));

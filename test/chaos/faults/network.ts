@@ -26,7 +26,7 @@ export async function disturbNetwork(options: FaultOptions): Promise<void> {
   }
 }
 
-/** Whether a kind in the tally is one that {@link disturbNetwork} counts. */
+/** Whether a fault kind is one that {@link injectNetworkFaults} counts. */
 export function isNetworkFault(kind: string): boolean {
   return /^(links: |nodes isolated)/.test(kind);
 }

@@ -2,7 +2,7 @@ import type { ChangeOptions, Client } from "@quorate/client";
 import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
 
-/** One membership change. The joining nodes must be ready before `ask` requests it. */
+/** One membership change. The joining nodes must be ready before `request` is called. */
 export interface Plan {
   readonly kind: string;
   readonly newcomers: readonly Slot[];
@@ -20,7 +20,7 @@ export interface Candidates {
   readonly fresh: Slot;
 }
 
-/** Draws a change that keeps three members: two voters and a witness, or briefly three voters. */
+/** Picks a random change that keeps three members: two voters and a witness, or briefly three voters. */
 export function drawWitnessPlan({ members, witness, fresh }: Candidates, random: Random, options: ChangeOptions): Plan {
   const replace = (kind: string, old: Slot, role?: "voter" | "witness"): Plan => ({
     kind,

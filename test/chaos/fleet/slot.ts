@@ -88,7 +88,7 @@ export class Slot {
     return this.#process?.logs() ?? [];
   }
 
-  /** Starts a process. `word` holds the bootstrap flags that apply to an empty directory. */
+  /** Starts a process. `bootstrapFlags` apply only if the data directory is empty. */
   start(word: readonly string[]): NodeProcess {
     if (this.condition !== "off") throw new Error(`${this.name} runs already`);
     const flags = ["--listen-url", this.direct, "--advertise-url", this.url, ...this.#flags, ...word];

@@ -20,7 +20,10 @@ const KEYS = 300;
 const SESSIONS = 3;
 const WRITERS = 32;
 
-/** Runs a cluster through several crashes under load, so that every kind of file is there, and leaves it crashed. */
+/**
+ * Crashes a cluster several times under load, so that its directories contain every kind of file, and leaves it
+ * stopped.
+ */
 export async function makeImages(random: Random): Promise<Images> {
   const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
   const ports = new Map<string, number>();

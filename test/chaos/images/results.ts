@@ -12,7 +12,7 @@ export class Results {
     return [...this.#counts.values()].flatMap((counts) => [...counts.values()]).reduce((sum, count) => sum + count, 0);
   }
 
-  /** A line for every kind of damage. */
+  /** Formats one line per kind of damage. */
   table(): string {
     return [...this.#counts]
       .toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)))

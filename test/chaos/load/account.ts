@@ -43,7 +43,7 @@ export async function accountFor(load: Load, members: readonly Slot[]): Promise<
   return [...new Set(problems)];
 }
 
-/** Describes which peers a node hears from, for failure reports. */
+/** Describes a node's stage and its view of its peers, for failure reports. */
 async function hearing(node: RawNode): Promise<string> {
   const status = await node.call(services.Maintenance.Status, {});
   if (status.kind !== "answered") return `its status: ${JSON.stringify(status)}`;

@@ -98,7 +98,7 @@ export class Bank {
     if (problem !== undefined) this.problems.push(problem);
   }
 
-  /** Whether it was applied. */
+  /** Runs an operation and counts its outcome. Resolves with whether it was applied. */
   async #counted(operation: string, act: () => Promise<void>): Promise<boolean> {
     const end = await act().then(
       () => "applied",

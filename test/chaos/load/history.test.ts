@@ -13,8 +13,8 @@ const found = (value: string | null): KeyOutput => ({ kind: "found", value });
 const get: KeyInput = { kind: "get" };
 const remove: KeyInput = { kind: "delete", expected: undefined };
 
-describe("the history of a key", () => {
-  it("is accepted through puts, compares, deletes and creations that follow each other", () => {
+describe("linearizability check of a key's history", () => {
+  it("accepts a valid sequence of puts, compare-and-sets, deletes and re-creations", () => {
     const histories = keyHistories();
     done(histories, get, found(null));
     done(histories, put("a"), { kind: "put", created: true });
@@ -33,22 +33,28 @@ describe("the history of a key", () => {
   const broken: readonly (readonly [what: string, play: (histories: KeyHistories) => void])[] = [
     ["a stale read", (histories) => done(histories, get, found("a"))],
     ["a lost write", (histories) => done(histories, get, found(null))],
-    ["a put that found nothing", (histories) => done(histories, put("c"), { kind: "put", created: true })],
-    ["a delete of nothing", (histories) => done(histories, remove, { kind: "deleted", count: 0 })],
     [
-      "a compare that failed for nothing",
+      "a put that reports an existing key as created",
+      (histories) => done(histories, put("c"), { kind: "put", created: true }),
+    ],
+    [
+      "a delete that reports an existing key as absent",
+      (histories) => done(histories, remove, { kind: "deleted", count: 0 }),
+    ],
+    [
+      "a compare-and-set that fails although the value matches",
       (histories) => done(histories, { kind: "compare-and-set", expected: "b", value: "c" }, { kind: "mismatch" }),
     ],
     [
-      "a compare that should have failed",
+      "a compare-and-set that succeeds although the value differs",
       (histories) => done(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "set" }),
     ],
     [
-      "a delete that should have failed",
+      "a conditional delete that succeeds although the value differs",
       (histories) => done(histories, { kind: "delete", expected: "a" }, { kind: "deleted", count: 1 }),
     ],
   ];
-  it.each(broken)("is a violation with %s", (_, play) => {
+  it.each(broken)("reports a violation for %s", (_, play) => {
     const histories = keyHistories();
     done(histories, put("a"), { kind: "put", created: true });
     done(histories, put("b"), { kind: "put", created: false });
@@ -56,7 +62,7 @@ describe("the history of a key", () => {
     expect(histories.check("k")?.verdict.kind).toBe("violation");
   });
 
-  it("lets an unknown write be in or not, but not come back after another", () => {
+  it("allows a write with an unknown outcome to be applied or not, but not to reappear after a later write", () => {
     for (const [reads, expected] of [
       [["a"], undefined],
       [["b"], undefined],
@@ -73,7 +79,7 @@ describe("the history of a key", () => {
     }
   });
 
-  it("forgets what was not applied, and counts it", () => {
+  it("counts a not-applied operation but leaves it out of the history", () => {
     const histories = keyHistories();
     histories.call("c", "k", put("a"))({ outcome: "not-applied", reason: "NO_QUORUM" });
     done(histories, get, found(null));
@@ -84,15 +90,15 @@ describe("the history of a key", () => {
     ]);
   });
 
-  it("is not checked while an operation is pending", () => {
+  it("throws while an operation is pending", () => {
     const histories = keyHistories();
     histories.call("c", "k", put("a"));
     expect(() => histories.check("k")).toThrow("1 operations on k are pending");
   });
 });
 
-describe("other accounts", () => {
-  it("find a revision that two values share, and a value with two revisions", () => {
+describe("revision and counter checks", () => {
+  it("detect a revision shared by two values, and a value with two revisions", () => {
     const revisions = new Revisions();
     revisions.note("k", "a", "r1");
     revisions.note("k", "a", "r1");
@@ -103,7 +109,7 @@ describe("other accounts", () => {
     expect(revisions.problems).toHaveLength(2);
   });
 
-  it("find an increment that was lost and one that nobody sent", async () => {
+  it("detect a lost increment and an increment that was never sent", async () => {
     const client = new CounterClient("c", counterHistories());
     const machine = { execute: () => Promise.resolve({ output: { value: 1 } }) };
     await client.increment({ machine: () => machine } as never, "k");

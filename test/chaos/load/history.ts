@@ -25,7 +25,7 @@ export type End<Output> =
 /** Records the end of an operation that was called. */
 export type Returned<Output> = (end: End<Output>) => void;
 
-/** Far above what a history of a run needs. */
+/** The checker's state limit, far above what the histories of a run need. */
 const STATES_MAX = 5_000_000;
 
 /** The histories of all keys or all counters. Times are those of `performance.now()`. */

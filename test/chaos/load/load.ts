@@ -33,7 +33,7 @@ const CHECKED_AT_ONCE = 4;
 const THINKING_MS = 4;
 const AFTER_FAILURE_MS = 60;
 
-/** A time without any acknowledgement. */
+/** A period without any acknowledgement. */
 export interface Stall {
   readonly fromMs: number;
   readonly toMs: number;

@@ -37,7 +37,7 @@ export class Revisions {
   }
 }
 
-/** A value consists of a unique name and padding. */
+/** Returns a value that consists of a unique name and random padding. */
 export function valueNamed(name: string, random: Random): string {
   const length = random.chance(0.02) ? random.below(60_000) : random.below(200);
   return `${name} ${"x".repeat(length)}`;

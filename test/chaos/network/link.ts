@@ -47,7 +47,7 @@ export class Link {
   }
 }
 
-/** One connection: a socket of the connecting side, and one to the node. */
+/** One proxied connection: the socket from the connecting side, and the socket to the node. */
 class Connection {
   readonly #near: Socket;
   readonly #port: number;

@@ -95,8 +95,8 @@ async function silence(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, SILENCE_MS));
 }
 
-describe("a link of the network", () => {
-  it("carries bytes and ends both ways, and knows whose connection it is", async () => {
+describe("chaos network link", () => {
+  it("forwards data and half-closes in both directions, and assigns the connection to its owner's link", async () => {
     const { near, far } = await connected();
     expect(link().connections).toBe(1);
     expect(network.link("somebody else", "b").connections).toBe(0);
@@ -109,7 +109,7 @@ describe("a link of the network", () => {
     await eventually("the link to be free", SOON_MS, () => link().connections === 0 || undefined);
   });
 
-  it("carries megabytes to a reader that is slow, unchanged", async () => {
+  it("forwards megabytes unchanged to a slow reader", async () => {
     const { near, far } = await connected();
     far.socket.pause();
     const sent = Buffer.alloc(8 * 1024 * 1024, "0123456789abcdef");
@@ -120,7 +120,7 @@ describe("a link of the network", () => {
     expect(far.text().slice(1) === sent.toString()).toBe(true);
   });
 
-  it("delays and keeps the order", async () => {
+  it("delays data without reordering it", async () => {
     const { near, far } = await connected();
     link().set(impair({ kind: "delay", delayMs: 150, jitterMs: 50 }, whole));
     const sentAt = performance.now();
@@ -134,7 +134,7 @@ describe("a link of the network", () => {
     await near.hears("b!");
   });
 
-  it("throttles to the bytes per second it is told", async () => {
+  it("throttles to the configured bytes per second", async () => {
     const { near, far } = await connected();
     link().set(impair({ kind: "throttle", bytesPerSecond: 10_000 }, whole));
     const sentAt = performance.now();
@@ -143,7 +143,7 @@ describe("a link of the network", () => {
     expect(performance.now() - sentAt).toBeGreaterThan(280);
   });
 
-  it("is cut one way, holds what comes, and hands it over afterwards", async () => {
+  it("buffers one direction during a hold fault and delivers the data after healing", async () => {
     const { near, far } = await connected();
     link().set(impair(hold, whole));
     near.socket.write("late");
@@ -156,7 +156,7 @@ describe("a link of the network", () => {
     expect(near.error).toBeUndefined();
   });
 
-  it("is cut one way, loses what comes, and is reset afterwards", async () => {
+  it("discards one direction during a drop fault and resets the connection after healing", async () => {
     const { near, far } = await connected();
     link().set(impair(whole, drop));
     near.socket.write("there");
@@ -169,7 +169,7 @@ describe("a link of the network", () => {
     await connected();
   });
 
-  it("does not tell of an end while it is cut, and does afterwards", async () => {
+  it("does not propagate a reset during a drop fault, but does after healing", async () => {
     const { near, far } = await connected();
     link().set(impair(drop, drop));
     near.socket.resetAndDestroy();
@@ -179,7 +179,7 @@ describe("a link of the network", () => {
     await far.isReset();
   });
 
-  it("half-open: takes new connections and is silent, until it resets them", async () => {
+  it("accepts connections but forwards nothing while half-open, and resets them after healing", async () => {
     const { near: before, far } = await connected();
     link().set({ kind: "half-open" });
     const near = dial();
@@ -195,7 +195,7 @@ describe("a link of the network", () => {
     await connected();
   });
 
-  it("resets in the middle of what is sent, now and for every new connection", async () => {
+  it("resets existing and new connections after the configured number of bytes", async () => {
     const { near, far } = await connected();
     link().set({ kind: "reset", afterBytes: 3 });
     near.socket.write("12345");
@@ -209,7 +209,7 @@ describe("a link of the network", () => {
     await connected();
   });
 
-  it("refuses connections and ends those there are", async () => {
+  it("resets existing and new connections during a refuse fault", async () => {
     const { near, far } = await connected();
     link().set({ kind: "refuse" });
     await Promise.all([near.isReset(), far.isReset()]);
@@ -219,7 +219,7 @@ describe("a link of the network", () => {
     await connected();
   });
 
-  it("leaves other links alone", async () => {
+  it("is not affected by a fault on another link", async () => {
     const { near, far } = await connected();
     network.link("somebody else", "b").set({ kind: "refuse" });
     near.socket.write("still here");
@@ -227,8 +227,8 @@ describe("a link of the network", () => {
   });
 });
 
-describe("the kernel's table of connections", () => {
-  it("is looked at once for all that wait to know whose they are", async () => {
+describe("connection owner lookup", () => {
+  it("reads /proc once for all waiting connections", async () => {
     let looks = 0;
     const owners = new Owners(() => {
       looks++;
@@ -240,7 +240,7 @@ describe("the kernel's table of connections", () => {
     expect(looks).toBe(1);
   });
 
-  it("names the connection with both ports", () => {
+  it("finds a socket's inode by its local and remote port", () => {
     const row = (at: number, from: string, to: string, inode: number): string =>
       `   ${at}: 0100007F:${from} 0100007F:${to} 01 00000000:00000000 00:00000000 00000000     0        0 ${inode} 1 0`;
     const table = ["  sl  local_address rem_address", row(0, "1F90", "C350", 11), row(1, "C350", "1F90", 12)].join(

@@ -17,7 +17,7 @@ interface Step {
 
 /**
  * Repairs a cluster by doing only what `doctor` and the nodes' messages say. Like a person, it knows which hosts have
- * lost their data. Every command that it is told to run must succeed.
+ * lost their data. Every advised command must succeed.
  */
 export class Operator {
   /** The advice that was followed, for the message of a failed test. */
@@ -40,7 +40,7 @@ export class Operator {
         const problems = await this.#problems();
         const next = this.#exitStep() ?? this.#step(problems);
         if (next === undefined && problems.length === 0 && this.#isWhole()) return "healthy";
-        // Nodes that are starting or failing over cause findings that pass.
+        // Nodes that are starting or failing over cause transient findings, so wait until the advice is stable.
         const isSettled = next?.advice === previous;
         previous = next?.advice;
         if (next !== undefined && isSettled) return next;
@@ -69,7 +69,7 @@ export class Operator {
     return [...this.#site.hosts.values()].every(({ process, fault }) => process?.running() && fault !== "full");
   }
 
-  /** A node that exited names the commands that bring it back. */
+  /** Follows the recovery commands that a node printed when it exited. */
   #exitStep(): Step | undefined {
     for (const host of this.#site.hosts.values()) {
       if (host.process?.running() !== false) continue;

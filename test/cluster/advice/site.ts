@@ -12,7 +12,7 @@ import { type CommandEnd, quorate } from "../support/cli.ts";
 export const faults = ["dead", "full", "rolled back", "reimaged"] as const;
 export type Fault = (typeof faults)[number];
 
-/** The limit of every wait. */
+/** The timeout of every wait. */
 export const withinMs = 60_000;
 
 /** A machine that runs one node. Its name gives its role: n for a voter, w for a witness, s for a standby. */
@@ -28,7 +28,7 @@ export interface Host {
   fault: Fault | undefined;
 }
 
-/** The hosts of one cluster, and the ways to break them. */
+/** The hosts of one cluster, with methods that inject faults into them. */
 export class Site {
   readonly hosts = new Map<string, Host>();
   readonly #cluster: Cluster;

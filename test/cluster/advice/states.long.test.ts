@@ -85,7 +85,7 @@ it.concurrent.for(states.map((state) => [state.title, state] as const))("%s", as
   await withSite((site) => breakAndRepair(site, state));
 });
 
-it.concurrent("a sole voter that serves alone is saved by the commands that a failed backup names", async () => {
+it.concurrent("recovers the data of the only remaining voter with the commands that a failed backup prints", async () => {
   await withSite(async (site) => {
     await prepare(site, stateOf(degraded, {}));
     await site.inflict({ n2: "dead", w1: "dead" });
@@ -114,7 +114,7 @@ async function breakAndRepair(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
   await prepare(site, state);
   await site.inflict(broken);
-  // Nothing else keeps an intact voter from returning.
+  // Restart the suspended voter if it is intact, because only its being down keeps it from returning.
   if (layout.suspended !== undefined && !(layout.suspended in broken)) {
     const host = site.host(layout.suspended);
     site.spawn(host, site.serviceFlags(host));

@@ -9,7 +9,7 @@ const flags = ["--machines", join(import.meta.dirname, "reminder.ts")];
 const names = ["n1", "n2", "n3"];
 const otherTime = pathToFileURL(join(import.meta.dirname, "other-time.mjs")).href;
 
-/** The state of an instance once it was called. */
+/** Waits until the instance's alarm has fired, and resolves with its state. */
 function rung(
   client: Client,
   id: string,
@@ -24,7 +24,7 @@ function rung(
 it.each([
   ["ahead", 600_000],
   ["behind", -600_000],
-])("alarms ring in time, and leases last, though a node's clock is ten minutes %s", async (_, ms) => {
+])("alarms fire on time and leases stay valid when a node's clock is ten minutes %s", async (_, ms) => {
   await withEmptyCluster({ flags }, async (cluster) => {
     const env = { NODE_OPTIONS: `--import ${otherTime}`, OTHER_TIME_MS: String(ms) };
     await cluster.form({ name: "n1", env }, { name: "n2" }, { name: "n3" });
@@ -43,7 +43,7 @@ it.each([
   });
 });
 
-it("alarms that became due while all nodes were down ring once, in the order of their time", async () => {
+it("alarms that became due while all nodes were down fire once, in order of their due time", async () => {
   await withEmptyCluster({ flags }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name })));
     const ids = ["third", "first", "last", "second"];

@@ -7,29 +7,29 @@ import type { Answered, Asked, Values } from "./locker.ts";
 interface Guarded {
   readonly fence: Fence;
   values: Values;
-  /** How many writes the check let pass, and how many there were. */
+  /** The number of writes that passed the fencing check, and the number of all writes. */
   admitted: number;
   written: number;
 }
 
-/** What came of the numbers that locks protect. */
+/** The totals over all lock-protected numbers. */
 export interface Account {
-  /** Writes that were answered, of late holders too. */
+  /** All completed writes, including those of stale lock holders. */
   readonly written: number;
-  /** Refused by the check, because a later holder had been there. */
+  /** The writes that the fencing check rejected, because it had seen a higher token. */
   readonly late: number;
-  /** Updates that are missing where holders' numbers are checked, and where they are not. */
+  /** The number of lost updates, with and without the fencing check. */
   readonly lost: { readonly checked: number; readonly unchecked: number };
 }
 
-/** Numbers that only the holder of a lock may change, and processes that do so. */
+/** Numbers that only the holder of a lock may change, and the client processes that change them. */
 export class GuardedNumbers {
   readonly #all = new Map<string, Guarded>();
   readonly #processes: ChildProcess[] = [];
-  /** The holders of each process that have read and not written yet. */
+  /** For each process, the number of lock holders that have read but not yet written. */
   readonly #atWork = new Map<ChildProcess, number>();
 
-  /** Starts a process with so many clients. */
+  /** Starts a process with this many clients. */
   start(endpoints: readonly string[], clients: number, names: number, ttlMs: number): ChildProcess {
     const words = [endpoints.join(), clients, names, ttlMs].map(String);
     const child = fork(join(import.meta.dirname, "locker.ts"), words);
@@ -42,11 +42,11 @@ export class GuardedNumbers {
     return child;
   }
 
-  /** Freezes a process while one of its holders is about to write. */
+  /** Stops a process with SIGSTOP while one of its lock holders is about to write. */
   async freeze(child: ChildProcess): Promise<void> {
     for (;;) {
       child.kill("SIGSTOP");
-      // What it said before still arrives.
+      // Wait for the messages that it sent before it stopped.
       await sleep(50);
       if ((this.#atWork.get(child) ?? 0) > 0) return;
       child.kill("SIGCONT");
@@ -54,7 +54,7 @@ export class GuardedNumbers {
     }
   }
 
-  /** Ends all processes, each when its holders are done. */
+  /** Stops each process after its lock holders have finished. */
   async stop(): Promise<Account> {
     await Promise.all(
       this.#processes.map(async (child) => {
@@ -93,7 +93,7 @@ export class GuardedNumbers {
       written: 0,
     };
     this.#all.set(name, guarded);
-    // Also who reads shows its number: what it reads is what it is going to change.
+    // A read also presents its fencing token, because the holder will write based on what it reads.
     const isAdmitted = guarded.fence.admits(fence);
     if (kind === "write") {
       guarded.written++;

@@ -10,13 +10,13 @@ import { GuardedNumbers } from "./guarded.ts";
 const names = ["n1", "n2", "n3"];
 const ttlMs = 1_000;
 
-/** For longer runs: minutes, with more of everything, in which members are replaced as well. */
+/** Set these variables for a longer and larger run, which also replaces members. */
 const { LOCKS_FOR_MS: forMs = "6000", LOCKS_CLIENTS: clients = "24", LOCKS_NAMES: locks = "16" } = process.env;
 
-/** Every so many turns a node is lost for good. */
+/** Once in this many turns, a node is lost permanently. */
 const turnsOfADisk = 10;
 
-/** A node without a store takes the place of one that was killed. */
+/** Replaces a killed member with a new, empty node. */
 async function replace(cluster: Cluster, dead: string, name: string, url: string): Promise<void> {
   await cluster.start(name, ["--standby", "--listen-url", url]);
   const client = connect({ endpoints: cluster.endpoints() });
@@ -28,7 +28,7 @@ async function replace(cluster: Cluster, dead: string, name: string, url: string
 }
 
 it(
-  "keeps every update that a lock protects, though holders are frozen and nodes are killed",
+  "loses no update protected by a lock and its fencing token while holders are frozen and nodes are killed",
   async () => {
     const members = [...names];
     const body = async (cluster: Cluster): Promise<void> => {
@@ -47,7 +47,7 @@ it(
           const node = cluster.node(name);
           if (turn % 2 === 0) process.kill(node.pid as number, "SIGKILL");
           else process.kill(node.pid as number, "SIGSTOP");
-          // Longer than a lease lives: others have the locks by then.
+          // Wait longer than the lease TTL, so that other clients acquire the locks.
           await sleep(2.5 * ttlMs);
           frozen.kill("SIGCONT");
           if (isLost) await replace(cluster, name, (members[place] = `n${turn}`), node.info.grpcUrl);
@@ -69,7 +69,7 @@ it(
   Number(forMs) + 120_000,
 );
 
-it("replaces a leader that is killed within its time to live and a second, and ends its keys", async () => {
+it("elects a new leader within the TTL plus one second after the leader is killed, and expires keys with a TTL", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n2") });
     try {

@@ -1,15 +1,16 @@
 import { type Lock, connect } from "@quorate/client";
 
-// A process of clients that take locks, and change what each of them protects. It talks to whoever protects it: `read` gives
-// what is there to the holder with this number, `write` changes it. A process that is frozen in between goes on later.
+// A process whose clients acquire locks and update the values that the locks protect. The parent process owns the
+// values: `read` returns one and `write` replaces it, each with the holder's fencing token. A process that is frozen
+// between the two continues later.
 
-/** What the protected side is asked. */
+/** A request to the process that owns the protected values. */
 export interface Asked {
   readonly id: number;
   readonly kind: "read" | "write";
   readonly name: string;
   readonly fence: number;
-  /** What is to be written, with the check and without. */
+  /** The values to write, with and without the fencing check. */
   readonly values: Values;
 }
 

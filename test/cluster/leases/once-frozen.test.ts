@@ -46,7 +46,7 @@ it("a request that waits in a frozen node is not applied after its retry was rej
   });
 });
 
-it("members of release 0.2.0 and of this one replay each other's records", async () => {
+it("members of release 0.2.0 and of the current release replay each other's idempotency records", async () => {
   const project = await createProject("0.2.0");
   onTestFinished(() => rmSync(project, { recursive: true, force: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");

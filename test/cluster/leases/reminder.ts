@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** Counts how often it was called, and when. */
+/** A machine that counts how often its alarm fired, and records when. */
 export default defineMachine({
   name: "reminder",
   initial: { rings: 0, setAt: 0, rangAt: 0 },

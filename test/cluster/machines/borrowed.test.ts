@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { eventually, withCluster } from "../support/bed.ts";
 import { donutMachine, todos, todosMachine } from "./borrowed.ts";
 
-it("machines of XState and reducers of Redux run on three nodes, survive kill -9, and their delays pass", async () => {
+it("XState machines and Redux reducers run on three nodes, survive kill -9, and fire their delayed transitions", async () => {
   const names = ["n1", "n2", "n3"];
   await withCluster({ names, flags: ["--machines", join(import.meta.dirname, "borrowed.ts")] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n1") });
@@ -14,7 +14,7 @@ it("machines of XState and reducers of Redux run on three nodes, survive kill -9
     expect((await made.execute("send", { type: "NEXT" })).output).toMatchObject({ value: "directions", actions: [] });
     const { pid, info } = cluster.node("n1");
     process.kill(pid as number, "SIGKILL");
-    // It may just be on its way to the node that dies.
+    // The request may be in flight to the node that was just killed, so it needs an idempotency key.
     const { output } = await list.execute("dispatch", todos.actions.todoToggled(1), { idempotencyKey: "toggle-1" });
     expect(output).toEqual([{ id: 1, text: "fry donuts", completed: true }]);
     const eaten = await eventually("both delays", 10_000, async () => {

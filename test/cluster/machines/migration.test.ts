@@ -19,7 +19,7 @@ export default defineMachine({
   transitions: { add: { apply: ({ total }) => ({ state: { total: total + 1 }, output: total + 1 }) } },
 });`;
 
-it("R30: a newer version of a machine rolls in node by node, and loses no state", async () => {
+it("R30: a new version of a machine is rolled out node by node without losing state", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const files = [first, second].map((text, index) => {
       const file = join(cluster.directory, `sum-${index + 1}.ts`);
@@ -38,11 +38,12 @@ it("R30: a newer version of a machine rolls in node by node, and loses no state"
       for (let turn = 0; turn < 5; turn++) expect((await add("busy")).output).toBe(++total);
       await cluster.node(name).stop();
       await cluster.start(name, ["--machines", files[1] ?? "", "--listen-url", urls.get(name) ?? ""]);
-      // Whichever node answers: an old one leaves a newer state alone, and the client goes on to a new one.
+      // This works whichever node receives the request: an old node does not touch a newer state, and the client fails
+      // over to a new node.
       for (let turn = 0; turn < 5; turn++) expect((await add("busy")).output).toBe(++total);
     }
     expect((await client.machine("sum", "busy").get()).state).toEqual({ total });
-    // What nobody has changed since reads as a state of today, too.
+    // An instance that has not been written since the upgrade is migrated on read.
     expect((await client.machine("sum", "idle").get()).state).toEqual({ total: 1 });
     const listed: unknown[] = [];
     for await (const { id, state } of client.list("sum")) listed.push([id, state]);

@@ -7,32 +7,32 @@ import { eventually, withCluster } from "../support/bed.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MACHINE = fileURLToPath(new URL("./runaway.ts", import.meta.url));
-/** On a busy machine it takes its time to start another process. */
+/** Starting another runner process can be slow on a busy machine. */
 const FLAGS = ["--machines", MACHINE, "--request-timeout", "60s"];
-/** What keeps a process busy, grows, or blocks before anything is sent. */
+/** The transitions that loop forever, exhaust memory, or block before anything is sent. */
 const ENDLESS = ["loop", "buffers", "schemaBlocks"];
 const OTHERS = ["arrays", "promises", "exit", "kill", "timer", "mistake", "schemaLoops"];
 
-describe("the code of a machine (R30)", () => {
-  it("that never ends, takes all memory or ends its process harms nobody, sent to every node at once", async () => {
+describe("isolation of state machine code (R30)", () => {
+  it("keeps other requests working when transitions that loop, exhaust memory or block run on all nodes concurrently", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const others = startOthers(cluster);
       const answers = await Promise.all(
-        // By HTTP, and by the stream of a client.
+        // Send the requests over both HTTP and a client's stream.
         [execute, executeByClient, execute].flatMap((edge, index) => {
           const name = NODES[index] ?? "";
           return ENDLESS.map((wrong) => edge(cluster, name, `${name}-${wrong}`, wrong));
         }),
       );
       expect(answers).toMatchObject(NODES.flatMap(() => ENDLESS.map(failed)));
-      // One that waits for a transition without an end waits until its own time is over.
+      // A request queued behind an endless transition waits until that transition times out.
       expect(await others()).toEqual([]);
       for (const name of NODES) expect(blamedBy(cluster, name).toSorted()).toEqual(ENDLESS.toSorted());
       expect(await execute(cluster, "n1", "n2-loop", "add")).toMatchObject({ output: 1, version: 1 });
     });
   });
 
-  it("that does not do as it should is rejected by name, and said once", async () => {
+  it("fails a misbehaving transition with its name, and logs it only once", async () => {
     await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
       for (const wrong of OTHERS) {
         for (const id of ["a", "a"]) expect(await execute(cluster, "n1", id, wrong)).toMatchObject(failed(wrong));
@@ -42,7 +42,7 @@ describe("the code of a machine (R30)", () => {
     });
   });
 
-  it("keeps no node from stopping, and ends with a node that is killed", async () => {
+  it("lets a node stop during an endless transition, and ends the runner processes of a killed node", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const [stopped, killed] = [cluster.node("n1"), cluster.node("n2")];
       const helpers = [stopped, killed].flatMap(({ pid }) => childrenOf(pid));
@@ -57,7 +57,7 @@ describe("the code of a machine (R30)", () => {
     });
   });
 
-  it("says no with a code and details of its own, fit to be shown to a customer", async () => {
+  it("passes a transition's rejection code, details and message to the client unchanged", async () => {
     await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
       const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
       const refusal = { code: "FULL", details: { count: 0 } };
@@ -98,7 +98,7 @@ async function executeByClient(cluster: Cluster, name: string, id: string, trans
   return answer;
 }
 
-/** The transitions that the log of a node has an error or a warning about, each as often as it has. */
+/** Returns the transition named in each error or warning in a node's log. */
 function blamedBy(cluster: Cluster, name: string): readonly string[] {
   const records = cluster
     .node(name)
@@ -107,7 +107,10 @@ function blamedBy(cluster: Cluster, name: string): readonly string[] {
   return records.map((line) => (JSON.parse(line) as { readonly transition: string }).transition);
 }
 
-/** Plain keys and another instance of the machine, in use through every node; the answer ends that and tells what failed. */
+/**
+ * Starts a background load on plain keys and another instance through every node. The returned function stops it and
+ * resolves with its failures.
+ */
 function startOthers(cluster: Cluster): () => Promise<readonly string[]> {
   let isOver = false;
   const failures: string[] = [];

@@ -1,6 +1,6 @@
 import { defineMachine, reject } from "@quorate/machine";
 
-/** A machine that counts, and goes wrong in every way that its name says. */
+/** A counter machine with transitions that misbehave in the ways that their names describe. */
 const runaway: ReturnType<typeof define> = define();
 
 export default runaway;

@@ -18,7 +18,7 @@ type Sku = keyof typeof prices;
 /** Buyers that place and pay orders, and the workers of each version, which share a payment provider. */
 class Shop {
   readonly placed = new Map<string, Sku>();
-  /** By order, and then by idempotency key. */
+  /** The charges by order, and then by idempotency key. */
   readonly charges = new Map<string, Map<string, string>>();
   readonly mailed = new Set<string>();
   sellsCoffee = false;
@@ -31,7 +31,7 @@ class Shop {
     this.#client = client;
   }
 
-  /** Version 1 knows only dollars. Version 2 has no default, so an input that was not migrated shows. */
+  /** Version 1 supports only dollars. Version 2 has no default currency, so that an unmigrated input is detected. */
   work(order: AnyMachine) {
     const charge = (input: { cents: number; currency?: string }, { id, effectId }: EffectContext) => {
       const price = `${input.cents} ${order.version === 2 ? input.currency : "USD"}`;

@@ -1,6 +1,6 @@
 import { type Cluster, type ClusterOptions, createCluster, startCluster, within } from "@quorate/demo";
 
-/** Runs a test's body with a running cluster and closes it; when the body fails, the nodes' logs are shown. */
+/** Runs a test body with a running cluster and closes it afterwards. If the body fails, prints the nodes' logs. */
 export async function withCluster(
   options: ClusterOptions,
   body: (cluster: Cluster) => Promise<void>,
@@ -18,7 +18,7 @@ export async function withEmptyCluster(
   await used(await createCluster(options), body, withinMs);
 }
 
-/** Polls `look` until it returns a value. On timeout, rejects with its last error. */
+/** Polls `check` until it returns a value. On timeout, rejects with its last error. */
 export async function eventually<Found>(
   what: string,
   withinMs: number,
@@ -39,7 +39,7 @@ export async function eventually<Found>(
   }
 }
 
-/** Runs tasks at most `width` at a time and rejects with the first that fails. */
+/** Runs at most `concurrency` tasks at a time, and rejects with the first failure. */
 export async function inParallel<Item>(
   items: Iterable<Item>,
   width: number,

@@ -1,14 +1,14 @@
 import { spawn } from "node:child_process";
 import { quorateScript } from "@quorate/demo";
 
-/** How a command ended. */
+/** The exit code and output of a command. */
 export interface CommandEnd {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Where a command runs, and what it reads. */
+/** The input, working directory and environment of a command. */
 export interface CommandOptions {
   readonly input?: string | Uint8Array;
   readonly cwd?: string;

@@ -16,7 +16,7 @@ import { type RawNode, rawNode } from "./raw.ts";
 export interface CutOff {
   readonly fault: string;
   readonly seconds: number;
-  /** Milliseconds until the first answer of the node that stayed, and of the one that was cut off. */
+  /** Milliseconds until the first response from the unaffected node, and from the node that was cut off. */
   readonly stayed: readonly number[];
   readonly cutOff: readonly number[];
 }

@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** A machine that rejects an action on request, and otherwise counts. */
+/** A counter machine whose transition throws for a negative input. */
 const fragile: ReturnType<typeof define> = define();
 
 export default fragile;

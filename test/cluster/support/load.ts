@@ -14,7 +14,7 @@ export type Written =
 /** Writes one value under one key. */
 export type Write = (key: string, value: string) => Promise<Written>;
 
-/** What one writer saw. */
+/** The statistics of one writer. */
 export interface WriterReport {
   readonly writer: string;
   readonly acknowledged: number;
@@ -187,7 +187,7 @@ export function clientRead(client: Client): Read {
   };
 }
 
-/** Reads through one node by plain gRPC; rejects if it does not answer. */
+/** Reads through one node over plain gRPC. Rejects if the node does not respond. */
 export function rawRead(node: RawNode): Read {
   return async (key) => {
     const answer = await node.call(services.KV.Get, { key });

@@ -35,7 +35,7 @@ export interface RawNode {
 /** Longer than the node's own timeout, so that the node is the one to end an operation. */
 const CALL_MS = 20_000;
 
-/** Connects when first used. */
+/** Creates a connection to a node, which is opened on first use. */
 export function rawNode(url: string): RawNode {
   const client = new Client(url.replace("http://", ""), credentials.createInsecure(), {
     "grpc.enable_http_proxy": 0,

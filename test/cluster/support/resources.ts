@@ -1,7 +1,7 @@
 import type { Cluster } from "@quorate/demo";
 import { expect } from "vitest";
 
-/** The gauges of what a call may hold on a node. All are 0 on a node without clients. */
+/** The gauges of the resources that a call can hold on a node. All are 0 on a node without clients. */
 const held = [
   "quorate_backup_snapshots",
   "quorate_backup_waiting",
@@ -20,7 +20,7 @@ export async function gaugesOf(cluster: Cluster, name: string, gauges: readonly 
   });
 }
 
-/** Expects the nodes to be running and to hold nothing for any call, sooner than an idle timeout would free it. */
+/** Expects the nodes to be running and to release all per-call resources sooner than an idle timeout would. */
 export async function expectIdle(cluster: Cluster, names: readonly string[]): Promise<void> {
   expect(names.filter((name) => !cluster.node(name).running())).toEqual([]);
   const busy = async (name: string): Promise<readonly string[]> =>

@@ -5,7 +5,7 @@ import { quorateScript, within } from "@quorate/demo";
 
 /** A running shell command that was entered verbatim. */
 export interface TypedCommand {
-  /** What it wrote to stdout so far. */
+  /** Returns the output written to stdout so far. */
   stdout(): string;
   stderr(): string;
   readonly ended: Promise<number | null>;
@@ -26,7 +26,7 @@ export async function openShell(directory: string): Promise<{ type(line: string)
 }
 
 function typed(line: string, path: string): TypedCommand {
-  // With exec the shell becomes the command, and a signal reaches it.
+  // `exec` replaces the shell with the command, so that signals reach the command.
   const child = spawn("bash", ["-c", `exec ${line}`], { env: { PATH: path }, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = [collect(child, "stdout"), collect(child, "stderr")];
   const ended = new Promise<number | null>((resolve) => {

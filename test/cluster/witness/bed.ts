@@ -8,10 +8,10 @@ import { type Random, readSeed, seeded } from "../../chaos/random.ts";
 import { eventually } from "../support/bed.ts";
 import { type CommandEnd, quorate } from "../support/cli.ts";
 
-/** The limit of every wait. A return copies all keys, so it grows with their number. */
+/** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
 export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0);
 
-/** Real nodes with TLS and authentication. */
+/** A cluster of real node processes with TLS and authentication. */
 export class WitnessBed {
   readonly random: Random = seeded(readSeed(process.env["SEED"]));
   readonly cluster: Cluster;
@@ -91,7 +91,7 @@ export class WitnessBed {
     await this.client([via]).auth.change({ enabled: true });
   }
 
-  /** A client of exactly these nodes. It is closed with the bed. */
+  /** Creates a client of exactly these nodes. It is closed with the cluster. */
   client(names: readonly string[], options: Partial<ConnectOptions> = {}): Client {
     const endpoints = names.map((name) => this.url(name));
     const client = connect({ ...this.credentials, endpoints, discovery: false, timeoutMs: withinMs, ...options });
@@ -99,7 +99,7 @@ export class WitnessBed {
     return client;
   }
 
-  /** Runs the CLI against one node. It is repeated if it could not connect in time, which a busy machine can cause. */
+  /** Runs the CLI against one node, and retries if it cannot connect in time, which can happen on a busy machine. */
   cli(via: string, ...words: readonly string[]): Promise<CommandEnd> {
     const { ca, cert, key } = this.cluster.tls!;
     const tls = ["--cacert", ca, "--cert", cert, "--key", key];

@@ -18,7 +18,7 @@ async function textOf(via: string, key: string): Promise<string | undefined> {
   return entry && Buffer.from(entry.value).toString();
 }
 
-/** Runs a membership command. A backup, a failover or a node that stalls is an expected reason to repeat it. */
+/** Runs a membership command, and retries the failures that a backup, a failover or a stalled node can cause. */
 async function change(via: string, ...words: readonly string[]): Promise<void> {
   const end = await eventually(`an attempt of ${words.join(" ")}`, withinMs, async () => {
     const attempt = await bed.cli(via, ...words);
@@ -28,7 +28,7 @@ async function change(via: string, ...words: readonly string[]): Promise<void> {
 }
 
 // The tests share one cluster, and run in order.
-describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () => {
+describe("a cluster with a witness, TLS and authentication", { timeout: 4 * withinMs }, () => {
   beforeAll(async () => {
     bed = await WitnessBed.create();
     await Promise.all([bed.start("n1", "--form"), bed.start("n2", "--standby"), bed.start("n3", "--standby")]);
@@ -72,7 +72,7 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect(await collect(bed.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
   });
 
-  it("hands over when a voter shuts down, and serves everything with one voter", async () => {
+  it("fails over before a voter shuts down, and serves all requests with one voter", async () => {
     const [n1, w1] = [bed.client(["n1"]), bed.client(["w1"])];
     await bed.client(["n2"]).put("expiring", "value", { ttlMs: 3_000 });
     await bed.client(["n2"]).machine("reminder", "handover").execute("set", { afterMs: 3_000 });
@@ -97,7 +97,7 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect(await bed.cli("w1", "upgrade")).toMatchObject({ code: 0 });
   });
 
-  it("follows the only voter, a suspended voter and the witness to new addresses", async () => {
+  it("updates the configuration when the only voter, a suspended voter or the witness changes its address", async () => {
     const untilFollowed = async (name: string): Promise<void> => {
       const client = bed.client([name]);
       const urls = async () => (await client.members()).members.map(({ peerUrl }) => peerUrl);

@@ -5,12 +5,12 @@ import { eventually } from "../../cluster/support/bed.ts";
 
 const startMs = 10_000;
 
-/** The control groups of containers, which are those of the machine around it and outlive them. */
+/** Lists the cgroups of containers. They belong to the host, and outlive the sandbox. */
 function containerGroups(): ReadonlySet<string> {
   return new Set(globSync("/sys/fs/cgroup/{,*/}{docker,kubepods}"));
 }
 
-/** A machine in this one: its network, mounts, processes and name are its own, and all of it ends at once. */
+/** A sandbox with its own network, mount, PID and UTS namespaces. All of its processes end together. */
 export class Apart {
   readonly #outer: ChildProcess;
   readonly #inner: number;
@@ -24,7 +24,7 @@ export class Apart {
     this.#logs = logs;
   }
 
-  /** Begins with a script for bash, which has to go on for as long as the machine is needed. */
+  /** Starts the sandbox with a Bash script, which must keep running for as long as the sandbox is needed. */
   static async start(script: string, args: readonly string[]): Promise<Apart> {
     const before = containerGroups();
     const own = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
@@ -43,12 +43,12 @@ export class Apart {
     return new Apart(outer, inner, logs, before);
   }
 
-  /** What the script said last. */
+  /** The script's most recent output. */
   get log(): string {
     return this.#logs.join("");
   }
 
-  /** Runs a command on that machine. */
+  /** Runs a command in the sandbox. */
   run(words: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<Ended> {
     const there = ["--target", String(this.#inner), "--net", "--mount", "--pid", "--uts", "--wd=/"];
     return run("nsenter", [...there, ...words], { deadlineMs, env });
@@ -59,7 +59,7 @@ export class Apart {
     try {
       process.kill(this.#inner, "SIGKILL");
     } catch {
-      // It has ended by itself.
+      // It has already exited.
     }
     await ended;
     const left = [...containerGroups()].filter((group) => !this.#groupsBefore.has(group));

@@ -11,14 +11,14 @@ import { needConda, needDebian } from "./programs.ts";
 import { blockWith } from "./readme.ts";
 
 const tag = "localhost/quorate:rehearsal";
-/** Keeps the network of a pod, which an image of Kubernetes' makers does elsewhere. */
+/** Holds a pod's network namespace, in place of Kubernetes' pause image. */
 const keeper = `FROM ${tag}\nENTRYPOINT ["node", "-e", "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 1e9)"]\n`;
 const readyMs = 400_000;
 
-/** What a program saw that used the cluster meanwhile. */
+/** The results of a write load that ran during an operation. */
 export interface Used {
   readonly reports: readonly WriterReport[];
-  /** Keys that do not hold what was acknowledged. */
+  /** The keys whose value differs from the acknowledged one. */
   readonly wrong: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface Credentials {
   readonly token: string;
 }
 
-/** Kubernetes with one machine, the image, and room for the volumes of five pods. */
+/** A single-node Kubernetes with the image and volumes for five pods. */
 export class Kubernetes {
   readonly #machine: Apart;
   readonly #folder: string;
@@ -84,14 +84,14 @@ export class Kubernetes {
     return cluster;
   }
 
-  /** `kubectl` with these words; rejects if it fails. */
+  /** Runs `kubectl` with these arguments. Rejects if it fails. */
   async kubectl(...words: readonly string[]): Promise<string> {
     const { code, stdout, output } = await this.#ask(...words);
     if (code !== 0) throw new Error(`kubectl ${words.join(" ")} ended with ${code}:\n${output}`);
     return stdout;
   }
 
-  /** A script for bash on the cluster's machine; rejects if it fails. */
+  /** Runs a Bash script on the Kubernetes host. Rejects if it fails. */
   async shell(script: string): Promise<void> {
     const { code, output } = await this.#machine.run(["bash", "-euc", script], 60_000, this.#env);
     if (code !== 0) throw new Error(`${script}\nended with ${code}:\n${output}`);
@@ -101,7 +101,7 @@ export class Kubernetes {
     return this.#machine.run(["kubectl", ...words], 280_000, this.#env);
   }
 
-  /** A new cluster by the manifests of `deploy`, from a kustomization as their README shows it. */
+  /** Deploys a new cluster from the manifests in `deploy`, with a kustomization like the one in its README. */
   async deploy(components: readonly string[] = []): Promise<void> {
     const own = join(this.#folder, "own");
     if (existsSync(own)) {
@@ -120,7 +120,7 @@ export class Kubernetes {
     await this.kubectl("apply", "--kustomize", own);
   }
 
-  /** The folder that a pod has as its volume. */
+  /** Returns the host directory that backs a pod's volume. */
   volumeOf(ordinal: number): string {
     return join(this.#folder, "volumes", String(ordinal));
   }
@@ -143,7 +143,7 @@ export class Kubernetes {
     };
   }
 
-  /** What a program sees that writes through the first three nodes for as long as `meanwhile` takes. */
+  /** Writes through the first three nodes while `meanwhile` runs, and returns the results. */
   async used(meanwhile: () => Promise<void>, credentials?: Credentials): Promise<Used> {
     const file = join(this.#folder, `end-${performance.now()}`);
     const scheme = credentials === undefined ? "http" : "https";

@@ -3,7 +3,7 @@ import { run } from "../../../tools/run.ts";
 
 const packMs = 300_000;
 
-/** Lays out what the image is built from, as `npm run pack -- --image` does; returns its folder. */
+/** Prepares the image's build context, as `npm run pack -- --image` does, and returns its directory. */
 export async function layOut(folder: string): Promise<string> {
   const args = ["tools/launch.cjs", "tools/pack/whole.ts", folder, "--image"];
   const { code, output } = await run(process.execPath, args, { deadlineMs: packMs });

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { clientRead, clientWrite, Ledger, paced, readBack, startWriter } from "../../cluster/support/load.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 
-// A program that uses a cluster until a file appears, and then tells what became of its writes: load.ts FILE URL,URL,… OPTIONS
+// Writes to a cluster until FILE exists, then prints the results as JSON. Usage: load.ts FILE URL,URL,… OPTIONS
 
 const [file = "", urls = "", options = "{}"] = process.argv.slice(2);
 const endpoints = urls.split(",");

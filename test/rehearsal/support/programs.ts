@@ -5,7 +5,7 @@ import { root } from "../../../tools/workspace.ts";
 
 const installMs = 300_000;
 
-/** Where a program is on the PATH, undefined if it is not there. */
+/** Returns the directory on the PATH that contains a program, or undefined if there is none. */
 function found(name: string, path: string = process.env["PATH"] ?? ""): string | undefined {
   return path.split(delimiter).find((folder) => {
     try {
@@ -17,7 +17,10 @@ function found(name: string, path: string = process.env["PATH"] ?? ""): string |
   });
 }
 
-/** Installs what is missing of these programs with apt-get. Rejects with one line where that is impossible. */
+/**
+ * Installs the packages with apt-get if any of these programs is missing. Rejects with a one-line message if that is
+ * impossible.
+ */
 export async function needDebian(programs: readonly string[], packages: readonly string[]): Promise<void> {
   const missing = programs.filter((name) => found(name) === undefined);
   if (missing.length === 0) return;
@@ -30,7 +33,7 @@ export async function needDebian(programs: readonly string[], packages: readonly
   }
 }
 
-/** The folder of programs that conda-forge builds, installed there by micromamba if they are not yet. */
+/** Returns the directory of these conda-forge programs, and installs them with micromamba if they are missing. */
 export async function needConda(programs: readonly string[], packages: readonly string[]): Promise<string> {
   const prefix = join(root, "node_modules/.cache/rehearsal");
   const folder = join(prefix, "bin");

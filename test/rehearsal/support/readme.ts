@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../tools/workspace.ts";
 
-/** The commands of the README of `deploy` in blocks that are marked with this word, one after the other. */
+/** Concatenates the shell blocks in the README of `deploy` that are marked with this word. */
 export function commandsFor(mark: string): string {
   return blocks(`sh ${mark}`).join("");
 }
 
-/** The one block of that README in this language that has these words. */
+/** Returns the only block of that README in this language that contains `excerpt`. */
 export function blockWith(language: string, words: string): string {
   const found = blocks(language).filter((block) => block.includes(words));
   if (found.length !== 1) throw new Error(`the README has ${found.length} blocks of ${language} with ${words}`);

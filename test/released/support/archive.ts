@@ -12,14 +12,14 @@ export async function unpack(archive: string, folder: string, flags: readonly st
   await tar("-xzf", archive, "-C", folder, ...flags);
 }
 
-/** Packs what a folder holds. */
+/** Packs the contents of a directory into an archive. */
 export async function pack(folder: string, archive: string): Promise<void> {
   await tar("-czf", archive, "-C", folder, ".");
 }
 
 /**
- * Packs published packages as they lie in somebody's `node_modules`: the types of all, and the programs of a node. What
- * neither runs nor checks types is left out.
+ * Packs the published packages in the layout of `node_modules`: the type declarations of all, and the JavaScript that a
+ * node needs. Files that are needed neither to run nor to check types are omitted.
  */
 export async function packPackages(tarballs: readonly string[], archive: string): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), "quorate-keep-"));
@@ -50,7 +50,7 @@ export async function packPackages(tarballs: readonly string[], archive: string)
   }
 }
 
-/** The package in a folder outside of the workspace. */
+/** Reads the manifest of a package outside the workspace. */
 export function readPackage(folder: string): Manifest {
   const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   return manifest;
@@ -61,7 +61,7 @@ const programs = ["dist/**/*.js", "**/*.proto"];
 function slim(file: string, text: string): string {
   if (file.endsWith(".d.ts")) return text.replace(/\/\*\*.*?\*\/|^\/\/# .*$/gms, "");
   if (file.endsWith(".js")) return transformSync(text, { minifyWhitespace: true, minifySyntax: true }).code;
-  // The sources are not kept.
+  // The archive has no TypeScript sources, so remove their export condition.
   return file === "package.json" ? text.replace(/^ *"@quorate\/source":.*\n/gm, "") : text;
 }
 

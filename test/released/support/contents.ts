@@ -2,15 +2,15 @@ import { inParallel } from "../../cluster/support/bed.ts";
 import type { StoredFeatures } from "./features.ts";
 import type { PendingWork } from "./pending-work.ts";
 
-/** What the nodes of a cluster answered for everything they held. */
+/** The responses of a cluster's nodes for all of their data. */
 export interface Contents {
   /** By key: the bytes in base64 and the revision as an ETag; null where the key was deleted. */
   readonly keys: Readonly<Record<string, { readonly value: string; readonly etag: string | null } | null>>;
-  /** The machine `tally` with the id `visits`: state, revision, version. */
+  /** The state, revision and version of the instance `visits` of the machine `tally`. */
   readonly tally: unknown;
 }
 
-/** The same with what it takes to start them again. */
+/** A cluster's contents, with the information that is needed to restart its nodes. */
 export interface Stored extends Contents {
   /** The peer URL of each member, as the others have stored it. */
   readonly members: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ export interface Stored extends Contents {
 
 const readers = 16;
 
-/** Asks the nodes in turn for these keys, and the first one for the machine. */
+/** Reads these keys from the nodes round-robin, and the machine instance from the first node. */
 export async function contentsOf(
   urls: readonly string[],
   keys: readonly string[],

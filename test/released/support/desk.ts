@@ -4,7 +4,7 @@ const any = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as string }) },
 } as const;
 
-/** An instance with this many effects has no room for another, so a message to it stays in its sender's outbox. */
+/** An instance with this many effects cannot start another, so a message to it stays in its sender's outbox. */
 const effectsMax = 100;
 
 function slots<Effect>(effect: Effect): Record<string, Effect> {

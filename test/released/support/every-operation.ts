@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { connect, QuorateError } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 
-// Every operation of the client, with the URLs of a member and of two nodes that wait to be members. It is run where the
-// packages of an old release are installed, and compiled with those of today.
+// Calls every client operation, given the URLs of one member and of two nodes that wait to be added. It runs with the
+// packages of an old release, and is type-checked against the current ones.
 
 const [first = "", second = "", third = ""] = process.argv.slice(2);
 const tally = defineMachine({

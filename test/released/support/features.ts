@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { quorate } from "../../cluster/support/cli.ts";
 
-// The stored forms that came after release 0.1.0: leases, TTL keys, locks, alarms, idempotency records, users, backups.
+// The stored formats added after release 0.1.0: leases, TTL keys, locks, alarms, idempotency records, users and
+// backups.
 
 /** A node's addresses, and the folder that holds the token files, the passphrase and the backup. */
 export interface Target {
@@ -11,7 +12,7 @@ export interface Target {
   readonly httpUrl: string;
 }
 
-/** What a release answered about its features, and the handles that a later release must still accept. */
+/** A release's responses for its features, and the handles that a later release must still accept. */
 export interface StoredFeatures {
   /** The lease that holds the lock `held` and the key `leased`. */
   readonly lease: string;

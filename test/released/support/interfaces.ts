@@ -5,10 +5,10 @@ import { publishedPackages, root } from "../../../tools/workspace.ts";
 import { readPackage } from "./archive.ts";
 import { withStrictMethods } from "./strict-methods.ts";
 
-/** By package: types whose today's form takes the place of the old one. */
+/** For each package, the types whose current definition replaces the old one in the comparison. */
 export type Grown = Readonly<Record<string, readonly string[]>>;
 
-/** Entries which say that they are for this repository's own use. */
+/** The entry points that are documented as internal to this repository. */
 const unpromised = [
   "@quorate/replica/steps",
   "@quorate/services/internal",
@@ -17,7 +17,7 @@ const unpromised = [
   "@quorate/testing/internal",
 ];
 
-/** Compiles programs of a project as strictly as anybody may. */
+/** Compiles files of a project with the strictest settings that a user may have. */
 export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<Ended> {
   const compilerOptions = {
     noEmit: true,
@@ -36,17 +36,17 @@ export async function compile(project: string, files: readonly string[], paths: 
 }
 
 /**
- * Compiles a program that takes every name which the packages of an old release export from those of today, and uses every
- * value by its old type. `project` has the old packages, and is changed.
+ * Compiles a program that imports every name exported by an old release from the current packages, and assigns every
+ * value to its old type. `project` contains the old packages, and is modified.
  */
 export async function compileAgainstToday(project: string, grown: Grown): Promise<Ended> {
   const paths: Record<string, readonly string[]> = {};
   const lines: string[] = [];
   for (const { path, manifest } of publishedPackages()) {
     const folder = join(project, "node_modules", manifest.name);
-    // A package that has come since.
+    // This package was added after that release.
     if (!existsSync(folder)) continue;
-    // The compiler takes two packages of the same name and version for one.
+    // The compiler treats two packages with the same name and version as identical.
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...readPackage(folder), version: "0.0.0" }));
     for (const file of globSync("dist/**/*.d.ts", { cwd: folder }).map((found) => join(folder, found))) {
       // Without its private members, a class is compared by its public ones.
@@ -74,7 +74,7 @@ export async function compileAgainstToday(project: string, grown: Grown): Promis
   return await compile(project, ["interfaces.ts"], paths);
 }
 
-/** The names that a file of types exports, with those that it hands on. */
+/** Returns the names that a declaration file exports, including re-exports. */
 function exportedNames(file: string): ReadonlySet<string> {
   const text = readFileSync(file, "utf8");
   const lists = [...text.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, list = ""]) => list.split(","));
@@ -88,7 +88,7 @@ function exportedNames(file: string): ReadonlySet<string> {
   ]);
 }
 
-/** Lets an old package take a type from today's. */
+/** Makes an old package re-export a type from the current package instead of declaring it. */
 function replaceType(name: string, old: string, today: string): void {
   const declaration = new RegExp(
     `^export (?:(?:type|declare const|declare function) ${name}\\b[^]*?;\\n(?![ }])|(?:declare class|interface) ${name}\\b[^]*?\\n\\}\\n)`,

@@ -6,12 +6,12 @@ import { readPackage, unpack } from "./archive.ts";
 
 const here = join(import.meta.dirname, "..");
 
-/** The versions whose promises are kept (R26): each has a folder beside this one. */
+/** The releases with which compatibility is guaranteed (R26). Each has a directory next to this one. */
 export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here })
   .map((file) => dirname(file))
   .toSorted();
 
-/** The archive of what the nodes of a release stored, with what they answered. */
+/** The archive of a release's data directories and the responses that its nodes gave. */
 export function dataOf(release: string): string {
   return join(here, release, "data.tar.gz");
 }
@@ -21,7 +21,7 @@ export function packagesOf(release: string): string {
   return join(here, release, "packages.tar.gz");
 }
 
-/** A new project that has the packages of a release, or those of this workspace; returns its folder. */
+/** Creates a project with the packages of a release, or with those of this workspace, and returns its directory. */
 export async function createProject(release?: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-released-"));
   const modules = join(folder, "node_modules");
@@ -38,7 +38,7 @@ export async function createProject(release?: string): Promise<string> {
   return folder;
 }
 
-/** Where this workspace has a package of somebody else: an old release runs with the present versions of these. */
+/** Finds a third-party package in this workspace. An old release runs with the current versions of its dependencies. */
 function inWorkspace(name: string): string {
   const places = workspacePackages().map(({ path }) => join(root, path, "node_modules", name));
   const found = places.find((place) => existsSync(place));

@@ -1,7 +1,8 @@
 import net from "node:net";
 
-// Loaded into a node with --import. Members are stored with the addresses they had, which may be anybody's now: what the
-// node opens to one of them leads to where that member listens today, and nothing leads anywhere else.
+// Loaded into a node with --import. The stored configuration has the members' original addresses, which other processes
+// may use now. This redirects a connection to such an address to the member's current port, and fails every other
+// connection.
 
 const ports = new Map(Object.entries(JSON.parse(process.env["PORTS_TODAY"] ?? "{}") as Record<string, number>));
 const connect = net.connect;

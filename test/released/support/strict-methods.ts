@@ -2,8 +2,8 @@ const opening = "(<{[";
 const closing = ")>}]";
 
 /**
- * Declarations whose methods are properties that hold functions: in methods the compiler lets parameters become narrower.
- * Overloaded ones stay as they are.
+ * Rewrites method declarations as function-valued properties, because the compiler checks method parameters bivariantly
+ * and would miss a narrowed one. Overloaded methods are left unchanged.
  */
 export function withStrictMethods(text: string): string {
   const methods = [...text.matchAll(/^ {4}(\w+)\??(?=[(<])/gm)];
@@ -18,7 +18,9 @@ export function withStrictMethods(text: string): string {
   return strict + text.slice(copied);
 }
 
-/** Where the parenthesis closes that follows the type parameters at `from`, if there are any. */
+/**
+ * Returns the index of the parenthesis that closes the parameter list starting at `from`, after any type parameters.
+ */
 function endOfParameters(text: string, from: number): number {
   let depth = 0;
   for (let at = from; at < text.length; at++) {

@@ -1,6 +1,6 @@
 import { defineMachine } from "@quorate/machine";
 
-/** The machine of which every release leaves one behind. */
+/** A machine that has one instance in the archived data of every release. */
 export default defineMachine({
   name: "tally",
   initial: { value: 0 },

@@ -35,7 +35,7 @@ export async function ownedFolder(name: string): Promise<string> {
   return folder;
 }
 
-/** Removes a directory that {@link ownedFolder} created. */
+/** Removes a directory that {@link createTempDir} created. */
 export async function removeOwned(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   folders.delete(folder);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { plainErrors } from "../workloads/contenders.ts";
 import { servedIn, workIn } from "./counters.ts";
 
-it("reads what quorate served by outcome", () => {
+it("parses quorate's request counters by outcome", () => {
   const page = `# HELP quorate_proposer_requests_total Operations by outcome
 quorate_proposer_requests_total{op="change",outcome="applied"} 100
 quorate_proposer_requests_total{op="read",outcome="applied"} 20
@@ -13,7 +13,7 @@ quorate_proposer_pending 7
   expect(servedIn(page, "quorate")).toEqual({ succeeded: 120, failed: 5 });
 });
 
-it("reads what etcd served by code, of the service of keys only", () => {
+it("parses etcd's request counters by status code, for the KV service only", () => {
   const page = `grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 69723
 grpc_server_handled_total{grpc_code="Unknown",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 22
 grpc_server_handled_total{grpc_code="OK",grpc_method="Status",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"} 9
@@ -32,7 +32,7 @@ etcd_disk_backend_commit_duration_seconds_count 2
   expect(workIn(theirs, "etcd")).toEqual({ rounds: 1_500, syncs: 9 });
 });
 
-it("finds failures that h2load took for successes", () => {
+it("detects failed requests that h2load counted as successes", () => {
   const before = { succeeded: 1_000, failed: 5 };
   expect(plainErrors({ failed: 0, requests: 500 }, before, { succeeded: 1_600, failed: 15 }, 10)).toEqual({});
   expect(plainErrors({ failed: 1, requests: 500 }, before, { succeeded: 1_400, failed: 75 }, 10)).toEqual({

@@ -24,7 +24,7 @@ export interface Work {
   readonly syncs: number;
 }
 
-/** The work of an average node. */
+/** Scrapes every node and returns the mean work per node. */
 export async function workOf(cluster: StoreCluster): Promise<Work> {
   const pages = await scrape(cluster);
   const { rounds, syncs } = workIn(pages.join("\n"), cluster.system);

@@ -9,7 +9,7 @@ import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface EtcdOptions {
   readonly members: number;
-  /** Routes peer traffic through these relays. By default the nodes connect directly. */
+  /** Routes peer traffic through these proxies. By default the nodes connect directly. */
   readonly relays?: Relays;
 }
 

@@ -8,7 +8,7 @@ export interface QuorateOptions {
   readonly members: number;
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
-  /** Routes peer traffic through these relays. By default the nodes connect directly. */
+  /** Routes peer traffic through these proxies. By default the nodes connect directly. */
   readonly relays?: Relays;
   /** The state machine that the nodes load. Default: `tally`. */
   readonly machine?: "tally" | "mailbox";
@@ -64,7 +64,7 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   };
 }
 
-/** Benchmark clients connect to the listen address, bypassing the relay at the advertised address. */
+/** Benchmark clients connect to the listen address, bypassing the proxy at the advertised address. */
 async function readyNode(node: NodeProcess, endpoint: string): Promise<StoreNode> {
   const { httpUrl } = await within(`${node.name} to become ready`, READY_WITHIN_MS, node.ready);
   if (node.pid === undefined) throw new Error(`${node.name} has no process`);

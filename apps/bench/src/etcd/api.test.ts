@@ -3,7 +3,7 @@ import { swapOf } from "../generators/etcd.ts";
 import { etcd } from "./api.ts";
 import { endOf } from "./prefix.ts";
 
-it("calls the methods by etcd's names", () => {
+it("uses etcd's gRPC method paths", () => {
   expect([etcd.Range.path, etcd.Put.path, etcd.Txn.path, etcd.Status.path]).toEqual([
     "/etcdserverpb.KV/Range",
     "/etcdserverpb.KV/Put",
@@ -12,18 +12,18 @@ it("calls the methods by etcd's names", () => {
   ]);
 });
 
-it("encodes a put as etcd reads it", () => {
+it("encodes a put in etcd's wire format", () => {
   const bytes = etcd.Put.requestSerialize({ key: "a", value: Buffer.from("xyz") });
   expect(bytes.toString("hex")).toBe("0a0161120378797a");
 });
 
-it("encodes a compare of the revision and the put behind it, byte for byte", () => {
+it("encodes a compare-and-swap transaction in etcd's wire format", () => {
   const bytes = etcd.Txn.requestSerialize(swapOf("k", "9007199254740993", Buffer.from([255])));
   // compare { result = EQUAL, target = MOD, key = "k", mod_revision = 2^53 + 1 }, success { request_put { key = "k", value = ff } }
   expect(bytes.toString("hex")).toBe(hex("0a10 0800 1002 1a016b 308180808080808010 1208 1206 0a016b 1201ff"));
 });
 
-it("encodes a watch of a prefix as etcd reads it, and decodes what it is told", () => {
+it("encodes a prefix watch request and decodes a watch response", () => {
   const createRequest = { key: "k/", rangeEnd: endOf("k/"), watchId: "5" };
   // create_request { key = "k/", range_end = "k0", watch_id = 5 }
   expect(etcd.Watch.requestSerialize({ createRequest }).toString("hex")).toBe(hex("0a0a 0a026b2f 12026b30 3805"));
@@ -35,7 +35,7 @@ it("encodes a watch of a prefix as etcd reads it, and decodes what it is told", 
   });
 });
 
-it("decodes what a range finds, revisions without rounding", () => {
+it("decodes a range response without rounding 64-bit revisions", () => {
   // kvs { key = "k", create_revision = 2, mod_revision = 2^53 + 1, version = 1, value = "v" }, count = 1
   const bytes = Buffer.from(hex("1213 0a016b 1002 188180808080808010 2001 2a0176 2001"), "hex");
   const { kvs } = etcd.Range.responseDeserialize(bytes);
@@ -43,7 +43,7 @@ it("decodes what a range finds, revisions without rounding", () => {
   expect(kvs[0]?.value.toString()).toBe("v");
 });
 
-it("takes an empty answer for a key that is not there", () => {
+it("decodes an empty range response as no keys", () => {
   expect(etcd.Range.responseDeserialize(Buffer.alloc(0)).kvs).toEqual([]);
 });
 

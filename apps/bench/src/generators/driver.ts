@@ -45,13 +45,13 @@ export type DriverKind =
   | "sessions"
   /** One gRPC call for each operation, through grpc-js, spread over the endpoints. */
   | "unary"
-  /** The same for etcd. */
+  /** One gRPC call to etcd for each operation, through grpc-js. */
   | "etcd"
   /** `@quorate/client`, one per node. Each loop keeps to one client, as a process of an application does. */
   | "clients"
-  /** The same with `directWrites`. */
+  /** Like `clients`, but with `directWrites` enabled. */
   | "direct"
-  /** The `etcd3` npm client, connected in the same way. */
+  /** The `etcd3` npm client, one per node. */
   | "etcd3";
 
 export interface DriverOptions {

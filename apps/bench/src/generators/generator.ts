@@ -8,7 +8,7 @@ import type { Preload, Load, LoadReport, Request, Response, Watching } from "./l
 
 /** A process that runs loads, one at a time, over persistent connections. */
 export interface Generator {
-  /** Runs a load to completion. Returns one report per interval; see {@link mark}. */
+  /** Runs a load to completion. Returns one report per interval; see {@link startInterval}. */
   run(load: Load): Promise<readonly LoadReport[]>;
   preload(preload: Preload): Promise<LoadReport>;
   /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */

@@ -18,7 +18,7 @@ const good = "45557 total, 45557 started, 45557 done, 45557 succeeded, 0 failed,
 const bad = "50 total, 50 started, 48 done, 40 succeeded, 3 failed, 4 errored, 2 timeout";
 
 describe("parseH2load", () => {
-  it("reads rate, latencies and counts", () => {
+  it("parses the rate, latencies and counts", () => {
     expect(parseH2load(report(good))).toEqual({
       perSecond: 22_778.5,
       requests: 45_557,
@@ -28,36 +28,36 @@ describe("parseH2load", () => {
     });
   });
 
-  it("counts every way to fail", () => {
+  it("counts failed, errored and timed-out requests as failures", () => {
     expect(parseH2load(report(bad))).toMatchObject({ requests: 40, failed: 9 });
   });
 
-  it("does not take a run without an answer for a slow one", () => {
+  it("throws if the run received no responses", () => {
     const none = "0 total, 0 started, 0 done, 0 succeeded, 0 failed, 0 errored, 0 timeout";
     expect(() => parseH2load(report(none))).toThrow("no responses");
   });
 
-  it("shows what was printed in place of a report", () => {
+  it("includes h2load's output in the error if it contains no report", () => {
     expect(() => parseH2load("h2load: unrecognized option '--nonsense'")).toThrow("--nonsense");
   });
 });
 
-it("adds up processes that ran side by side, with the mean of all requests", () => {
+it("merges the reports of concurrent processes and weights the mean latency by rate", () => {
   const one = { perSecond: 100, requests: 300, failed: 1, meanMs: 2, maxMs: 9 };
   const other = { perSecond: 300, requests: 900, failed: 0, meanMs: 4, maxMs: 5 };
   expect(together([one, other])).toEqual({ perSecond: 400, requests: 1_200, failed: 1, meanMs: 3.5, maxMs: 9 });
 });
 
-it("reads every unit of time", () => {
+it("parses h2load durations in every unit", () => {
   expect(["656us", "9.58ms", "1.2s", "2m"].map(milliseconds)).toEqual([0.656, 9.58, 1_200, 120_000]);
   expect(() => milliseconds("9 parsecs")).toThrow("9 parsecs");
 });
 
-it("frames a message as gRPC does", () => {
+it("prefixes a message with the gRPC frame header", () => {
   expect([...framed(Buffer.from([7, 8, 9]))]).toEqual([0, 0, 0, 0, 3, 7, 8, 9]);
 });
 
-it("shares out what is in flight, all of it", () => {
+it("divides all in-flight requests evenly among the processes", () => {
   expect(sharesOf(256, 12)).toEqual([22, 22, 22, 22, 21, 21, 21, 21, 21, 21, 21, 21]);
   expect(sharesOf(1, 12)).toEqual([1]);
 });

@@ -27,8 +27,8 @@ const load: Load = {
   measureMs: 100,
 };
 
-describe("a closed load", () => {
-  it("keeps so many operations in flight, on the keys and with the value it was given", async () => {
+describe("closed-loop load", () => {
+  it("keeps the configured number of operations in flight, with the given keys and value size", async () => {
     let [inFlight, most] = [0, 0];
     const keys = new Set<string>();
     const put: Driver["put"] = async (key, value) => {
@@ -44,7 +44,7 @@ describe("a closed load", () => {
     expect(report?.operations).toBeGreaterThan(0);
   });
 
-  it("reads nine times for each write when mixed, and one key only when hot", async () => {
+  it("does mostly gets in the mixed workload, and uses a single key in the hot workload", async () => {
     const counts = { put: 0, get: 0 };
     const hot = new Set<string>();
     const driver: Driver = {
@@ -60,7 +60,7 @@ describe("a closed load", () => {
     expect([...hot]).toEqual(["k/0"]);
   });
 
-  it("counts a list that outlasts the time, if it is told to", async () => {
+  it("counts a list that outlasts the measurement window only if lastMs is set", async () => {
     const entries = ["k/0", "k/1", "k/2"].map((key) => ({ key, value: new Uint8Array() }));
     const list = (): Promise<typeof entries> => new Promise((resolve) => setTimeout(() => resolve(entries), 50));
     const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5 } as const;
@@ -70,14 +70,14 @@ describe("a closed load", () => {
     expect(report.seconds).toBeGreaterThan(0.04);
   });
 
-  it("takes a list with keys missing for a failure", async () => {
+  it("counts a list with missing keys as a failure", async () => {
     const list = async (prefix: string) => soon().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
     const { operations, errors } = onlyReport(await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done);
     expect(operations).toBe(0);
     expect(errors["expected 3 keys in the list, got 1"]).toBeGreaterThan(0);
   });
 
-  it("transfers between different accounts", async () => {
+  it("picks distinct accounts for each transfer", async () => {
     const drawn: (readonly string[])[] = [];
     const transfer: Driver["transfer"] = async (accounts) => soon().then(() => drawn.push(accounts) && 0);
     await runLoad([{ ...idle, transfer }], { ...load, operation: "transfer", accounts: 3 }).done;
@@ -85,7 +85,7 @@ describe("a closed load", () => {
     for (const accounts of drawn) expect(accounts.toSorted()).toEqual(["k/0", "k/1", "k/2"]);
   });
 
-  it("counts what fails and goes on", async () => {
+  it("counts failed operations and continues", async () => {
     let calls = 0;
     const put: Driver["put"] = async () => {
       await soon();
@@ -97,10 +97,10 @@ describe("a closed load", () => {
   });
 });
 
-describe("a paced load", () => {
-  it("counts latency from when an operation was due, so that a pause shows in all it held up", async () => {
+describe("open-loop load", () => {
+  it("measures latency from the due time, so that a stall affects every delayed operation", async () => {
     let begun = 0;
-    // Nothing else begins meanwhile, though sixty more are due.
+    // The 20th put blocks the event loop, during which sixty more become due.
     const put: Driver["put"] = async () => {
       const until = performance.now() + (++begun === 20 ? 60 : 0);
       while (performance.now() < until);
@@ -111,7 +111,7 @@ describe("a paced load", () => {
     expect(p90Ms).toBeGreaterThan(5);
   });
 
-  it("is counted in parts, and ends when it is told to", async () => {
+  it("returns one report per interval, and ends early when stopped", async () => {
     const paced = { ...load, pace: { kind: "paced", perSecond: 500 }, warmUpMs: 0, measureMs: 60_000 } as const;
     const running = runLoad([idle], paced);
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -121,8 +121,8 @@ describe("a paced load", () => {
   });
 });
 
-describe("a filling", () => {
-  it("writes every key, again where that failed", async () => {
+describe("key preload", () => {
+  it("writes every key and retries failed writes", async () => {
     const written = new Set<string>();
     const failed = new Set<string>();
     const prepare: Driver["prepare"] = async (key) => {
@@ -138,7 +138,7 @@ describe("a filling", () => {
     expect(report).toMatchObject({ operations: 20, errors: { lost: 1 } });
   });
 
-  it("gives up in time", async () => {
+  it("rejects when the timeout expires", async () => {
     const put = (): Promise<void> => new Promise(() => undefined);
     const preload = { what: "put", keys: { prefix: "k", count: 2 }, valueBytes: 1, inFlight: 1 } as const;
     await expect(fill([{ ...idle, put }], { ...preload, withinMs: 20 })).rejects.toThrow("2 keys to be written");

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { onlyReport } from "./recorder.test-support.ts";
 import { createRecorder, labelOf, latenciesOf } from "./recorder.ts";
 
-describe("a recorder", () => {
-  it("counts operations, and their latencies in a histogram that can be sent", () => {
+describe("Recorder", () => {
+  it("counts operations and records their latencies in a serializable histogram", () => {
     const recorder = createRecorder(1, 0);
     for (let at = 10; at <= 1_000; at += 10) recorder.done(0, at - 5, at, 1);
     recorder.done(0, 900, 1_000, 0);
@@ -15,7 +15,7 @@ describe("a recorder", () => {
     expect(maxMs).toBeGreaterThan(99);
   });
 
-  it("knows the longest gap of a loop, also one that never ends, and the longest silence of all", () => {
+  it("reports the longest gap of any loop, including an unfinished gap, and the longest time without any completion", () => {
     const recorder = createRecorder(2, 0);
     recorder.done(0, 0, 100, 0);
     recorder.done(1, 0, 300, 0);
@@ -24,7 +24,7 @@ describe("a recorder", () => {
     expect(recorder.reports()[0]).toMatchObject({ longestGapMs: 700, longestSilenceMs: 650 });
   });
 
-  it("counts what fails after the end, but nothing else", () => {
+  it("counts failures after the end of the load, but not successes", () => {
     const recorder = createRecorder(1, 0);
     recorder.done(0, 0, 10, 0);
     recorder.end(1_000);
@@ -33,7 +33,7 @@ describe("a recorder", () => {
     expect(recorder.reports()[0]).toMatchObject({ operations: 1, errors: { late: 1 } });
   });
 
-  it("counts the parts of a load apart", () => {
+  it("reports each interval separately", () => {
     const recorder = createRecorder(1, 0);
     recorder.done(0, 0, 10, 0);
     recorder.mark(1_000);
@@ -46,7 +46,7 @@ describe("a recorder", () => {
   });
 });
 
-it("labels failures by what they mean, not by their words", () => {
+it("labels a failure by its reason or gRPC code in preference to its message", () => {
   expect(labelOf(Object.assign(new Error("words"), { reason: "NO_QUORUM", outcome: "not-applied" }))).toBe(
     "NO_QUORUM (not-applied)",
   );

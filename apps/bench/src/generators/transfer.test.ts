@@ -3,7 +3,7 @@ import { type Account, type Ledger, totalOf, transferBy, transferred } from "./t
 
 const filled = Buffer.from("whatever an account was filled with");
 
-it("moves one to each of the others, and keeps the total and the rest of the values", () => {
+it("moves one unit to each other account, and preserves the total and the remaining bytes", () => {
   const before = [filled, filled, filled];
   const after = transferred(before);
   expect(after.map((value) => value.readBigInt64LE() - filled.readBigInt64LE())).toEqual([-2n, 1n, 1n]);
@@ -12,7 +12,7 @@ it("moves one to each of the others, and keeps the total and the rest of the val
   expect(() => transferred([new Uint8Array()])).toThrow("invalid account balance");
 });
 
-it("begins again on what there is while others are faster, and writes only that", async () => {
+it("retries a transfer on the current state after each conflict", async () => {
   let revision = 0;
   const swapped: (readonly Account[])[] = [];
   const read = async (names: readonly string[]): Promise<readonly Account[]> =>

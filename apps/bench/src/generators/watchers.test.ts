@@ -6,8 +6,8 @@ import { rangesOf, startWatchers } from "./watchers.ts";
 
 const keys = { prefix: "k", count: 1_000, digits: 3 };
 
-describe("the ranges of watchers", () => {
-  it("are all keys, a share of them, or one", () => {
+describe("watchRanges", () => {
+  it("assigns each watcher all keys, a prefix or one key, depending on the number of watchers", () => {
     expect(rangesOf(keys, 1)).toEqual(["k/"]);
     expect(rangesOf(keys, 100).slice(0, 13)).toEqual(
       Array.from({ length: 13 }, (_, n) => `k/${n < 10 ? "0" : ""}${n}`),
@@ -18,8 +18,8 @@ describe("the ranges of watchers", () => {
   });
 });
 
-describe("watchers", () => {
-  it("count what each is told, and how long after it was sent", async () => {
+describe("startWatchers", () => {
+  it("counts the events of each watcher and measures their delivery latency", async () => {
     const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 });
     const load = soon().then(async () => {
@@ -32,7 +32,7 @@ describe("watchers", () => {
     expect(latenciesOf(report).p50Ms).toBeGreaterThan(5);
   });
 
-  it("wait for the last state of each key, and for no older one", async () => {
+  it("waits for the final value of each key, but not for older values", async () => {
     const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 1, withinMs: 1_000 });
     put("k/007");
@@ -44,7 +44,7 @@ describe("watchers", () => {
     expect(await report).toMatchObject({ operations: 1, errors: {} });
   });
 
-  it("say how many last states somebody was never told", async () => {
+  it("counts each final value that a watcher never received as a failure", async () => {
     const { driver, put } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 }, 20);
     put("k/007");
@@ -54,7 +54,7 @@ describe("watchers", () => {
   });
 });
 
-/** A store that tells its watchers what there is when it is asked to. */
+/** A fake store that sends its current entries to its watchers whenever `onChange` is called. */
 function fakeStore(): {
   readonly driver: Driver;
   readonly put: (key: string) => void;

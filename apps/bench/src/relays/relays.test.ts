@@ -10,7 +10,7 @@ let sockets: Socket[];
 
 beforeEach(async () => {
   relays = createRelays();
-  // The node "far" answers with what it is told.
+  // The node "far" is an echo server.
   server = createServer((socket) => socket.on("error", () => undefined).pipe(socket));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   sockets = [];
@@ -49,15 +49,15 @@ function arrives(socket: Socket): Promise<void> {
   });
 }
 
-describe("relays", () => {
-  it("carry as it is what does not come from a node", async () => {
+describe("PeerProxies", () => {
+  it("forwards connections that do not come from a node without impairment", async () => {
     const socket = await dial();
     relays.delay("near", "far", 1_000_000);
     relays.isolate("far");
     await roundTripMs(socket);
   });
 
-  it("carry what comes from a node as late as its link says, both ways", async () => {
+  it("delays traffic between two nodes in both directions", async () => {
     relays.know("near", process.pid);
     const socket = await dial();
     await roundTripMs(socket);
@@ -66,7 +66,7 @@ describe("relays", () => {
     expect(await roundTripMs(socket)).toBeGreaterThanOrEqual(80);
   });
 
-  it("let bytes of an isolated node vanish without a word, and reset the connection afterwards", async () => {
+  it("silently drops the traffic of an isolated node, and resets its connections when the partition heals", async () => {
     const stranger = await dial();
     await roundTripMs(stranger);
     relays.know("near", process.pid);
@@ -77,7 +77,7 @@ describe("relays", () => {
     socket.on("data", (bytes) => (heard += bytes.toString()));
     const closed = new Promise((resolve) => socket.once("close", resolve));
     socket.write("lost");
-    // What was sent later comes and goes meanwhile.
+    // Round trips on another connection give the dropped bytes time to arrive if they were forwarded.
     for (let count = 0; count < 5; count++) await roundTripMs(stranger);
     expect(heard).toBe("");
     relays.rejoin();
@@ -87,7 +87,7 @@ describe("relays", () => {
   });
 });
 
-it("finds the socket between two ports in the kernel's table", () => {
+it("finds the inode of the socket between two ports in /proc/net/tcp", () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:1F90 0100007F:C350 01 00000000:00000000 00:00000000 00000000     0        0 111 1 0 20 4 30 10 -1
    1: 0100007F:C350 0100007F:1F90 01 00000000:00000000 00:00000000 00000000     0        0 222 1 0 20 4 30 10 -1

@@ -7,7 +7,7 @@ import { ownerOf } from "./socket-owner.ts";
  * Connections from other processes are forwarded unchanged.
  */
 export interface Relays {
-  /** Opens the relay for a node that listens on this port, and resolves with the relay's URL. */
+  /** Opens the proxy for a node that listens on this port, and resolves with the proxy's URL. */
   front(node: string, port: number): Promise<string>;
   /** Registers the process of a node. Call it before the node connects to a peer. */
   know(node: string, pid: number): void;

@@ -14,27 +14,27 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const put = { cell: "put", samples: [sampleOf("a", 1, 5)] };
 const get = { cell: "get", samples: [] };
 
-it("keeps finished cells for the run that goes on", () => {
+it("saves finished cells so that a later run can resume", () => {
   expect(keptCells(folder, "kept")).toEqual([]);
   keepCell(join(folder, "new"), "kept", put);
   keepCell(join(folder, "new"), "kept", get);
   expect(keptCells(join(folder, "new"), "kept")).toEqual([put, get]);
 });
 
-it("measures a cell again whose line was cut off", () => {
+it("ignores a truncated last line when loading saved cells", () => {
   keepCell(folder, "kept", put);
   appendFileSync(join(folder, "kept"), JSON.stringify(get).slice(0, 10));
   expect(keptCells(folder, "kept")).toEqual([put]);
 });
 
-it("goes on after a line that was cut off", () => {
+it("drops a truncated last line before saving the next cell", () => {
   keepCell(folder, "kept", put);
   appendFileSync(join(folder, "kept"), JSON.stringify(get).slice(0, 10));
   keepCell(folder, "kept", get);
   expect(keptCells(folder, "kept")).toEqual([put, get]);
 });
 
-it("names a line that is no cell", () => {
+it("reports the file and line number of an invalid saved cell", () => {
   expect(() => parseKept(`${JSON.stringify(put)}\n{}\n`, "kept")).toThrow("kept:2");
   expect(() => parseKept("nothing\n", "kept")).toThrow("kept:1");
 });

@@ -16,7 +16,7 @@ function target(sense: Target["sense"], values: readonly number[]): Target {
   };
 }
 
-describe("judge", () => {
+describe("evaluateTargets", () => {
   it.each([
     ["at least", [1.9, 1.99, 5], "MISSED"],
     ["at least", [2], "met"],
@@ -25,17 +25,17 @@ describe("judge", () => {
     ["at most", [1.5], "met"],
     ["at most", [1], "aim met"],
     ["at most", [], "not measured"],
-  ] as const)("%s, with %j: %s", (sense, values, expected) => {
+  ] as const)("for an '%s' target and the values %j, returns the verdict '%s'", (sense, values, expected) => {
     expect(judge([target(sense, values)], new Map())[0]?.verdict).toBe(expected);
   });
 
-  it("tells the median and how many repetitions it is of", () => {
+  it("reports the median and the number of repetitions", () => {
     expect(judge([target("at least", [1, 9, 3])], new Map())[0]).toMatchObject({ value: 3, repetitions: 3 });
   });
 });
 
-describe("the targets", () => {
-  it("measure the session against etcd under whichever generator is better", () => {
+describe("benchmark targets", () => {
+  it("compare the session with etcd's fastest load generator", () => {
     const cell = [
       sampleOf(contenders.quorateSession, 1, 100),
       sampleOf(contenders.etcdH2load, 1, 20),
@@ -45,7 +45,7 @@ describe("the targets", () => {
     expect(valueOf("put, 256 in flight: session", new Map([["put/256/128B", cell]]))).toBe(4);
   });
 
-  it("take a get and a put after each other for etcd's best read-modify-write", () => {
+  it("estimate etcd's best read-modify-write rate as a get followed by a put", () => {
     const etcd = (perSecond: number) => [sampleOf(contenders.etcdH2load, 1, perSecond)];
     const results = new Map([
       ["get/256/128B", etcd(30)],
@@ -55,14 +55,14 @@ describe("the targets", () => {
     expect(valueOf("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
   });
 
-  it("count a pause by what it is longer than without a fault", () => {
+  it("measure a pause as its excess over the fault-free run", () => {
     const metrics = { calmGapMs: 30, pauseGapMs: 150, isolateGapMs: 20, killGapMs: 30 };
     const results = new Map([["faults", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
     expect(valueOf("fault-free run: pause", results)).toBe(120);
     expect(valueOf("fault-free run: isolate", results)).toBe(0);
   });
 
-  it("measure a distance by the nearest other node", () => {
+  it("divide wide-area latency by the round-trip time to the nearest other node", () => {
     const metrics = { W2P50Ms: 21.8, WCP50Ms: 43.6, SEAP50Ms: 169 };
     const results = new Map([["wide-area", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
     expect(valueOf("in W2", results)).toBe(1);
@@ -70,7 +70,7 @@ describe("the targets", () => {
     expect(valueOf("in SEA", results)).toBe(1);
   });
 
-  it("take what others put beside the watchers as a share of what they put without them", () => {
+  it("compare put throughput with watchers to throughput without them", () => {
     const metrics = { p99Ms: 40, putsPerSecond: 900, unwatchedPerSecond: 1_000 };
     const sample = { contender: contenders.quorateSession, repetition: 1, metrics, errors: {} };
     const results = new Map([["watch/10000", [sample]]]);
@@ -78,7 +78,7 @@ describe("the targets", () => {
     expect(valueOf("from put to delivery", results)).toBe(40);
   });
 
-  it("are not measured by a run of nothing", () => {
+  it("are all reported as not measured if there are no results", () => {
     const verdicts = judge([...throughputTargets, ...scenarioTargets], new Map());
     expect(new Set(verdicts.map(({ verdict }) => verdict))).toEqual(new Set(["not measured"]));
   });

@@ -7,8 +7,8 @@ import { svgOf } from "./svg.ts";
 import { table } from "./table.ts";
 import { errorText, throughputText } from "./text.ts";
 
-describe("numbers", () => {
-  it("are as long as they say something", () => {
+describe("number formatting", () => {
+  it("rounds rates, durations, ratios and percentages to their significant digits", () => {
     expect([rate(1234567.8), rate(3.21), rate(0)]).toEqual(["1 234 568", "3.2", "0"]);
     expect([duration(0.1234), duration(12.34), duration(1234.5)]).toEqual(["0.123 ms", "12.3 ms", "1 235 ms"]);
     expect([times(1.234), times(12.34)]).toEqual(["1.23 x", "12.3 x"]);
@@ -16,7 +16,7 @@ describe("numbers", () => {
   });
 });
 
-it("aligns a table: names to the left, numbers to the right", () => {
+it("left-aligns the first column of a table and right-aligns the others", () => {
   const rows = [
     ["name", "n"],
     ["a", "10"],
@@ -25,7 +25,7 @@ it("aligns a table: names to the left, numbers to the right", () => {
   expect(table(rows)).toBe(["name       n", "--------  --", "a         10", "long one   9"].join("\n"));
 });
 
-describe("throughputText", () => {
+describe("throughput report", () => {
   const results = new Map([
     [
       "put/256/128B",
@@ -39,25 +39,25 @@ describe("throughputText", () => {
     ["limits/128B", [sampleOf(limits.batch(256), 1, 6_000), sampleOf(limits.plain, 1, 300)]],
   ]);
 
-  it("shows the median, the ratio within the repetitions, and the share of the limit with three copies", () => {
+  it("shows the median, the per-repetition ratio to etcd, and the share of the limit for three replicas", () => {
     const [, , session, etcd] = throughputText(results).split("\n");
     expect(session).toMatch(/quorate session +200 +2\.50 x .*10 % LevelDB/);
     expect(etcd).toMatch(/etcd h2load +75 +1\.00 x .*25 % unary/);
   });
 
-  it("never hides a failed operation", () => {
+  it("lists every failed operation", () => {
     expect(errorText(results)).toBe("put/256/128B  quorate session: 2 lost");
     expect(errorText(new Map())).toBe("");
   });
 });
 
-describe("svgOf", () => {
+describe("renderSvg", () => {
   const bars = [
     { label: "a <b>", value: 100, least: 50, most: 200, color: "#123456" },
     { label: "c", value: 200, least: 200, most: 200, color: "#654321" },
   ];
 
-  it("draws bars in proportion, with names that cannot break it", () => {
+  it("draws bars to scale and escapes their labels", () => {
     const svg = svgOf("a & b", [{ title: "group", bars }]);
     const widths = [...svg.matchAll(/width="([\d.]+)" height="16"/g)].map(([, width]) => Number(width));
     expect(widths).toHaveLength(2);
@@ -66,7 +66,7 @@ describe("svgOf", () => {
     expect(svg).toContain("a &lt;b&gt;");
   });
 
-  it("draws nothing out of nothing", () => {
+  it("renders valid SVG if there are no bars", () => {
     expect(svgOf("empty", [])).toMatch(/^<svg [^]*<\/svg>\n$/);
     expect(svgOf("empty", [{ title: "none", bars: [] }])).not.toContain("NaN");
   });

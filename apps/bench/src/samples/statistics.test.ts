@@ -3,23 +3,23 @@ import { sampleOf } from "./sample.test-support.ts";
 import { errorsIn, greatest, median, medianOf, paired, ratios, series } from "./statistics.ts";
 
 describe("median", () => {
-  it("is the middle, whatever the order", () => {
+  it("returns the middle value of an unsorted list", () => {
     expect(median([9, 1, 5])).toBe(5);
     expect(median([4, 1, 3, 2])).toBe(2.5);
     expect(median([7])).toBe(7);
   });
 
-  it("orders numbers as numbers", () => {
+  it("sorts numerically, not lexicographically", () => {
     expect(median([10, 9, 100])).toBe(10);
   });
 
-  it("is nothing for no numbers", () => {
+  it("returns undefined for an empty list", () => {
     expect(median([])).toBeUndefined();
   });
 });
 
 describe("ratios", () => {
-  it("compares within a repetition, so that a slow minute meets both", () => {
+  it("divides samples of the same repetition, so that a slow period affects both sides", () => {
     const samples = [
       ...[10, 100, 20].map((value, index) => sampleOf("a", index + 1, value)),
       ...[5, 50, 10].map((value, index) => sampleOf("b", index + 1, value)),
@@ -28,7 +28,7 @@ describe("ratios", () => {
     expect([...found.values()]).toEqual([2, 2, 2]);
   });
 
-  it("leaves out a repetition that one side lacks", () => {
+  it("omits a repetition that is missing from either series", () => {
     const one = new Map([
       [1, 10],
       [2, 20],
@@ -37,7 +37,7 @@ describe("ratios", () => {
   });
 });
 
-it("takes the greater of two series repetition by repetition", () => {
+it("takes the maximum of two series in each repetition", () => {
   const one = new Map([
     [1, 10],
     [2, 20],
@@ -55,17 +55,17 @@ it("takes the greater of two series repetition by repetition", () => {
   );
 });
 
-it("combines two series as it is told", () => {
+it("combines two series with the given function", () => {
   expect(paired(new Map([[1, 8]]), new Map([[1, 3]]), (one, other) => one - other)).toEqual(new Map([[1, 5]]));
 });
 
-it("does not take a metric that a sample lacks for zero", () => {
+it("skips a sample that lacks the metric instead of counting it as zero", () => {
   const samples = [sampleOf("a", 1, 5), { ...sampleOf("a", 2, 0), metrics: {} }];
   expect(medianOf(samples, "a", "perSecond")).toBe(5);
   expect(medianOf(samples, "b", "perSecond")).toBeUndefined();
 });
 
-it("adds up failures by what they failed with", () => {
+it("sums failures by error label", () => {
   const samples = [
     { ...sampleOf("a", 1, 5), errors: { late: 2, lost: 1 } },
     { ...sampleOf("a", 2, 5), errors: { late: 3 } },

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import counter, { type CounterState } from "./counter.ts";
 import icbm, { type LaunchState } from "./icbm.ts";
 
-/** Plays transitions on a register and tells the state after them. */
+/** Applies transitions to a register and returns the resulting state. */
 function play<State>(
   machine: Parameters<typeof transitionChange>[0],
   steps: readonly (readonly [string, object])[],
@@ -18,11 +18,11 @@ function play<State>(
   return decodeState(machine, payload) as State;
 }
 
-describe("the launch machine", () => {
+describe("launch machine", () => {
   const lee = { general: "Lee" };
   const ross = { general: "Ross" };
 
-  it("launches at the second sign-off and says whose they were", () => {
+  it("launches at the second sign-off and records both generals", () => {
     expect(play<LaunchState>(icbm, [["sign", lee]]).launchedBy).toBeNull();
     expect(
       play<LaunchState>(icbm, [
@@ -32,7 +32,7 @@ describe("the launch machine", () => {
     ).toEqual(["Lee", "Ross"]);
   });
 
-  it("does not launch by one general signing twice, nor after he has unsigned", () => {
+  it("does not launch if one general signs twice, or if the first sign-off was revoked", () => {
     expect(
       play<LaunchState>(icbm, [
         ["sign", lee],
@@ -48,7 +48,7 @@ describe("the launch machine", () => {
     ).toBeNull();
   });
 
-  it("expires in time until it is launched, whoever changed his mind before", () => {
+  it("keeps an order's expiry alarm until the launch, even if a sign-off is revoked and repeated", () => {
     let state: string | undefined;
     const run = (transition: string, input?: object) => {
       const made = runTransition(icbm, transition, state, input && JSON.stringify(input), { now: 1_000, seed: 1 });
@@ -67,7 +67,7 @@ describe("the launch machine", () => {
     expect(JSON.parse(state ?? "")).toMatchObject({ launchedBy: null, limit: "passed" });
   });
 
-  it("does nothing more once launched", () => {
+  it("ignores further transitions after the launch", () => {
     const launched = [
       ["sign", lee],
       ["sign", ross],
@@ -76,8 +76,8 @@ describe("the launch machine", () => {
   });
 });
 
-describe("the counter", () => {
-  it("keeps which increments it applied, compactly", () => {
+describe("counter machine", () => {
+  it("records the applied increments as intervals", () => {
     const steps = [1, 2, 3, 5].map((sequence) => ["increment", { client: "a", sequence }] as const);
     expect(play<CounterState>(counter, steps)).toEqual({
       value: 4,
@@ -92,12 +92,12 @@ describe("the counter", () => {
     });
   });
 
-  it("applies an increment it is given twice, twice, and shows it", () => {
+  it("applies a duplicate increment again and records it as a duplicate", () => {
     const twice = [1, 2, 2].map((sequence) => ["increment", { client: "a", sequence }] as const);
     expect(play<CounterState>(counter, twice)).toMatchObject({ value: 3, doubled: 1, doubledFirst: ["a/2"] });
   });
 
-  it("keeps a client called like something every object has", () => {
+  it("supports a client named like a property of Object.prototype", () => {
     const steps = [["increment", { client: "constructor", sequence: 1 }]] as const;
     expect(play<CounterState>(counter, steps)).toMatchObject({ applied: { constructor: [[1, 1]] }, doubled: 0 });
   });
