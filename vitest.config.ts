@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Plugin, defineConfig } from "vitest/config";
-import { chosenMutant, rewritten } from "./test/mutants/rewriting.ts";
+import { chosenMutant, rewriteSource } from "./test/mutants/rewriting.ts";
 import { folders } from "./tools/layout.ts";
 import { chooseSeed } from "./tools/seed.ts";
 
@@ -13,7 +13,7 @@ const mutant = chosenMutant();
 const mutation: Plugin = {
   name: "mutation",
   enforce: "pre",
-  transform: (code, id) => mutant && rewritten(mutant, id, code),
+  transform: (code, id) => mutant && rewriteSource(mutant, id, code),
 };
 
 // This file is loaded once per project; writing the seed back makes all of them agree on a random one.

@@ -5,7 +5,7 @@ import { explore, scopes, shippedCore } from "@quorate/simulator/explorer";
 // client-simulation FROM TO` or `hunt.ts explorer SCOPE STATES`. Prints a {@link KillResult} as JSON.
 
 /** The result of an attempt to kill a mutant. */
-export interface Hunted {
+export interface KillResult {
   readonly killed: boolean;
   /** The last seed that was run, or the number of states that were explored. */
   readonly effort: number;
@@ -16,7 +16,7 @@ export interface Hunted {
 /** Far more steps than any scope needs. */
 const depthMax = 10_000;
 
-async function simulated(by: string | undefined, from: number, to: number): Promise<Hunted> {
+async function runSeeds(by: string | undefined, from: number, to: number): Promise<KillResult> {
   const run = by === "simulator" ? runSeed : (await import("../simulation/run.ts")).runSeed;
   for (let seed = from; seed <= to; seed++) {
     const { violation } = await run(seed);
@@ -25,7 +25,7 @@ async function simulated(by: string | undefined, from: number, to: number): Prom
   return { killed: false, effort: to, what: "" };
 }
 
-function explored(name: string, statesMax: number): Hunted {
+function exploreScope(name: string, statesMax: number): KillResult {
   const scope = scopes.find((each) => each.name === name);
   if (scope === undefined) throw new Error(`there is no scope ${name}`);
   const { states, violation } = explore(scope.system(shippedCore), { statesMax, depthMax });
@@ -33,5 +33,5 @@ function explored(name: string, statesMax: number): Hunted {
 }
 
 const [by, first = "", last] = process.argv.slice(2);
-const hunted = by === "explorer" ? explored(first, Number(last)) : await simulated(by, Number(first), Number(last));
-console.log(JSON.stringify(hunted));
+const result = by === "explorer" ? exploreScope(first, Number(last)) : await runSeeds(by, Number(first), Number(last));
+console.log(JSON.stringify(result));

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { Hunted } from "./hunt.ts";
+import type { KillResult } from "./hunt.ts";
 import type { Mutant } from "./mutant.ts";
 import { mutantVariable } from "./rewriting.ts";
 
@@ -12,7 +12,7 @@ const vitest = fileURLToPath(new URL("../../node_modules/.bin/vitest", import.me
 /** The timeout of each child process. */
 const deadlineMs = 10 * 60_000;
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly output: string;
 }
@@ -21,60 +21,64 @@ interface Ended {
  * Runs a mutant's killer in a separate process. Rejects if the mutant fails to load, because that proves nothing about
  * the tests, or if the killer also fails on the unmodified source.
  */
-export async function kill(mutant: Mutant): Promise<Hunted> {
+export async function kill(mutant: Mutant): Promise<KillResult> {
   const { killer } = mutant;
   switch (killer.by) {
     case "simulator":
     case "client-simulation": {
-      const end = await hunted(mutant, [killer.by, "1", String(killer.seeds)]);
+      const end = await runSearch(mutant, [killer.by, "1", String(killer.seeds)]);
       const seed = String(end.effort);
-      return end.killed ? unlessShipped(end, [killer.by, seed, seed]) : end;
+      return end.killed ? confirmAgainstOriginal(end, [killer.by, seed, seed]) : end;
     }
     case "explorer": {
-      const end = await hunted(mutant, ["explorer", killer.scope, String(killer.states)]);
-      return end.killed ? unlessShipped(end, ["explorer", killer.scope, String(end.effort)]) : end;
+      const end = await runSearch(mutant, ["explorer", killer.scope, String(killer.states)]);
+      return end.killed ? confirmAgainstOriginal(end, ["explorer", killer.scope, String(end.effort)]) : end;
     }
     case "scenario":
-      return tested(mutant, ["run", killer.file, "--testNamePattern", killer.test, "--reporter=dot"], killer.test);
+      return runKillerTests(
+        mutant,
+        ["run", killer.file, "--testNamePattern", killer.test, "--reporter=dot"],
+        killer.test,
+      );
   }
 }
 
-async function unlessShipped(end: Hunted, args: readonly string[]): Promise<Hunted> {
-  const shipped = await hunted(undefined, args);
-  if (!shipped.killed) return end;
-  throw new Error(`the shipped source breaks too (${shipped.what}): mend it first`);
+async function confirmAgainstOriginal(end: KillResult, args: readonly string[]): Promise<KillResult> {
+  const original = await runSearch(undefined, args);
+  if (!original.killed) return end;
+  throw new Error(`the shipped source breaks too (${original.what}): mend it first`);
 }
 
-async function tested(mutant: Mutant, args: readonly string[], what: string): Promise<Hunted> {
-  await loaded(mutant);
-  const sound = await run(vitest, args, undefined);
-  if (sound.code !== 0 || !/Tests\s+\d+ passed/.test(sound.output)) {
-    throw new Error(`the tests that are to kill it do not pass without it:\n${sound.output}`);
+async function runKillerTests(mutant: Mutant, args: readonly string[], what: string): Promise<KillResult> {
+  await checkMutantLoads(mutant);
+  const baseline = await runProcess(vitest, args, undefined);
+  if (baseline.code !== 0 || !/Tests\s+\d+ passed/.test(baseline.output)) {
+    throw new Error(`the tests that are to kill it do not pass without it:\n${baseline.output}`);
   }
-  const { code, output } = await run(vitest, args, mutant);
+  const { code, output } = await runProcess(vitest, args, mutant);
   return { killed: code !== 0 && /Tests\s+\d+ failed/.test(output), effort: 1, what };
 }
 
-async function hunted(mutant: Mutant | undefined, args: readonly string[]): Promise<Hunted> {
-  const { code, output } = await run(process.execPath, [...withMutant, hunt, ...args], mutant);
+async function runSearch(mutant: Mutant | undefined, args: readonly string[]): Promise<KillResult> {
+  const { code, output } = await runProcess(process.execPath, [...preloadArguments, hunt, ...args], mutant);
   if (code !== 0) throw new Error(`the hunt ended with ${code}:\n${output}`);
-  return JSON.parse(output.trim().split("\n").at(-1) ?? "") as Hunted;
+  return JSON.parse(output.trim().split("\n").at(-1) ?? "") as KillResult;
 }
 
-async function loaded(mutant: Mutant): Promise<void> {
+async function checkMutantLoads(mutant: Mutant): Promise<void> {
   const files = [...new Set(mutant.rewrites.map(({ file }) => `${root}${file}`))];
   const script = files.map((file) => `await import(${JSON.stringify(file)});`).join("\n");
-  const { code, output } = await run(
+  const { code, output } = await runProcess(
     process.execPath,
-    [...withMutant, "--input-type=module", "--eval", script],
+    [...preloadArguments, "--input-type=module", "--eval", script],
     mutant,
   );
   if (code !== 0) throw new Error(`it does not load:\n${output}`);
 }
 
-const withMutant = ["--conditions=@quorate/source", "--import", preload];
+const preloadArguments = ["--conditions=@quorate/source", "--import", preload];
 
-function run(command: string, args: readonly string[], mutant: Mutant | undefined): Promise<Ended> {
+function runProcess(command: string, args: readonly string[], mutant: Mutant | undefined): Promise<ProcessResult> {
   return new Promise((resolve, reject) => {
     // Some tests spawn child processes, which must load the mutant too.
     const preloaded = mutant !== undefined && command === vitest ? { NODE_OPTIONS: `--import=${preload}` } : {};

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import type { Hunted } from "./hunt.ts";
+import type { KillResult } from "./hunt.ts";
 import { kill } from "./kill.ts";
 import type { Mutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
-import { tableOf } from "./table.ts";
+import { renderTable } from "./table.ts";
 
 // `npm run mutants` runs the killer of each mutant, and writes the results to the table. Exits with 0 if every mutant
 // is killed, with 1 if one survives or cannot be run, and with 64 on a usage error.
@@ -15,13 +15,13 @@ Without --only all of them are tried. Their rows in test/mutants/TABLE.md are wr
 const tableFile = new URL("TABLE.md", import.meta.url);
 const jobsMax = 64;
 
-interface Wanted {
+interface Arguments {
   readonly chosen: readonly Mutant[];
   readonly jobs: number;
 }
 
 /** Parses the command line. Returns undefined for `--help`. */
-function readArguments(): Wanted | undefined {
+function readArguments(): Arguments | undefined {
   const { values } = parseArgs({
     options: {
       only: { type: "string", multiple: true },
@@ -39,32 +39,32 @@ function readArguments(): Wanted | undefined {
 }
 
 /** Tries to kill one mutant and prints the result. Resolves with undefined if the mutant cannot be run. */
-async function huntOne(mutant: Mutant): Promise<Hunted | undefined> {
+async function killAndReport(mutant: Mutant): Promise<KillResult | undefined> {
   const startedAtMs = performance.now();
   try {
-    const hunted = await kill(mutant);
+    const result = await kill(mutant);
     const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
-    const verdict = hunted.killed ? "killed  " : "SURVIVED";
-    console.log(`${verdict} ${mutant.name} (${mutant.killer.by}, ${hunted.effort}, ${seconds} s) ${hunted.what}`);
-    return hunted;
+    const verdict = result.killed ? "killed  " : "SURVIVED";
+    console.log(`${verdict} ${mutant.name} (${mutant.killer.by}, ${result.effort}, ${seconds} s) ${result.what}`);
+    return result;
   } catch (error) {
     console.log(`BROKEN   ${mutant.name}: ${error instanceof Error ? error.message : String(error)}`);
     return undefined;
   }
 }
 
-async function huntAll({ chosen, jobs }: Wanted): Promise<number> {
-  const results = new Map<Mutant, Hunted>();
+async function killAll({ chosen, jobs }: Arguments): Promise<number> {
+  const results = new Map<Mutant, KillResult>();
   const waiting = [...chosen];
-  const hunter = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
-      const hunted = await huntOne(mutant);
-      if (hunted !== undefined) results.set(mutant, hunted);
+      const result = await killAndReport(mutant);
+      if (result !== undefined) results.set(mutant, result);
     }
   };
-  await Promise.all(Array.from({ length: jobs }, hunter));
-  writeFileSync(tableFile, tableOf(mutants, results, readFileSync(tableFile, "utf8")));
-  const killed = [...results.values()].filter((hunted) => hunted.killed).length;
+  await Promise.all(Array.from({ length: jobs }, runWorker));
+  writeFileSync(tableFile, renderTable(mutants, results, readFileSync(tableFile, "utf8")));
+  const killed = [...results.values()].filter((result) => result.killed).length;
   const broken = chosen.length - results.size;
   const rest = broken === 0 ? "" : `, ${broken} could not be tried`;
   console.log(`${killed} mutants killed, ${results.size - killed} survived${rest}`);
@@ -72,9 +72,9 @@ async function huntAll({ chosen, jobs }: Wanted): Promise<number> {
 }
 
 try {
-  const wanted = readArguments();
-  if (wanted === undefined) console.log(usage);
-  else process.exitCode = await huntAll(wanted);
+  const args = readArguments();
+  if (args === undefined) console.log(usage);
+  else process.exitCode = await killAll(args);
 } catch (error) {
   console.error(`mutants: ${error instanceof Error ? error.message : String(error)}\n${usage}`);
   process.exitCode = 64;

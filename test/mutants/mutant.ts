@@ -33,7 +33,7 @@ export interface Mutant {
  * Returns the source of a file with a mutant's rewrites applied. Throws unless each text to replace occurs exactly
  * once.
  */
-export function mutated(mutant: Mutant, file: string, source: string): string {
+export function applyMutant(mutant: Mutant, file: string, source: string): string {
   return mutant.rewrites
     .filter((rewrite) => rewrite.file === file)
     .reduce((text, { from, to }) => {
@@ -44,16 +44,16 @@ export function mutated(mutant: Mutant, file: string, source: string): string {
 }
 
 /** Returns a killer that runs the simulator for up to this many seeds. */
-export function simulated(seeds: number): Killer {
+export function bySimulator(seeds: number): Killer {
   return { by: "simulator", seeds };
 }
 
 /** Returns a killer that explores up to this many states of a scope. */
-export function explored(scope: string, states: number): Killer {
+export function byExplorer(scope: string, states: number): Killer {
   return { by: "explorer", scope, states };
 }
 
 /** Returns a killer that runs the matching tests of a file. */
-export function scripted(file: string, test: string): Killer {
+export function byTest(file: string, test: string): Killer {
   return { by: "scenario", file, test };
 }

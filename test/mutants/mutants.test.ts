@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type Mutant, mutated } from "./mutant.ts";
+import { type Mutant, applyMutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
-import { stated } from "./table.ts";
+import { renderRegistryCells } from "./table.ts";
 
 const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
 
@@ -19,7 +19,7 @@ describe("mutant registry", () => {
     (_, mutant) => {
       for (const { file } of mutant.rewrites) {
         const source = read(file);
-        expect(mutated(mutant, file, source)).not.toBe(source);
+        expect(applyMutant(mutant, file, source)).not.toBe(source);
       }
     },
   );
@@ -33,8 +33,8 @@ describe("mutant registry", () => {
     const [first] = mutants as readonly [Mutant];
     const [{ file, from }] = first.rewrites as readonly [Mutant["rewrites"][number]];
     const one = { ...first, rewrites: [{ file, from, to: "" }] };
-    expect(() => mutated(one, file, "something else")).toThrow("0 times");
-    expect(() => mutated(one, file, from + from)).toThrow("2 times");
+    expect(() => applyMutant(one, file, "something else")).toThrow("0 times");
+    expect(() => applyMutant(one, file, from + from)).toThrow("2 times");
   });
 
   it("matches the committed TABLE.md, which lists no surviving mutant", () => {
@@ -42,7 +42,7 @@ describe("mutant registry", () => {
       .split("\n")
       .filter((line) => line.startsWith("| ") && !line.startsWith("| mutant ") && !line.startsWith("| ---"));
     expect(rows.length, "npm run mutants writes the table").toBe(mutants.length);
-    for (const [index, mutant] of mutants.entries()) expect(rows[index]).toContain(stated(mutant));
+    for (const [index, mutant] of mutants.entries()) expect(rows[index]).toContain(renderRegistryCells(mutant));
     expect(rows.filter((row) => row.includes("**survived**"))).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import { chosenMutant, rewritten } from "./rewriting.ts";
+import { chosenMutant, rewriteSource } from "./rewriting.ts";
 
 // Loaded with --import before anything else: rewrites the sources of the chosen mutant as Node loads them.
 
@@ -11,7 +11,7 @@ if (mutant !== undefined) {
       const loaded = nextLoad(url, context);
       if (!url.startsWith("file:") || loaded.source === null || loaded.source === undefined) return loaded;
       const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source);
-      const source = rewritten(mutant, fileURLToPath(url), text);
+      const source = rewriteSource(mutant, fileURLToPath(url), text);
       return source === undefined ? loaded : { ...loaded, source };
     },
   });

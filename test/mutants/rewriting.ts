@@ -1,6 +1,6 @@
 import { relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Mutant, mutated } from "./mutant.ts";
+import { type Mutant, applyMutant } from "./mutant.ts";
 import { mutantNamed } from "./registry/index.ts";
 
 /** The environment variable that names the mutant to load. */
@@ -15,7 +15,7 @@ export function chosenMutant(): Mutant | undefined {
 }
 
 /** Returns the source of a module with the mutant applied, or undefined if the mutant does not change it. */
-export function rewritten(mutant: Mutant, path: string, source: string): string | undefined {
+export function rewriteSource(mutant: Mutant, path: string, source: string): string | undefined {
   const file = relative(root, path).split(sep).join("/");
-  return mutant.rewrites.some((rewrite) => rewrite.file === file) ? mutated(mutant, file, source) : undefined;
+  return mutant.rewrites.some((rewrite) => rewrite.file === file) ? applyMutant(mutant, file, source) : undefined;
 }

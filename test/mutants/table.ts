@@ -1,15 +1,21 @@
-import type { Hunted } from "./hunt.ts";
+import type { KillResult } from "./hunt.ts";
 import type { Killer, Mutant } from "./mutant.ts";
 
 /**
  * Renders the committed table as Markdown. A mutant without a new result keeps its previous row, if that still matches
  * the registry.
  */
-export function tableOf(mutants: readonly Mutant[], results: ReadonlyMap<Mutant, Hunted>, before: string): string {
+export function renderTable(
+  mutants: readonly Mutant[],
+  results: ReadonlyMap<Mutant, KillResult>,
+  before: string,
+): string {
   const known = before.split("\n");
   const rows = mutants.flatMap((mutant) => {
-    const hunted = results.get(mutant);
-    return hunted === undefined ? known.filter((row) => row.startsWith(stated(mutant))) : rowOf(mutant, hunted);
+    const result = results.get(mutant);
+    return result === undefined
+      ? known.filter((row) => row.startsWith(renderRegistryCells(mutant)))
+      : renderRow(mutant, result);
   });
   const head = `# Mutants of the protocol
 
@@ -24,16 +30,16 @@ tests of one file.
 }
 
 /** Renders the cells of a row that come from the registry and do not depend on a result. */
-export function stated({ name, rule, breaks, killer }: Mutant): string {
-  return `| ${[name, rule, breaks, placeOf(killer), budgetOf(killer)].map(cell).join(" | ")} |`;
+export function renderRegistryCells({ name, rule, breaks, killer }: Mutant): string {
+  return `| ${[name, rule, breaks, describeKiller(killer), describeBudget(killer)].map(escapeCell).join(" | ")} |`;
 }
 
-function rowOf(mutant: Mutant, { killed, effort, what }: Hunted): string {
+function renderRow(mutant: Mutant, { killed, effort, what }: KillResult): string {
   const needed = !killed ? "**survived**" : mutant.killer.by === "scenario" ? "" : effort.toLocaleString("en");
-  return `${stated(mutant)} ${cell(needed)} | ${cell(what)} |`;
+  return `${renderRegistryCells(mutant)} ${escapeCell(needed)} | ${escapeCell(what)} |`;
 }
 
-function placeOf(killer: Killer): string {
+function describeKiller(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
       return "simulator";
@@ -46,7 +52,7 @@ function placeOf(killer: Killer): string {
   }
 }
 
-function budgetOf(killer: Killer): string {
+function describeBudget(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
     case "client-simulation":
@@ -58,6 +64,6 @@ function budgetOf(killer: Killer): string {
   }
 }
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   return text.replaceAll("|", "\\|").replaceAll("\n", " ");
 }

@@ -41,22 +41,26 @@ export class AutopilotScenario {
   }
 
   /** Returns the replica as the services see it. Only autopilot calls its `probe` and `reconfigure`. */
-  observed(replica: Replica): Replica {
+  wrapReplica(replica: Replica): Replica {
     const { time } = this.#context.simulation;
     const overrides: Pick<Replica, "probe" | "reconfigure"> = {
       probe: async (address, deadline) => {
-        const answer = await replica.probe?.(address, deadline);
-        const key = `${replica.status().store} ${answer?.store}`;
-        if (answer !== undefined) {
+        const response = await replica.probe?.(address, deadline);
+        const key = `${replica.status().store} ${response?.store}`;
+        if (response !== undefined) {
           this.#contacts.set(key, { answeredAtMs: time.nowMs, silentUntilMs: this.#silentUntilMs(key) });
         }
-        return answer;
+        return response;
       },
       reconfigure: async (request, onProgress, deadline) => {
         const before = replica.status().configuration;
-        if (before?.kind === "stable" && before.epoch === request.expectedEpoch) this.#check(before, request);
+        if (before?.kind === "stable" && before.epoch === request.expectedEpoch) this.#checkChange(before, request);
         if (request.expectedEpoch === undefined || request.allowDegraded === true) {
-          this.#accuse("autopilot names an epoch and allows no degraded change", "G4", JSON.stringify(request));
+          this.#reportViolation(
+            "autopilot names an epoch and allows no degraded change",
+            "G4",
+            JSON.stringify(request),
+          );
         }
         return await replica.reconfigure(request, onProgress, deadline);
       },
@@ -78,7 +82,7 @@ export class AutopilotScenario {
     if (event === "grow") this.#target = 5;
     if (event === "shrink") this.#target = stream.pick([1, 2]);
     this.#startedAtMs = time.nowMs;
-    await this.#set(operator);
+    await this.#enableAutopilot(operator);
     await time.sleep(stream.between(0, 1_000));
     const voters = stream.shuffled(cluster.nodes.filter((node) => node.isUp && node.isVoter));
     const [victim] = voters;
@@ -102,7 +106,7 @@ export class AutopilotScenario {
   }
 
   /** Describes what autopilot still has to repair, or returns undefined if nothing remains. */
-  async problem(operator: ClientProcess): Promise<string | undefined> {
+  async findPendingRepair(operator: ClientProcess): Promise<string | undefined> {
     const { cluster, watch, plan } = this.#context.simulation;
     const status = await operator.client.autopilot.status().catch(() => undefined);
     // Manual changes can use up the standbys.
@@ -116,7 +120,7 @@ export class AutopilotScenario {
   }
 
   /** Retries through faults. After a manual change, an explicit target could be a request to shrink. */
-  async #set(operator: ClientProcess): Promise<void> {
+  async #enableAutopilot(operator: ClientProcess): Promise<void> {
     const voters = this.#context.simulation.plan.changes > 0 ? undefined : this.#target;
     for (;;) {
       if (await operator.client.autopilot.set({ voters, replaceAfterMs: this.#replaceAfterMs }).catch(() => undefined))
@@ -125,7 +129,7 @@ export class AutopilotScenario {
     }
   }
 
-  #check(before: Configuration, { target, replace }: ReconfigureRequest): void {
+  #checkChange(before: Configuration, { target, replace }: ReconfigureRequest): void {
     const members = decidersOf(before);
     const isKept = ({ node }: Pick<Member, "node">): boolean =>
       !replace.includes(node) && [members, target].every((list) => list.some((each) => each.node === node));
@@ -133,7 +137,7 @@ export class AutopilotScenario {
     const detail = `from ${members.map(({ node }) => node).join()} to ${target.map(({ node }) => node).join()}`;
     const mayShrink = this.#layout.event === "shrink" && voterCountOf(before) > this.#target;
     if (added.length > 1 || removed.length > 1 || (added.length === 0 && !mayShrink)) {
-      this.#accuse("autopilot swaps one voter at a time, and shrinks only to a lowered target", "G5", detail);
+      this.#reportViolation("autopilot swaps one voter at a time, and shrinks only to a lowered target", "G5", detail);
     }
     const [[voter], [standby]] = [removed, added];
     if (voter === undefined || standby === undefined || this.#leaving.has(voter.store)) return;
@@ -148,7 +152,11 @@ export class AutopilotScenario {
     const sizeOf = (name: string): number =>
       others.filter(({ node }) => zoneOf(this.#layout, node) === zoneOf(this.#layout, name)).length;
     if (sizeOf(standby.node) < sizeOf(voter.node)) return this.#context.count("autopilot spread");
-    this.#accuse("a replaced voter was missed by a majority, is leaving, or improves the spread", "G6, G7", detail);
+    this.#reportViolation(
+      "a replaced voter was missed by a majority, is leaving, or improves the spread",
+      "G6, G7",
+      detail,
+    );
   }
 
   /** The last time at which an observer had not reached a store for `replaceAfterMs`. */
@@ -158,7 +166,7 @@ export class AutopilotScenario {
     return nowMs - answeredAtMs >= this.#replaceAfterMs ? nowMs : silentUntilMs;
   }
 
-  #accuse(invariant: string, rule: string, detail: string): void {
-    this.#context.simulation.watch.accuse(invariant, rule, detail);
+  #reportViolation(invariant: string, rule: string, detail: string): void {
+    this.#context.simulation.watch.reportViolation(invariant, rule, detail);
   }
 }

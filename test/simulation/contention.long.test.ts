@@ -25,7 +25,7 @@ const likeProduction = {
 };
 
 /** Runs each caller in a loop on one of three healthy nodes. Returns the sorted latencies of each caller. */
-async function latenciesOf(
+async function measureLatencies(
   callers: readonly Work[],
   forMs: number,
   { seed = 5, roundTripMs = 0 } = {},
@@ -75,7 +75,7 @@ async function latenciesOf(
 const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `k${index}`);
 
 /** A transaction function that rewrites `size` of `count` keys, and computes for `thinkMs`. */
-function rewrite(size: number, count: number, thinkMs = 0, timeoutMs = 10_000): Work {
+function rewriteKeys(size: number, count: number, thinkMs = 0, timeoutMs = 10_000): Work {
   return (client, stream, sleep) => {
     const keys = stream.shuffled(keysOf(count)).slice(0, size);
     return client.transaction(
@@ -90,13 +90,13 @@ function rewrite(size: number, count: number, thinkMs = 0, timeoutMs = 10_000): 
 }
 
 it("commits a slow transaction on all keys while fast ones keep writing them", async () => {
-  const [slow = []] = await latenciesOf([rewrite(4, 4, 40), ...Array<Work>(6).fill(rewrite(2, 4))], 2_000);
+  const [slow = []] = await measureLatencies([rewriteKeys(4, 4, 40), ...Array<Work>(6).fill(rewriteKeys(2, 4))], 2_000);
   expect(slow.length).toBeGreaterThan(1);
   expect(slow.at(-1)).toBeLessThan(1_000);
 });
 
 it("commits a slow transaction while single-key transactions keep writing its keys", async () => {
-  const [slow = []] = await latenciesOf([rewrite(4, 4, 40), ...Array<Work>(6).fill(rewrite(1, 4))], 2_000);
+  const [slow = []] = await measureLatencies([rewriteKeys(4, 4, 40), ...Array<Work>(6).fill(rewriteKeys(1, 4))], 2_000);
   // A starved transaction commits once, after the other callers have stopped.
   expect(slow.length).toBeGreaterThan(1);
 });
@@ -114,7 +114,7 @@ it("reports the conflicts of a slow transaction that plain puts starve until its
         { timeoutMs: 700 },
       )
       .catch((error: unknown) => errors.push(error));
-  const [[tookMs] = []] = await latenciesOf([starved, (client) => client.put("k0", "v")], 700);
+  const [[tookMs] = []] = await measureLatencies([starved, (client) => client.put("k0", "v")], 700);
   expect(tookMs).toBeLessThanOrEqual(700);
   expect(errors[0]).toMatchObject({
     reason: "DEADLINE",
@@ -130,7 +130,7 @@ it.each([
   "commits every transfer of 12 callers among 10 accounts with round trips of $roundTripMs ms",
   async ({ roundTripMs, waitMsMax }) => {
     for (let seed = 1; seed <= 10; seed++) {
-      const latencies = await latenciesOf(Array<Work>(12).fill(rewrite(2, 10, 0, 30_000)), 25_000, {
+      const latencies = await measureLatencies(Array<Work>(12).fill(rewriteKeys(2, 10, 0, 30_000)), 25_000, {
         seed,
         roundTripMs,
       });

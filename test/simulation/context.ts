@@ -66,7 +66,7 @@ export class ClientProcess extends Owner {
 }
 
 /** Returns a random timeout and cancellation signal for one call. */
-export function drawOptions(
+export function randomCallOptions(
   { plan, simulation }: Context,
   stream: Stream,
   process: Owner,
@@ -108,7 +108,7 @@ export function outcomeOf({ plan, simulation, count }: Context, error: unknown):
     expectedReasons.has(reason) || (reason === "MACHINE_OUTDATED" && plan.deployment !== undefined);
   if (!(error instanceof QuorateError) || !isExpected(error.reason)) {
     const detail = error instanceof QuorateError ? `${error.reason}: ${error.message}` : String((error as Error).stack);
-    simulation.watch.accuse("calls fail only for documented reasons", "R16", detail);
+    simulation.watch.reportViolation("calls fail only for documented reasons", "R16", detail);
     return "unknown";
   }
   count(`error ${error.reason}`);
@@ -116,7 +116,7 @@ export function outcomeOf({ plan, simulation, count }: Context, error: unknown):
 }
 
 /** Reads all registers in one snapshot. Resolves with undefined if a fault prevents it. */
-export function backupOf(context: Context, { client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
+export function takeBackup(context: Context, { client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
   return snapshotOf(client).catch((error: unknown) => {
     // A backup fails if a member whose snapshot it reads crashes.
     if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(context, error);

@@ -48,47 +48,47 @@ export interface Dimensions {
 }
 
 export function dimensionsOf(seed: number): Dimensions {
-  const draw = <Value>(name: string, share: number, valueOf: (stream: Stream) => Value): Value | undefined => {
+  const maybeGenerate = <Value>(name: string, share: number, valueOf: (stream: Stream) => Value): Value | undefined => {
     const stream = streamOf(seed).fork(name);
     return stream.chance(share) ? valueOf(stream) : undefined;
   };
   return {
-    sizes: draw("sizes and counts", 0.04, sizesOf),
-    distance: draw("distance", 0.03, distanceOf),
-    deployment: draw("deployment", 0.06, deploymentOf),
+    sizes: maybeGenerate("sizes and counts", 0.04, randomSizes),
+    distance: maybeGenerate("distance", 0.03, randomDistance),
+    deployment: maybeGenerate("deployment", 0.06, randomDeployment),
   };
 }
 
-function sizesOf(stream: Stream): Sizes {
+function randomSizes(stream: Stream): Sizes {
   const valueBytesMax = stream.pick([64 * kibibyte, 64 * kibibyte, mebibyte, mebibyte, 2 * mebibyte]);
-  const keysPerTransaction = upTo(stream, 1, 128);
+  const keysPerTransaction = randomUpTo(stream, 1, 128);
   // A bug at one limit often shows only if another limit is reached too.
   const isExtreme = stream.chance(0.2);
-  const keyBytes = isExtreme ? 1_024 : upTo(stream, 16, 1_024);
+  const keyBytes = isExtreme ? 1_024 : randomUpTo(stream, 16, 1_024);
   const share = Math.floor(transactionBytesMax / keysPerTransaction) - keyBytes - writeBytes;
   return {
     valueBytesMax,
     keyBytes,
     padding: stream.pick(["x", "x", "x", "€"]),
-    valueBytes: upTo(stream, 8, keysPerTransaction === 1 ? valueBytesMax : Math.min(valueBytesMax, share)),
+    valueBytes: randomUpTo(stream, 8, keysPerTransaction === 1 ? valueBytesMax : Math.min(valueBytesMax, share)),
     keysPerTransaction,
-    keysPerLease: isExtreme ? stream.between(400, 1_000) : upTo(stream, 1, 1_000),
+    keysPerLease: isExtreme ? stream.between(400, 1_000) : randomUpTo(stream, 1, 1_000),
   };
 }
 
 /** Draws the maximum in a quarter of the cases, and otherwise every order of magnitude equally often. */
-function upTo(stream: Stream, min: number, max: number): number {
+function randomUpTo(stream: Stream, min: number, max: number): number {
   return stream.chance(0.25) ? max : Math.round(min * (max / min) ** (stream.uint32() / 2 ** 32));
 }
 
-function distanceOf(stream: Stream): Distance {
+function randomDistance(stream: Stream): Distance {
   return {
     roundTripMs: stream.pick([80, 300, 300, stream.between(40, 300)]),
     remoteNode: stream.chance(0.25) ? `n${stream.between(1, 3)}` : undefined,
   };
 }
 
-function deploymentOf(stream: Stream): Deployment {
+function randomDeployment(stream: Stream): Deployment {
   return { stepMs: stream.pick([100, 300, 600]), aborts: stream.pick([0, 0.5]), changesSender: stream.chance(0.7) };
 }
 
@@ -105,7 +105,7 @@ export function slowdownOf({ distance }: Dimensions): number {
 }
 
 /** Pads an ASCII name to the key length of a seed. */
-export function padded({ sizes }: Dimensions, name: string): string {
+export function padKey({ sizes }: Dimensions, name: string): string {
   if (sizes === undefined) return name;
   const [missing, width] = [Math.max(0, sizes.keyBytes - name.length), Buffer.byteLength(sizes.padding)];
   return name + sizes.padding.repeat(Math.floor(missing / width)) + "x".repeat(missing % width);

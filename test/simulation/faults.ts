@@ -25,7 +25,7 @@ export class ClientFaults {
     for (;;) {
       await simulation.time.sleep(this.#stream.between(1, 2 * plan.faultMs));
       if (isOver()) return;
-      this.#strike(this.#stream.pick(plan.faults));
+      this.#injectFault(this.#stream.pick(plan.faults));
     }
   }
 
@@ -39,7 +39,7 @@ export class ClientFaults {
     this.#context.simulation.time.after(10, () => this.resetDeadConnections());
   }
 
-  #strike(kind: FaultKind): void {
+  #injectFault(kind: FaultKind): void {
     const { time, watch, cluster } = this.#context.simulation;
     const stream = this.#stream;
     // The longest duration exceeds both the client's timeout for one attempt and the shortest TTL.

@@ -3,7 +3,7 @@ import type { Simulation } from "@quorate/simulator/services";
 import { type Request, type Result, type Step, requestText, storeModel } from "./model.ts";
 
 /** What a caller received: a result, or the outcome of an error that reveals nothing about the store. */
-export type Answer = Result | "not-applied" | "unknown";
+export type CallResult = Result | "not-applied" | "unknown";
 
 type Entry = { -readonly [Field in keyof Operation]: Operation<Request, Result>[Field] };
 
@@ -21,12 +21,12 @@ export class History {
   }
 
   /** Creates a request with a new id. */
-  request(success: readonly Step[], rest: Partial<Pick<Request, "conditions" | "failure">> = {}): Request {
+  createRequest(success: readonly Step[], rest: Partial<Pick<Request, "conditions" | "failure">> = {}): Request {
     return { id: ++this.#lastId, conditions: [], success, failure: [], ...rest };
   }
 
   /** The virtual time, with a fraction that orders the events of one millisecond. */
-  stamp(): number {
+  nextTimestamp(): number {
     this.#lastStamp = Math.max(this.#simulation.time.nowMs * 1_000, this.#lastStamp + 1);
     return this.#lastStamp / 1_000;
   }
@@ -35,9 +35,9 @@ export class History {
    * Records a call that started at `call` and returns now. The calls of a request with an idempotency key count as one
    * operation, which ends with the first result.
    */
-  record(client: string, input: Request, call: number, answer: Answer): void {
+  record(client: string, input: Request, call: number, result: CallResult): void {
     const { trace, watch } = this.#simulation;
-    const text = typeof answer === "string" ? answer : answer.join(" ");
+    const text = typeof result === "string" ? result : result.join(" ");
     trace.note("return", client, input.id + text.length, () => `${requestText(input)} → ${text}`);
     let entry = this.#entries.get(input.id);
     // A call that was not applied cannot explain an effect, so the operation starts with its retry.
@@ -45,19 +45,19 @@ export class History {
       entry = { client, input, call, outcome: "not-applied" };
       this.#entries.set(input.id, entry);
     }
-    if (typeof answer === "string") {
-      if (entry.outcome === "not-applied") entry.outcome = answer;
+    if (typeof result === "string") {
+      if (entry.outcome === "not-applied") entry.outcome = result;
     } else if (entry.output === undefined) {
-      Object.assign(entry, { outcome: "applied", output: answer, return: this.stamp() });
+      Object.assign(entry, { outcome: "applied", output: result, return: this.nextTimestamp() });
     } else if (entry.output.join(" ") !== text) {
       const detail = `${requestText(input)} returned "${entry.output.join(" ")}" and then "${text}"`;
-      watch.accuse("an idempotency key has one result", "R16", detail);
+      watch.reportViolation("an idempotency key has one result", "R16", detail);
     }
   }
 
   /** Allows a lease to expire at any time from `atMs` on. */
   allowExpiry(lease: string, atMs: number): void {
-    const input = this.request([{ kind: "expire", subject: lease }]);
+    const input = this.createRequest([{ kind: "expire", subject: lease }]);
     this.#entries.set(input.id, { client: "expiry", input, call: atMs, outcome: "unknown" });
   }
 
@@ -88,7 +88,7 @@ export class History {
         const write = this.#entries.get(Number(id));
         if (write?.outcome !== "not-applied") continue;
         const detail = `${requestText(write.input)} was reported as not applied, but ${requestText(input)} saw it`;
-        watch.accuse("a call reported as not applied has no effect", "R16", detail);
+        watch.reportViolation("a call reported as not applied has no effect", "R16", detail);
         return true;
       }
     }
@@ -96,7 +96,7 @@ export class History {
     const model = storeModel(effective);
     const verdict = checkHistory(model, effective, { statesMax });
     if (verdict.kind === "violation") {
-      watch.accuse("calls are strictly serializable", "R15, R16, R23, R24", describeViolation(model, verdict));
+      watch.reportViolation("calls are strictly serializable", "R15, R16, R23, R24", describeViolation(model, verdict));
     }
     return verdict.kind !== "undecided";
   }

@@ -75,7 +75,7 @@ const readKinds: ReadonlySet<Step["kind"]> = new Set(["get", "require", "read", 
 
 /** Creates the model for checking one history. */
 export function storeModel(history: readonly Operation<Request, Result>[]): Model<Store, Request, Result> {
-  const seen = seenIn(history);
+  const seen = observedValues(history);
   const steps = history.flatMap(({ input }) => [...input.success, ...input.failure]);
   const resets = new Set(steps.filter(({ kind }) => kind === "reset").map(({ subject }) => subject));
   // The final read shows every transition of an account that is never reset, so no unseen one was applied.
@@ -86,34 +86,34 @@ export function storeModel(history: readonly Operation<Request, Result>[]): Mode
     initial: {},
     step: (store, request, output) => {
       const next = { ...store };
-      const result = run(next, request, seen);
+      const result = applyRequest(next, request, seen);
       if (output !== undefined && output.join() !== result.join()) return [];
       if (result[0] === "ok" || result[0] === "failed") return output === undefined && isRefuted(next) ? [] : [next];
       return output === undefined ? [] : [store];
     },
-    stateKey: textOf,
+    stateKey: formatStore,
     isReadOnly: ({ success, failure }, output) => {
       const taken = output === undefined ? [...success, ...failure] : { ok: success, failed: failure }[output[0] ?? ""];
       return taken?.every(({ kind }) => readKinds.has(kind)) ?? true;
     },
     describeOperation: (request, output) => `${requestText(request)} → ${output?.join(" ") ?? "?"}`,
-    describeState: textOf,
+    describeState: formatStore,
   };
 }
 
 /** Applies a request to the store in place. After a rejection the store must be discarded. */
-function run(store: Record<string, string>, request: Request, seen: ReadonlySet<string>): Result {
+function applyRequest(store: Record<string, string>, request: Request, seen: ReadonlySet<string>): Result {
   const holds = request.conditions.every(({ subject, value }) => (store[subject] ?? absent) === value);
   const results = [holds ? "ok" : "failed"];
   for (const step of holds ? request.success : request.failure) {
-    const result = apply(store, step, request, seen);
+    const result = applyStep(store, step, request, seen);
     if (typeof result !== "string") return [result.rejection];
     results.push(result);
   }
   return results;
 }
 
-function apply(
+function applyStep(
   store: Record<string, string>,
   step: Step,
   request: Request,
@@ -167,7 +167,7 @@ function remove(store: Record<string, string>, subject: string): void {
 }
 
 /** Every key value, and every prefix of an account history, that a caller saw. */
-function seenIn(history: readonly Operation<Request, Result>[]): ReadonlySet<string> {
+function observedValues(history: readonly Operation<Request, Result>[]): ReadonlySet<string> {
   const seen = new Set<string>();
   for (const { input, output = [] } of history) {
     for (const result of [...output, ...input.conditions.map(({ value }) => value)]) {
@@ -178,7 +178,7 @@ function seenIn(history: readonly Operation<Request, Result>[]): ReadonlySet<str
   return seen;
 }
 
-function textOf(store: Store): string {
+function formatStore(store: Store): string {
   let text = "";
   for (const name of Object.keys(store).toSorted()) text += `${name}:${store[name]} `;
   return text;

@@ -22,8 +22,8 @@ import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
 import { type Version, paymentCode } from "./payments.ts";
 import { type Plan, zoneOf } from "./plan.ts";
-import { sandboxed } from "./sandbox.ts";
-import { liveAsStandby } from "./standbys.ts";
+import { simulateSandbox } from "./sandbox.ts";
+import { runStandbyLifecycle } from "./standbys.ts";
 
 /** Stands for `POST /v1/locks/NAME`. HTTP is not simulated, but the route's operation is. */
 export const restLockPath = "/rest/lock";
@@ -60,7 +60,7 @@ export class Nodes {
   }
 
   /** Creates the services of a new process. They accept connections immediately, and serve once the replica is open. */
-  start(name: string, steady: Clock, network: ClientNetwork, observed: (replica: Replica) => Replica): Guest {
+  start(name: string, steady: Clock, network: ClientNetwork, wrapReplica: (replica: Replica) => Replica): Guest {
     const { cluster, time, watch } = this.#simulation;
     const process = cluster.node(name).owner;
     const stream = this.#simulation.stream.fork(`services ${process.name}`);
@@ -72,7 +72,7 @@ export class Nodes {
     const error = (...args: readonly unknown[]): void => {
       // The shop causes failures on purpose, and checks the listed ones.
       if (String(args[1]).includes("quorate failures list")) return;
-      if (process.alive) watch.accuse("no node logs an error", "R18", `${name}: ${inspect(args)}`);
+      if (process.alive) watch.reportViolation("no node logs an error", "R18", `${name}: ${inspect(args)}`);
     };
     const services = createServices({
       name,
@@ -82,7 +82,7 @@ export class Nodes {
       machines:
         sandboxMs === 0
           ? inlineMachines(machines)
-          : new Map(machines.flatMap((machine) => [...sandboxed(machine, delay)])),
+          : new Map(machines.flatMap((machine) => [...simulateSandbox(machine, delay)])),
       requestTimeoutMs,
       ...(sizes && { valueBytesMax: sizes.valueBytesMax }),
       zone: layout && zoneOf(layout, name),
@@ -99,10 +99,10 @@ export class Nodes {
     const call: Server["call"] = (path, timeoutMs, events, metadata) =>
       path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events, metadata);
     this.#processes.set(urlOf(name), { process, services, call });
-    const onRelay = this.#checked(services.replicaOptions.onRelay);
+    const onRelay = this.#withDuplicateCheck(services.replicaOptions.onRelay);
     const opened = (replica: Replica): void => {
-      services.start(observed(replica));
-      if (layout !== undefined) void liveAsStandby(this.#simulation, services, this.#count);
+      services.start(wrapReplica(replica));
+      if (layout !== undefined) void runStandbyLifecycle(this.#simulation, services, this.#count);
     };
     return { clock, ...services.replicaOptions, onRelay, opened, ...this.limits() };
   }
@@ -139,7 +139,7 @@ export class Nodes {
   }
 
   /** Wraps the handler to count forwarded transactions, and to check that no node serves a write twice. */
-  #checked(onRelay: RelayHandler): RelayHandler {
+  #withDuplicateCheck(onRelay: RelayHandler): RelayHandler {
     return (request, origin, deadline) => {
       if (isSurvey(request) || isAnnouncement(request) || isDeliveryRequest(request))
         return onRelay(request, origin, deadline);
@@ -147,7 +147,7 @@ export class Nodes {
       const { slot } = decodeRequest(request);
       const name = slot && `${slot.register} ${slot.number}`;
       if (name !== undefined && this.#servedSlots.has(name)) {
-        this.#simulation.watch.accuse("a relayed write is served at most once", "R16", name);
+        this.#simulation.watch.reportViolation("a relayed write is served at most once", "R16", name);
       }
       if (name !== undefined) this.#servedSlots.add(name);
       return onRelay(request, origin, deadline);
@@ -159,7 +159,7 @@ export class Nodes {
   }
 
   /** Describes a resource that a node still holds although all clients are gone; undefined if there is none. */
-  async leak(member: string): Promise<string | undefined> {
+  async findLeak(member: string): Promise<string | undefined> {
     for (const { process, services } of this.#processes.values()) {
       if (!process.alive) continue;
       const { inFlight, watchers, reservations, relay } = services;
@@ -180,11 +180,11 @@ export class Nodes {
       const tag = (await replica().read(registerOfKey(key), deadline))?.tag;
       if (tag !== undefined) return `${key} has outlived its lease ${tag}`;
     }
-    return await this.leftoverLock(member);
+    return await this.findLeftoverLock(member);
   }
 
   /** Describes a lock or a page of a wait queue that still exists; undefined if there is none. */
-  async leftoverLock(member: string): Promise<string | undefined> {
+  async findLeftoverLock(member: string): Promise<string | undefined> {
     const { replica, clock } = this.#processes.get(urlOf(member))!.services;
     const query = { ...withPrefix("time/lock"), entriesMax: 1, bytesMax: 1_000_000, keysOnly: true };
     const [entry] = (await replica().list(query, clock.now() + 5_000)).entries;

@@ -34,7 +34,7 @@ export function sumOf(version: Version, { amount, currency }: Money): string {
 }
 
 /** Describes a misread input; undefined if `sum` is what its creator meant. */
-export function misreading(reference: string, sum: string): string | undefined {
+export function describeMisreading(reference: string, sum: string): string | undefined {
   return reference.endsWith(`> ${sum}`) ? undefined : `${reference} was read as ${sum}`;
 }
 
@@ -48,7 +48,7 @@ function toVersion2(input: unknown): Money {
   return { ...old, amount: 100 * old.amount, currency: "USD" };
 }
 
-function bookIn(version: Version) {
+function bookTransition(version: Version) {
   const dollars = z.object({ reference: z.string(), amount: z.number() });
   const input: z.ZodType<Money> = version === 1 ? dollars : dollars.extend({ currency: z.string() });
   return {
@@ -74,7 +74,7 @@ export function paymentCode(dimensions: Dimensions, ledgerVersion: Version) {
     version: ledgerVersion,
     migrate: (state) => state as Books,
     initial,
-    transitions: { book: bookIn(ledgerVersion) },
+    transitions: { book: bookTransition(ledgerVersion) },
   });
   const payer = defineMachine({
     name: "payer",
@@ -83,7 +83,7 @@ export function paymentCode(dimensions: Dimensions, ledgerVersion: Version) {
     migrateEffectInput: { charge: toVersion2 },
     initial,
     transitions: {
-      book: bookIn(payerVersion),
+      book: bookTransition(payerVersion),
       pay: {
         input: payment,
         apply(state, { number, ledger: id, afterMs }) {

@@ -1,5 +1,5 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
-import { type Dimensions, dimensionsOf, padded, slowdownOf } from "./dimensions.ts";
+import { type Dimensions, dimensionsOf, padKey, slowdownOf } from "./dimensions.ts";
 import type { Transition } from "./model.ts";
 
 // Each seed enables a random subset of operations and faults (swarm testing). A fifth of the seeds draw all
@@ -110,7 +110,7 @@ function withDimensions(plan: Plan, dimensions: Dimensions): Plan {
   return {
     ...plan,
     ...dimensions,
-    keys: plan.keys.map((key) => padded(dimensions, key)),
+    keys: plan.keys.map((key) => padKey(dimensions, key)),
     faultMs: plan.faultMs * slowdown,
     shortTimeoutMsMax: plan.shortTimeoutMsMax + 3 * (dimensions.distance?.roundTripMs ?? 0),
     requestTimeoutMs: dimensions.distance === undefined ? plan.requestTimeoutMs : 5_000,
@@ -120,8 +120,11 @@ function withDimensions(plan: Plan, dimensions: Dimensions): Plan {
 function workloadPlanOf(seed: number): Plan {
   const stream = streamOf(seed).fork("client plan");
   const plan = mixedPlan(stream);
-  if (seed % 5 === 0) return { ...plan, ...contendedTransactions(stream, plan) };
-  const narrowed = { ...plan, ...stream.pick([() => ({}), contention, outages, coordination])(stream, plan) };
+  if (seed % 5 === 0) return { ...plan, ...contendedTransactionOverrides(stream, plan) };
+  const narrowed = {
+    ...plan,
+    ...stream.pick([() => ({}), contentionOverrides, outageOverrides, coordinationOverrides])(stream, plan),
+  };
   return seed % 10 === 3 ? { ...narrowed, ...withRoles(stream, narrowed) } : narrowed;
 }
 
@@ -159,8 +162,8 @@ function mixedPlan(stream: Stream): Plan {
     thinkMs: stream.pick([2, 20, 100]),
     keys,
     accounts,
-    mix: weighted(stream, kinds, stream.pick([0.4, 0.7, 1])),
-    transitions: weighted(stream, ["deposit", "take", "raise"], 0.8),
+    mix: randomWeightedSubset(stream, kinds, stream.pick([0.4, 0.7, 1])),
+    transitions: randomWeightedSubset(stream, ["deposit", "take", "raise"], 0.8),
     conditions: 0.5,
     burst: stream.pick([1, 1, 4]),
     shortTimeouts: stream.pick([0, 0.1, 0.3]),
@@ -174,7 +177,7 @@ function mixedPlan(stream: Stream): Plan {
     lateResponses: stream.pick([0, 0, 0.02]),
     sandboxMs: stream.pick([0, 3, 20]),
     requestTimeoutMs: stream.pick([1_000, 5_000]),
-    faults: weighted(stream, faultKinds, stream.pick([0.3, 0.6, 1])),
+    faults: randomWeightedSubset(stream, faultKinds, stream.pick([0.3, 0.6, 1])),
     faultMs: stream.pick([80, 200, 500]),
     cluster: {
       nodes: stream.pick([1, 3, 3, 3, 3, 3, 3, 4]),
@@ -193,7 +196,7 @@ function mixedPlan(stream: Stream): Plan {
 }
 
 /** Bursts of writes to one subject from every node, with timeouts about as long as a round, and few faults. */
-function contention(stream: Stream, { cluster }: Plan): Partial<Plan> {
+function contentionOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   const isKey = stream.chance(0.25);
   const writes: readonly OperationKind[] = isKey
     ? ["put", "conditional", "conditional", "delete", "update"]
@@ -233,7 +236,7 @@ function contention(stream: Stream, { cluster }: Plan): Partial<Plan> {
 }
 
 /** Transactions on the same subjects from every node, so that they go to a coordinator, which freezes, crashes or leaves. */
-function contendedTransactions(stream: Stream, { cluster }: Plan): Partial<Plan> {
+function contendedTransactionOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   return {
     ...storeOnly,
     keys: keyNames.slice(0, 2),
@@ -258,7 +261,7 @@ function contendedTransactions(stream: Stream, { cluster }: Plan): Partial<Plan>
 }
 
 /** Calls that fail over and are retried while nodes crash, freeze and respond late. New clients do not know which are down. */
-function outages(stream: Stream, { cluster }: Plan): Partial<Plan> {
+function outageOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   return {
     ...storeOnly,
     thinkMs: 100,
@@ -277,7 +280,7 @@ function outages(stream: Stream, { cluster }: Plan): Partial<Plan> {
 }
 
 /** Lock users or log producers, with little other load. */
-function coordination(stream: Stream, { cluster }: Plan): Partial<Plan> {
+function coordinationOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   const usesLock = stream.chance(0.5);
   return {
     operations: 10,
@@ -297,7 +300,7 @@ function coordination(stream: Stream, { cluster }: Plan): Partial<Plan> {
 }
 
 /** Includes each kind with the given probability and a random weight. Never empty. */
-function weighted<Kind>(stream: Stream, kinds: readonly Kind[], probability: number): readonly Kind[] {
+function randomWeightedSubset<Kind>(stream: Stream, kinds: readonly Kind[], probability: number): readonly Kind[] {
   const chosen = kinds.filter(() => stream.chance(probability));
   return [stream.pick(kinds), ...chosen].flatMap((kind) => Array<Kind>(stream.pick([1, 1, 4])).fill(kind));
 }

@@ -49,10 +49,10 @@ const nodesMax = 11;
 
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
-  const run = new Run(seed, traceEvents);
-  const first = await resultOf(run);
+  const run = new SeedRun(seed, traceEvents);
+  const first = await executeRun(run);
   if (first.violation !== undefined || run.backup === undefined) return first;
-  const second = await resultOf(new Run(seed, traceEvents, run.backup));
+  const second = await executeRun(new SeedRun(seed, traceEvents, run.backup));
   const { violation } = second;
   const counts: Record<string, number> = { ...first.counts, "backup restored": 1 };
   for (const [name, count] of Object.entries(second.counts)) counts[name] = (counts[name] ?? 0) + count;
@@ -66,12 +66,12 @@ export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult>
   };
 }
 
-async function resultOf(run: Run): Promise<RunResult> {
+async function executeRun(run: SeedRun): Promise<RunResult> {
   const onRejection = (error: unknown): void => run.fail(error);
   // From here on the run continues in microtasks, as `drainMicrotasks` requires.
   await new Promise(setImmediate);
   process.on("unhandledRejection", onRejection);
-  await run.play();
+  await run.execute();
   // Node.js reports unhandled rejections only before the next turn of the event loop.
   await new Promise(setImmediate);
   process.off("unhandledRejection", onRejection);
@@ -89,7 +89,7 @@ export async function runTwice(seed: number, traceEvents = 0): Promise<RunResult
   };
 }
 
-class Run {
+class SeedRun {
   readonly #seed: number;
   readonly #plan: Plan;
   readonly #simulation: Simulation;
@@ -110,7 +110,12 @@ class Run {
       guestOf: (name, clock) =>
         this.#restoring !== undefined
           ? { opened: () => {}, ...this.#nodes.limits() }
-          : this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.observed(replica) ?? replica),
+          : this.#nodes.start(
+              name,
+              clock,
+              this.#network,
+              (replica) => this.#autopilot?.wrapReplica(replica) ?? replica,
+            ),
       addressOf: urlOf,
       latencyOf: (from, to) => latencyOf(plan, from, to),
       settle: drainMicrotasks,
@@ -125,7 +130,9 @@ class Run {
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
     this.#restoring = restored;
-    this.#shop = runsShop(seed) ? new ActorWorkload(this.#context, (name) => this.#process(name), restored) : undefined;
+    this.#shop = runsShop(seed)
+      ? new ActorWorkload(this.#context, (name) => this.#createClientProcess(name), restored)
+      : undefined;
   }
 
   /** A backup of the shop with pending work, if the run took one. */
@@ -133,13 +140,13 @@ class Run {
     return this.#shop?.backup;
   }
 
-  async play(): Promise<void> {
+  async execute(): Promise<void> {
     const simulation = this.#simulation;
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownOf(this.#plan);
-      if (!isFormed || !(await simulation.run("workload", limitMs, () => this.#script(globals)))) return;
+      if (!isFormed || !(await simulation.run("workload", limitMs, () => this.#runScenario(globals)))) return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {
       this.fail(error);
@@ -149,7 +156,11 @@ class Run {
   }
 
   fail(error: unknown): void {
-    this.#simulation.watch.accuse("no exception is uncaught", "liveness", String((error as Error).stack ?? error));
+    this.#simulation.watch.reportViolation(
+      "no exception is uncaught",
+      "liveness",
+      String((error as Error).stack ?? error),
+    );
   }
 
   result(): RunResult {
@@ -161,13 +172,13 @@ class Run {
     return { seed: this.#seed, violation, hash: trace.hash, virtualMs: time.nowMs, counts, trace: trace.events };
   }
 
-  async #script(globals: VirtualGlobals): Promise<void> {
+  async #runScenario(globals: VirtualGlobals): Promise<void> {
     const [plan, simulation, context] = [this.#plan, this.#simulation, this.#context];
     const { time, stream } = simulation;
     if (this.#restoring !== undefined)
       await restoreShop(simulation, this.#restoring, () => (this.#restoring = undefined));
     for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
-    const processes = Array.from({ length: plan.clients }, (_, index) => this.#process(`c${index + 1}`));
+    const processes = Array.from({ length: plan.clients }, (_, index) => this.#createClientProcess(`c${index + 1}`));
     const spawn = (count: number, first: number, work: (process: ClientProcess) => Promise<void>): Promise<void>[] =>
       Array.from({ length: count }, (_, index) => {
         const process = processes.at((first + index) % processes.length)!;
@@ -197,7 +208,7 @@ class Run {
       faults.inject(),
       this.#runAutopilot(),
     ]);
-    await this.#endOfFaults(
+    await this.#waitForFaultPhaseEnd(
       storing,
       plan.lockers + plan.producers + bank.tellers > 0 || (plan.sizes ?? plan.deployment) !== undefined,
     );
@@ -208,9 +219,9 @@ class Run {
     // Wait for delayed requests to arrive before the final reads, so that an incorrect `not-applied` is detected.
     await time.sleep(faults.endsAtMs - time.nowMs);
     store.allowExpiry();
-    await this.#settleMembers();
+    await this.#waitForStableMembership();
 
-    const auditor = this.#process("auditor");
+    const auditor = this.#createClientProcess("auditor");
     await auditor.spawn(async () => {
       await this.#drain(workloads, auditor);
       await store.readAll(auditor);
@@ -218,8 +229,9 @@ class Run {
       if (plan.producers > 0) await log.check(auditor);
       if (plan.lockers > 0) await locks.checkFree(auditor);
       if (queue.waiters > 0) await this.#checkReclaimed(() => queue.checkReclaimed(auditor));
-      await this.#eventually("every key with a TTL or lease expires", () => store.unexpired(auditor));
-      if (bank.tellers > 0) await this.#eventually("follow shows the last state", () => bank.difference(auditor));
+      await this.#eventually("every key with a TTL or lease expires", () => store.findUnexpiredValue(auditor));
+      if (bank.tellers > 0)
+        await this.#eventually("follow shows the last state", () => bank.describeDifference(auditor));
       if (plan.watchers === 0) return;
       await this.#eventually("a watch delivers the last value of every key", async () => {
         const values = await store.readAll(auditor);
@@ -237,14 +249,14 @@ class Run {
     const [context, { sizes, deployment }] = [this.#context, this.#plan];
     return [
       this.#shop,
-      deployment && new DeploymentWorkload(context, deployment, this.#nodes, (name) => this.#process(name)),
+      deployment && new DeploymentWorkload(context, deployment, this.#nodes, (name) => this.#createClientProcess(name)),
       sizes && new LargeTransactionWorkload(context, sizes),
-      sizes && new LargeLeaseWorkload(context, sizes, this.#process("holder")),
+      sizes && new LargeLeaseWorkload(context, sizes, this.#createClientProcess("holder")),
     ].filter((workload) => workload !== undefined);
   }
 
   /** Resolves when the workloads and the faults should stop. Open-ended workloads have no number of operations. */
-  async #endOfFaults(storing: Promise<unknown>, isOpenEnded: boolean): Promise<void> {
+  async #waitForFaultPhaseEnd(storing: Promise<unknown>, isOpenEnded: boolean): Promise<void> {
     const { time } = this.#simulation;
     const [startedAtMs, slowdown] = [time.nowMs, slowdownOf(this.#plan)];
     const minimum = time.sleep(isOpenEnded ? workloadMsMin * slowdown : 0);
@@ -254,7 +266,7 @@ class Run {
 
   async #drain(workloads: readonly Workload[], auditor: ClientProcess): Promise<void> {
     for (const workload of workloads) {
-      await this.#eventually(workload.invariant, () => workload.unfinished(auditor));
+      await this.#eventually(workload.invariant, () => workload.findUnfinishedWork(auditor));
       await workload.stop();
     }
   }
@@ -278,11 +290,11 @@ class Run {
   }
 
   /** Waits until the membership is final. */
-  async #settleMembers(): Promise<void> {
+  async #waitForStableMembership(): Promise<void> {
     const [simulation, autopilot] = [this.#simulation, this.#autopilot];
     if (autopilot !== undefined) {
       await this.#asOperator((operator) =>
-        this.#eventually("autopilot comes to rest", () => autopilot.problem(operator)),
+        this.#eventually("autopilot comes to rest", () => autopilot.findPendingRepair(operator)),
       );
     }
     const { length } = await simulation.stableMembers();
@@ -292,14 +304,14 @@ class Run {
   }
 
   async #asOperator(task: (operator: ClientProcess) => Promise<void>): Promise<void> {
-    const operator = this.#process("operator");
+    const operator = this.#createClientProcess("operator");
     await operator.spawn(() => task(operator).finally(() => operator.client.close()));
   }
 
   /** Waits until all locks are deleted, and then uses one again. */
   async #checkReclaimed(acquire: () => Promise<void>): Promise<void> {
     await this.#eventually("free locks are deleted", async () =>
-      this.#nodes.leftoverLock((await this.#simulation.stableMembers()).at(0)!.name),
+      this.#nodes.findLeftoverLock((await this.#simulation.stableMembers()).at(0)!.name),
     );
     await acquire();
   }
@@ -313,7 +325,7 @@ class Run {
       );
       const connection = [...this.#network.connections].find(({ client }) => client instanceof ClientProcess);
       const member = (await this.#simulation.stableMembers()).at(0)!;
-      return timer ?? (connection && `${connection.client.name} has a connection`) ?? this.#nodes.leak(member.name);
+      return timer ?? (connection && `${connection.client.name} has a connection`) ?? this.#nodes.findLeak(member.name);
     });
     await this.#simulation.checkCleanup();
   }
@@ -324,11 +336,11 @@ class Run {
     for (const untilMs = time.nowMs + recoveryMsMax * slowdownOf(this.#plan); ; await time.sleep(200)) {
       const found = await problem();
       if (found === undefined) return;
-      if (time.nowMs > untilMs) return watch.accuse(invariant, "liveness", found);
+      if (time.nowMs > untilMs) return watch.reportViolation(invariant, "liveness", found);
     }
   }
 
-  #process(name: string): ClientProcess {
+  #createClientProcess(name: string): ClientProcess {
     const { cluster, stream, plan } = this.#simulation;
     const present = stream.shuffled(cluster.nodes.map((node) => node.name));
     // A client must still find the cluster when every node that it knew has been replaced.

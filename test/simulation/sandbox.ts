@@ -7,7 +7,7 @@ import { momentOf } from "@quorate/services/runner";
  * Hosts a machine as the sandbox of a node does: transitions run asynchronously, in batches, and may be forwarded to other
  * nodes. `delay` stands for the round trip to the sandbox process.
  */
-export function sandboxed(machine: AnyMachine, delay: () => Promise<void>): Machines {
+export function simulateSandbox(machine: AnyMachine, delay: () => Promise<void>): Machines {
   const inline = inlineMachines([machine]).get(machine.name)!;
   const runOf =
     (id: string): Run =>

@@ -9,7 +9,7 @@ const pollMs = 100;
  * Simulates the life cycle of a node process in `apps/node`: a node with a blank store registers as a standby, and a
  * retired one erases its store first. Runs until the process crashes.
  */
-export async function liveAsStandby(
+export async function runStandbyLifecycle(
   simulation: Simulation,
   services: Services,
   count: (event: string) => void,
@@ -36,7 +36,7 @@ export async function liveAsStandby(
       );
       if (!mayErase) continue;
       if (!isKnownToMajority(simulation, configuration.epoch, store)) {
-        watch.accuse("a store is erased only after a majority has adopted its removal", "G8", name);
+        watch.reportViolation("a store is erased only after a majority has adopted its removal", "G8", name);
       }
     }
     // The simulator's administrator may erase it too, and a disk fault may end the process.

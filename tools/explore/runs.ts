@@ -1,8 +1,8 @@
 import {
   type Exploration,
   type Scope,
-  cutScopes,
-  cutSystem,
+  snapshotScopes,
+  snapshotSystem,
   engineSystem,
   explore,
   groupReadSystem,
@@ -73,13 +73,13 @@ export const runs: readonly ExploreRun[] = [
           : explore(groupReadSystem({ ...scope, read: scope.read }), { statesMax: bound, depthMax }),
     }),
   ),
-  ...cutScopes.map(
+  ...snapshotScopes.map(
     (scope): ExploreRun => ({
       ...scope,
       ends: "fixpoint",
       isWrong: false,
       good: "no violation in the production code",
-      run: (bound) => explore(cutSystem(scope), { statesMax: bound, depthMax }),
+      run: (bound) => explore(snapshotSystem(scope), { statesMax: bound, depthMax }),
     }),
   ),
   {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { type Summary, emptySummary, merged } from "@quorate/simulator";
+import { type Summary, emptySummary, mergeSummaries } from "@quorate/simulator";
 import { FileError } from "../arguments.ts";
 
 /** A range of seeds, [from, to). */
@@ -46,7 +46,7 @@ export function withRange({ done, summary }: Progress, range: Range, more: Summa
     if (last !== undefined && from <= last[1]) last[1] = Math.max(last[1], to);
     else joined.push([from, to]);
   }
-  return { format, done: joined, summary: merged(summary, more) };
+  return { format, done: joined, summary: mergeSummaries(summary, more) };
 }
 
 /** Yields the parts of a range that are not done, in slices of at most `size` seeds. */

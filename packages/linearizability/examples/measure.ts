@@ -14,7 +14,7 @@ const clientsPerKey = 8;
 const unknownShare = 0.005;
 
 type Input = CompareAndSetInput<number>;
-type Answer = number | boolean | null;
+type Output = number | boolean | null;
 
 /** The state of a linear congruential generator. It is fixed so that every run checks the same history. */
 let seed = 20_261_123;
@@ -27,8 +27,8 @@ function random(below: number): number {
  * Generates a linearizable history: clients are always busy, and each operation takes effect at a random time before it
  * returns.
  */
-function historyOf(key: string, count: number): Operation<Input, Answer>[] {
-  const history: Operation<Input, Answer>[] = [];
+function generateHistory(key: string, count: number): Operation<Input, Output>[] {
+  const history: Operation<Input, Output>[] = [];
   const free = Array.from({ length: clientsPerKey }, () => 0);
   const planned = Array.from({ length: count }, (_, index) => {
     const client = index % clientsPerKey;
@@ -59,7 +59,7 @@ function historyOf(key: string, count: number): Operation<Input, Answer>[] {
 }
 
 const history = Array.from({ length: keysMax }, (_, key) =>
-  historyOf(`key-${key}`, Math.floor(operationsMax / keysMax)),
+  generateHistory(`key-${key}`, Math.floor(operationsMax / keysMax)),
 ).flat();
 const startedAtMs = performance.now();
 const verdict = checkHistory(compareAndSetRegisterModel<number>(0), history, { statesMax: 10_000_000 });

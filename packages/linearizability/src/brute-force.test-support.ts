@@ -6,23 +6,23 @@ export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
 ): boolean {
-  return hasOrder(
+  return hasValidOrder(
     model,
     model.initial,
     operations.filter(({ outcome }) => outcome !== "not-applied"),
   );
 }
 
-function hasOrder<State, Input, Output>(
+function hasValidOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
-  left: readonly Operation<Input, Output>[],
+  remaining: readonly Operation<Input, Output>[],
 ): boolean {
-  if (left.every(({ outcome }) => outcome === "unknown")) return true;
-  return left.some((first) => {
-    const isTooLate = left.some((other) => other.outcome === "applied" && (other.return ?? 0) < first.call);
+  if (remaining.every(({ outcome }) => outcome === "unknown")) return true;
+  return remaining.some((first) => {
+    const isTooLate = remaining.some((other) => other.outcome === "applied" && (other.return ?? 0) < first.call);
     if (isTooLate) return false;
-    const rest = left.filter((other) => other !== first);
-    return model.step(state, first.input, first.output).some((next) => hasOrder(model, next, rest));
+    const rest = remaining.filter((other) => other !== first);
+    return model.step(state, first.input, first.output).some((next) => hasValidOrder(model, next, rest));
   });
 }

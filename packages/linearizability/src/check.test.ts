@@ -48,9 +48,9 @@ describe("checkHistory", () => {
   });
 
   it("ignores operations that were not applied", () => {
-    const refused: Register = { ...write(1, 0, 5), output: undefined, outcome: "not-applied" };
-    expect(check([refused, read(0, 6, 7)])).toMatchObject({ kind: "linearizable", operations: 1 });
-    expect(check([refused, read(1, 6, 7)]).kind).toBe("violation");
+    const notApplied: Register = { ...write(1, 0, 5), output: undefined, outcome: "not-applied" };
+    expect(check([notApplied, read(0, 6, 7)])).toMatchObject({ kind: "linearizable", operations: 1 });
+    expect(check([notApplied, read(1, 6, 7)]).kind).toBe("violation");
   });
 
   it("checks each key independently and reports the key with the violation", () => {
@@ -129,9 +129,9 @@ describe("checkHistory", () => {
     const full = Array.from({ length: 12 }, (_, index) => {
       return { ...call("append", index, 2 * index), output: { kind: "applied", output: index + 1 } } as const;
     });
-    const refused = { ...call("append", 99, 100), output: { kind: "rejected", message: "full" } } as const;
+    const notApplied = { ...call("append", 99, 100), output: { kind: "rejected", message: "full" } } as const;
     const items = { kind: "applied", output: full.map((_, index) => index) } as const;
-    const history = [...full, refused, { ...call("read", undefined, 200), output: items }];
+    const history = [...full, notApplied, { ...call("read", undefined, 200), output: items }];
     expect(checkHistory(machine, history, { statesMax: 1000 }).kind).toBe("linearizable");
     expect(checkHistory(machine, history.slice(1), { statesMax: 1000 }).kind).toBe("violation");
     const strange = [{ ...call("toString", undefined, 0), output: items }];

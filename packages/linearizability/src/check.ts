@@ -3,7 +3,7 @@ import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import { entryOf, scheduleOf } from "./search/schedule.ts";
 import { search } from "./search/search.ts";
-import { explain } from "./violation.ts";
+import { buildViolation } from "./violation.ts";
 import type { Verdict } from "./verdict.ts";
 
 /** Options for {@link checkHistory}. */
@@ -56,13 +56,18 @@ function checkObject<State, Input, Output>(
     case "ordered":
       return { kind: "linearizable", operations: operations.length, objects: 1, steps: result.steps };
     case "exhausted":
-      return { kind: "undecided", key, reason: reasonOf(key, operations.length, statesMax), steps: result.steps };
+      return {
+        kind: "undecided",
+        key,
+        reason: undecidedReason(key, operations.length, statesMax),
+        steps: result.steps,
+      };
     case "dead-end":
-      return explain(model, key, schedule, result.deadEnd, { steps: result.steps, statesMax });
+      return buildViolation(model, key, schedule, result.deadEnd, { steps: result.steps, statesMax });
   }
 }
 
-function reasonOf(key: string | undefined, count: number, statesMax: number): string {
+function undecidedReason(key: string | undefined, count: number, statesMax: number): string {
   const object = key === undefined ? "" : ` on ${JSON.stringify(key)}`;
   return `checking the ${count} operations${object} needs more than ${statesMax} states; raise statesMax or reduce concurrency`;
 }

@@ -6,7 +6,7 @@ import { compareAndSetRegisterModel } from "./models/compare-and-set-register.ts
 import { type CounterInput, counterModel } from "./models/counter.ts";
 import { type RegisterInput, registerModel } from "./models/register.ts";
 import type { Operation } from "./operation.ts";
-import { arrangements, histories, type Label } from "./small-histories.test-support.ts";
+import { enumerateArrangements, enumerateHistories, type Label } from "./small-histories.test-support.ts";
 
 const read = { kind: "read" } as const;
 const write = (value: number): RegisterInput<number> => ({ kind: "write", value });
@@ -27,7 +27,7 @@ interface Tally {
 }
 
 /** Compares the checker with brute force on every history of `count` operations. `skip` omits symmetric histories. */
-function compare<State, Input, Output>(
+function compareWithBruteForce<State, Input, Output>(
   model: Model<State, Input, Output>,
   labels: readonly Label<Input, Output>[],
   count: number,
@@ -36,8 +36,8 @@ function compare<State, Input, Output>(
 ): Tally {
   let compared = 0;
   let violations = 0;
-  for (const spans of arrangements(count, unknown)) {
-    for (const history of histories(spans, labels)) {
+  for (const spans of enumerateArrangements(count, unknown)) {
+    for (const history of enumerateHistories(spans, labels)) {
       if (skip(history)) continue;
       compared++;
       const expected = isLinearizable(model, history) ? "linearizable" : "violation";
@@ -60,7 +60,7 @@ function startsWithTwo(history: readonly Operation<RegisterInput<number>, number
 
 describe("checkHistory on all small histories", () => {
   it("enumerates exactly one arrangement of operations per interval order", { timeout: 60_000 }, () => {
-    const counts = [1, 2, 3, 4, 5, 6].map((count) => [...arrangements(count, 0)].length);
+    const counts = [1, 2, 3, 4, 5, 6].map((count) => [...enumerateArrangements(count, 0)].length);
     expect(counts).toEqual([1, 2, 5, 15, 53, 217]);
   });
 
@@ -68,7 +68,9 @@ describe("checkHistory on all small histories", () => {
     const tallies = [1, 2, 3, 4, 5, 6].flatMap((count) =>
       [0, 1, 2]
         .filter((unknown) => unknown <= count)
-        .map((unknown) => compare(registerModel<number>(0), registerLabels, count, unknown, startsWithTwo)),
+        .map((unknown) =>
+          compareWithBruteForce(registerModel<number>(0), registerLabels, count, unknown, startsWithTwo),
+        ),
     );
     const total = tallies.reduce((sum, tally) => sum + tally.histories, 0);
     const violations = tallies.reduce((sum, tally) => sum + tally.violations, 0);
@@ -95,7 +97,8 @@ describe("checkHistory on all small histories", () => {
     ];
     const model = compareAndSetRegisterModel<number>(0);
     for (let count = 1; count <= 4; count++) {
-      for (let unknown = 0; unknown <= Math.min(count, 2); unknown++) compare(model, labels, count, unknown);
+      for (let unknown = 0; unknown <= Math.min(count, 2); unknown++)
+        compareWithBruteForce(model, labels, count, unknown);
     }
   });
 
@@ -112,7 +115,8 @@ describe("checkHistory on all small histories", () => {
       { input: add },
     ];
     for (let count = 1; count <= 5; count++) {
-      for (let unknown = 0; unknown <= Math.min(count, 3); unknown++) compare(counterModel(), labels, count, unknown);
+      for (let unknown = 0; unknown <= Math.min(count, 3); unknown++)
+        compareWithBruteForce(counterModel(), labels, count, unknown);
     }
   });
 
@@ -137,13 +141,14 @@ describe("checkHistory on all small histories", () => {
       { input: "throw" },
     ];
     for (let count = 1; count <= 4; count++) {
-      for (let unknown = 0; unknown <= Math.min(count, 2); unknown++) compare(coin, labels, count, unknown);
+      for (let unknown = 0; unknown <= Math.min(count, 2); unknown++)
+        compareWithBruteForce(coin, labels, count, unknown);
     }
   });
 });
 
 describe("counterexample shrinking", () => {
-  const setFree = (operation: Operation<RegisterInput<number>, number | null>): typeof operation => {
+  const withUnknownOutcome = (operation: Operation<RegisterInput<number>, number | null>): typeof operation => {
     const { client, input, call } = operation;
     return { client, input, call, outcome: "unknown" };
   };
@@ -154,15 +159,15 @@ describe("counterexample shrinking", () => {
     const model = registerModel<number>(0);
     let violations = 0;
     for (const unknown of [0, 1]) {
-      for (const spans of arrangements(5, unknown)) {
-        for (const history of histories(spans, registerLabels)) {
+      for (const spans of enumerateArrangements(5, unknown)) {
+        for (const history of enumerateHistories(spans, registerLabels)) {
           if (startsWithTwo(history)) continue;
           const verdict = checkHistory(model, history, { statesMax });
           if (verdict.kind !== "violation") continue;
           violations++;
-          const { part, stuck, history: beginning, isMinimal } = verdict;
+          const { part, stuck, history: prefix, isMinimal } = verdict;
           const others = (kept: typeof part) =>
-            beginning.map((operation) => (kept.includes(operation) ? operation : setFree(operation)));
+            prefix.map((operation) => (kept.includes(operation) ? operation : withUnknownOutcome(operation)));
           expect(isMinimal && part.includes(stuck)).toBe(true);
           expect(isLinearizable(model, part)).toBe(false);
           expect(isLinearizable(model, others(part))).toBe(false);
@@ -173,7 +178,7 @@ describe("counterexample shrinking", () => {
               ({ outcome, return: end }) => outcome === "unknown" || (end ?? 0) <= endOf(stuck),
             );
             const open = freed.filter((other) => !until.includes(other));
-            expect(isLinearizable(model, [...until, ...open.map(setFree)])).toBe(true);
+            expect(isLinearizable(model, [...until, ...open.map(withUnknownOutcome)])).toBe(true);
           }
         }
       }
@@ -186,14 +191,14 @@ describe("counterexample shrinking", () => {
     timeout: 60_000,
   }, () => {
     const model = registerModel<number>(0);
-    for (const spans of arrangements(4, 0)) {
-      for (const history of histories(spans, registerLabels)) {
+    for (const spans of enumerateArrangements(4, 0)) {
+      for (const history of enumerateHistories(spans, registerLabels)) {
         const verdict = checkHistory(model, history, { statesMax });
         if (verdict.kind !== "violation") continue;
         const before = history
           .filter(({ call }) => call <= endOf(verdict.stuck))
           .filter((operation) => operation !== verdict.stuck)
-          .map((operation) => (endOf(operation) >= endOf(verdict.stuck) ? setFree(operation) : operation));
+          .map((operation) => (endOf(operation) >= endOf(verdict.stuck) ? withUnknownOutcome(operation) : operation));
         expect(isLinearizable(model, before)).toBe(true);
         const placed = verdict.order.map(({ operation }) => operation);
         const returned = before.filter(

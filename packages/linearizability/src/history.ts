@@ -1,6 +1,6 @@
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
-import { textOf } from "./text.ts";
+import { formatValue } from "./text.ts";
 
 /** The operations on one object, in the order of the history. */
 export interface ObjectHistory<Input, Output> {
@@ -19,11 +19,11 @@ export function splitHistory<Input, Output>(
   const objects = new Map<string | undefined, Operation<Input, Output>[]>();
   for (const [index, operation] of operations.entries()) {
     if (typeof operation !== "object" || operation === null) {
-      throw new TypeError(`operation ${index} of the history must be an object, got ${textOf(operation)}`);
+      throw new TypeError(`operation ${index} of the history must be an object, got ${formatValue(operation)}`);
     }
-    const problem = problemOf(operation) ?? problemOfModel?.(operation.input, operation.output);
+    const problem = validateOperation(operation) ?? problemOfModel?.(operation.input, operation.output);
     if (problem !== undefined)
-      throw new TypeError(`operation ${index} of the history, ${nameOf(operation)}: ${problem}`);
+      throw new TypeError(`operation ${index} of the history, ${operationLabel(operation)}: ${problem}`);
     if (operation.outcome === "not-applied") continue;
     const object = objects.get(operation.key);
     if (object === undefined) objects.set(operation.key, [operation]);
@@ -32,13 +32,13 @@ export function splitHistory<Input, Output>(
   return [...objects].map(([key, of]) => ({ key, operations: of }));
 }
 
-function problemOf(operation: Operation): string | undefined {
+function validateOperation(operation: Operation): string | undefined {
   const { client, key, call, return: returned, output, outcome } = operation;
-  if (typeof client !== "string") return `client must be a string, got ${textOf(client)}`;
-  if (key !== undefined && typeof key !== "string") return `key must be a string or undefined, got ${textOf(key)}`;
-  if (!Number.isFinite(call)) return `call must be a finite number, got ${textOf(call)}`;
+  if (typeof client !== "string") return `client must be a string, got ${formatValue(client)}`;
+  if (key !== undefined && typeof key !== "string") return `key must be a string or undefined, got ${formatValue(key)}`;
+  if (!Number.isFinite(call)) return `call must be a finite number, got ${formatValue(call)}`;
   if (returned !== undefined && !Number.isFinite(returned)) {
-    return `return must be a finite number, or undefined if the operation never returned, got ${textOf(returned)}`;
+    return `return must be a finite number, or undefined if the operation never returned, got ${formatValue(returned)}`;
   }
   if (returned !== undefined && returned < call) return `return (${returned}) must not be earlier than call (${call})`;
   switch (outcome) {
@@ -51,14 +51,14 @@ function problemOf(operation: Operation): string | undefined {
     case "unknown":
       return output === undefined
         ? undefined
-        : `an operation with an unknown outcome must have no output, got ${textOf(output)}`;
+        : `an operation with an unknown outcome must have no output, got ${formatValue(output)}`;
     case "not-applied":
       return undefined;
     default:
-      return `outcome must be "applied", "not-applied" or "unknown", got ${textOf(outcome)}`;
+      return `outcome must be "applied", "not-applied" or "unknown", got ${formatValue(outcome)}`;
   }
 }
 
-function nameOf({ client, key, input }: Operation): string {
-  return `${textOf(input)} by ${textOf(client)}${key === undefined ? "" : ` on ${textOf(key)}`}`;
+function operationLabel({ client, key, input }: Operation): string {
+  return `${formatValue(input)} by ${formatValue(client)}${key === undefined ? "" : ` on ${formatValue(key)}`}`;
 }

@@ -1,4 +1,4 @@
-import { textOf } from "./text.ts";
+import { formatValue } from "./text.ts";
 
 /** The sequential specification of one object. All its functions must be pure. */
 export interface Model<State, Input, Output> {
@@ -40,10 +40,10 @@ export function operationText<Input, Output>(
   output: Output | undefined,
 ): string {
   if (model.describeOperation !== undefined) return model.describeOperation(input, output);
-  return `${textOf(input)} → ${output === undefined ? "?" : textOf(output)}`;
+  return `${formatValue(input)} → ${output === undefined ? "?" : formatValue(output)}`;
 }
 
 /** Formats a state as one line. */
 export function stateText<State>(model: Pick<Model<State, unknown, unknown>, "describeState">, state: State): string {
-  return model.describeState === undefined ? textOf(state) : model.describeState(state);
+  return model.describeState === undefined ? formatValue(state) : model.describeState(state);
 }

@@ -1,13 +1,13 @@
 import type { Operation } from "./operation.ts";
 
 /** A deterministic source of random integers. */
-export interface Dice {
+export interface RandomSource {
   /** Returns an integer in [0, bound). */
   readonly below: (bound: number) => number;
 }
 
 /** A generator of random integers (mulberry32). */
-export function diceOf(seed: number): Dice {
+export function seededRandom(seed: number): RandomSource {
   let state = seed >>> 0;
   return {
     below: (bound) => {
@@ -20,57 +20,57 @@ export function diceOf(seed: number): Dice {
 }
 
 /** Returns the item at `index` modulo the length. */
-export function pick<Item>(items: readonly Item[], index: number): Item {
+export function itemAtWrapped<Item>(items: readonly Item[], index: number): Item {
   const item = items[index % items.length];
   if (item === undefined) throw new Error("there is nothing to pick from");
   return item;
 }
 
 /** A sequential reference implementation of an object. */
-export interface RealObject<Input, Output> {
-  readonly chooseInput: (dice: Dice, unique: number) => Input;
+export interface ReferenceObject<Input, Output> {
+  readonly chooseInput: (random: RandomSource, unique: number) => Input;
   /** Applies an operation in place and returns its output. */
   readonly apply: (input: Input) => Output;
 }
 
 /** The parameters of a generated history. */
-export interface Shape {
+export interface HistoryShape {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
   readonly unknownPercent: number;
-  readonly refusedPercent: number;
+  readonly rejectedPercent: number;
 }
 
 /**
  * Generates a history that is linearizable by construction: reference objects apply each operation at a random time
  * between its call and its return. An unknown operation is applied late or never, and a rejected one is never applied.
  */
-export function realHistory<Input, Output>(
-  makeObject: () => RealObject<Input, Output>,
-  shape: Shape,
-  dice: Dice,
+export function generateLinearizableHistory<Input, Output>(
+  makeObject: () => ReferenceObject<Input, Output>,
+  shape: HistoryShape,
+  random: RandomSource,
 ): Operation<Input, Output>[] {
   const objects = Array.from({ length: shape.keys }, makeObject);
   const freeAt = Array.from({ length: shape.clients }, () => 0);
   const planned = Array.from({ length: shape.operations }, (_, unique) => {
-    const client = dice.below(shape.clients);
-    const key = dice.below(shape.keys);
-    const input = pick(objects, key).chooseInput(dice, unique + 1);
-    const call = pick(freeAt, client) + dice.below(15);
-    const chance = dice.below(100);
+    const client = random.below(shape.clients);
+    const key = random.below(shape.keys);
+    const input = itemAtWrapped(objects, key).chooseInput(random, unique + 1);
+    const call = itemAtWrapped(freeAt, client) + random.below(15);
+    const chance = random.below(100);
     const isUnknown = chance < shape.unknownPercent;
-    const isRefused = !isUnknown && chance < shape.unknownPercent + shape.refusedPercent;
-    const taken = call + dice.below(30) + (isUnknown ? dice.below(300) : 0);
-    const end = isUnknown ? call + dice.below(60) : taken + dice.below(30);
+    const isRejected = !isUnknown && chance < shape.unknownPercent + shape.rejectedPercent;
+    const taken = call + random.below(30) + (isUnknown ? random.below(300) : 0);
+    const end = isUnknown ? call + random.below(60) : taken + random.below(30);
     freeAt[client] = end + 1;
-    const isTaken = !isRefused && !(isUnknown && dice.below(2) === 0);
+    const isTaken = !isRejected && !(isUnknown && random.below(2) === 0);
     return { client: `c${client}`, key, input, call, taken, end, isUnknown, isTaken };
   });
   return planned
     .toSorted((a, b) => a.taken - b.taken)
     .map(({ client, key, input, call, end, isUnknown, isTaken }) => {
-      const output = isTaken ? pick(objects, key).apply(input) : undefined;
+      const output = isTaken ? itemAtWrapped(objects, key).apply(input) : undefined;
       const of = { client, key: `k${key}`, input, call, return: end };
       if (isUnknown) return { ...of, outcome: "unknown" as const };
       if (output === undefined) return { ...of, outcome: "not-applied" as const };

@@ -1,22 +1,22 @@
 import type { CompareAndSetInput } from "./models/compare-and-set-register.ts";
 import type { CounterInput } from "./models/counter.ts";
 import type { MachineInput, MachineLike, MachineOutput } from "./models/machine.ts";
-import type { RealObject } from "./real-object.test-support.ts";
+import type { ReferenceObject } from "./real-object.test-support.ts";
 
 /** The input of a generated register operation. Each written value is unique. */
 export type SetInput = CompareAndSetInput<number>;
-export type SetAnswer = number | boolean | null;
+export type SetOutput = number | boolean | null;
 
 /** A compare-and-set register whose initial value is 0. */
-export function realRegister(): RealObject<SetInput, SetAnswer> {
+export function referenceRegister(): ReferenceObject<SetInput, SetOutput> {
   let value = 0;
   return {
-    chooseInput: (dice, unique) => {
-      const kind = dice.below(4);
+    chooseInput: (random, unique) => {
+      const kind = random.below(4);
       if (kind < 2) return { kind: "read" };
       if (kind === 2) return { kind: "write", value: unique };
       // Expect a recently written value, which is the most likely to be current when this operation is applied.
-      return { kind: "compare-and-set", expected: Math.max(0, unique - 1 - dice.below(4)), value: unique };
+      return { kind: "compare-and-set", expected: Math.max(0, unique - 1 - random.below(4)), value: unique };
     },
     apply: (input) => {
       if (input.kind === "read") return value;
@@ -32,11 +32,13 @@ export function realRegister(): RealObject<SetInput, SetAnswer> {
 }
 
 /** A counter that only increases. Some adds do not return the total. */
-export function realCounter(): RealObject<CounterInput, number | null> {
+export function referenceCounter(): ReferenceObject<CounterInput, number | null> {
   let total = 0;
   return {
-    chooseInput: (dice) =>
-      dice.below(3) === 0 ? { kind: "read" } : { kind: "add", amount: dice.below(2) === 0 ? 1 : 1 + dice.below(5) },
+    chooseInput: (random) =>
+      random.below(3) === 0
+        ? { kind: "read" }
+        : { kind: "add", amount: random.below(2) === 0 ? 1 : 1 + random.below(5) },
     apply: (input) => {
       if (input.kind === "add") total += input.amount;
       return input.kind === "add" && total % 3 === 0 ? null : total;
@@ -62,11 +64,11 @@ export const list: MachineLike = {
 };
 
 /** The reference implementation of `list`. */
-export function realList(): RealObject<MachineInput, MachineOutput> {
+export function referenceList(): ReferenceObject<MachineInput, MachineOutput> {
   const items: number[] = [];
   return {
-    chooseInput: (dice, unique) =>
-      dice.below(3) === 0 ? { transition: "read" } : { transition: "append", input: unique },
+    chooseInput: (random, unique) =>
+      random.below(3) === 0 ? { transition: "read" } : { transition: "append", input: unique },
     apply: ({ transition, input }) => {
       if (transition === "read") return { kind: "applied", output: [...items] };
       if (items.length === 12) return { kind: "rejected", message: "full" };

@@ -17,11 +17,11 @@ export interface Span {
  * alternate with non-empty groups of returns (odd times). Exactly `unknown` operations never return. Equal spans are
  * adjacent, so that permutations of equal operations can be skipped.
  */
-export function* arrangements(count: number, unknown: number): Generator<readonly Span[]> {
-  for (let turns = 1; turns <= count + 1; turns++) yield* arrangementsOf(turns, count, unknown);
+export function* enumerateArrangements(count: number, unknown: number): Generator<readonly Span[]> {
+  for (let turns = 1; turns <= count + 1; turns++) yield* arrangementsWithRounds(turns, count, unknown);
 }
 
-function* arrangementsOf(turns: number, count: number, unknown: number): Generator<readonly Span[]> {
+function* arrangementsWithRounds(turns: number, count: number, unknown: number): Generator<readonly Span[]> {
   const returning: Span[] = [];
   const open: Span[] = [];
   for (let call = 0; call < turns; call++) {
@@ -42,7 +42,7 @@ function* arrangementsOf(turns: number, count: number, unknown: number): Generat
 }
 
 /** Yields every assignment of labels to an arrangement, omitting permutations among operations with the same span. */
-export function* histories<Input, Output>(
+export function* enumerateHistories<Input, Output>(
   spans: readonly Span[],
   labels: readonly Label<Input, Output>[],
 ): Generator<readonly Operation<Input, Output>[]> {

@@ -1,17 +1,17 @@
 const lengthMax = 200;
 
 /** Formats any value as a short string, using JSON if possible. */
-export function textOf(value: unknown): string {
+export function formatValue(value: unknown): string {
   let text: string | undefined;
   try {
     text = JSON.stringify(value);
   } catch {
     // JSON cannot represent a cycle or a bigint.
   }
-  return shortened(text ?? String(value));
+  return truncate(text ?? String(value));
 }
 
 /** Truncates a string to fit on a line. */
-export function shortened(text: string): string {
+export function truncate(text: string): string {
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }

@@ -19,7 +19,7 @@ const history: readonly Texts[] = [
 ];
 
 /** Returns the CSS classes and the title of each bar on a page. */
-function barsOf(html: string): readonly string[] {
+function extractBars(html: string): readonly string[] {
   return [...html.matchAll(/<g class="bar ([^"]*)"><title>([^<]*)<\/title>/g)].map((bar) => `${bar[1]}: ${bar[2]}`);
 }
 
@@ -39,7 +39,7 @@ describe("renderTimeline", () => {
     const verdict = checkHistory(model, history, { statesMax: 1000 });
     if (verdict.kind !== "violation") throw new Error(verdict.kind);
     const html = renderTimeline(model, verdict);
-    expect(barsOf(html).toSorted()).toEqual([
+    expect(extractBars(html).toSorted()).toEqual([
       "free open: eve [12, …) write &quot;&lt;b&gt;&quot; → ?",
       "free part stuck: ann [21, 30] read → &quot;one&quot;",
       "ordered part: ann [0, 10] write &quot;one&quot;, number 1, then &quot;one&quot;",
@@ -55,20 +55,20 @@ describe("renderTimeline", () => {
     const names = [...html.matchAll(/<g><title>(\w+)<\/title><text x="4" y="(\d+)">/g)].map((name) => name[1]);
     expect(names).toEqual(["ann", "bob", "eve"]);
     expect(html).toContain('height="148"');
-    expect(barsOf(html)).toContain("applied: bob on &quot;x&quot; [15, 25] write &quot;three&quot;");
+    expect(extractBars(html)).toContain("applied: bob on &quot;x&quot; [15, 25] write &quot;three&quot;");
     expect(isBalanced(html)).toBe(true);
   });
 
   it("draws an open-ended bar only for an operation with an unknown outcome", () => {
     const html = renderTimeline(model, history);
     expect([...html.matchAll(/<path d="[^"]*Z"\/>/g)]).toHaveLength(1);
-    expect(barsOf(html).filter((bar) => bar.startsWith("unknown open:"))).toHaveLength(1);
+    expect(extractBars(html).filter((bar) => bar.startsWith("unknown open:"))).toHaveLength(1);
   });
 
   it("draws at most 500 operations, reports how many are omitted, and always includes the counterexample", () => {
     const many = Array.from({ length: 700 }, (_, index) => write("ann", `v${index}`, 100 + 2 * index, 101 + 2 * index));
     const page = renderTimeline(model, many);
-    expect(barsOf(page)).toHaveLength(500);
+    expect(extractBars(page)).toHaveLength(500);
     expect(page).toContain("200 more operations are not shown.");
     const read = (call: number): Texts => {
       return { ...of, client: "bob", input: { kind: "read" }, output: "old", call, return: call + 1 };
@@ -78,7 +78,7 @@ describe("renderTimeline", () => {
     const verdict = checkHistory(model, [...contradiction, ...reads], { statesMax: 1_000_000 });
     if (verdict.kind !== "violation") throw new Error(verdict.kind);
     expect(verdict.part).toEqual(contradiction);
-    const bars = barsOf(renderTimeline(model, verdict));
+    const bars = extractBars(renderTimeline(model, verdict));
     expect(bars).toHaveLength(500);
     expect(bars.filter((bar) => bar.includes("part"))).toHaveLength(3);
   });

@@ -25,9 +25,9 @@ export function renderTimeline<State, Input, Output>(
   model: Model<State, Input, Output>,
   subject: Violation<State, Input, Output> | readonly Operation<Input, Output>[],
 ): string {
-  if ("kind" in subject) return violationPage(model, subject);
+  if ("kind" in subject) return renderViolationPage(model, subject);
   splitHistory(model, subject);
-  const marks = (operation: Operation<Input, Output>): Mark => ({
+  const styleOf = (operation: Operation<Input, Output>): BarStyle => ({
     classes: operation.outcome,
     title: [
       operation.client,
@@ -37,30 +37,30 @@ export function renderTimeline<State, Input, Output>(
     label: operationText(model, operation.input, operation.output),
   });
   const shown = subject.toSorted((a, b) => a.call - b.call).slice(0, barsMax);
-  const legend = legendOf(["applied", "unknown", "not-applied"]);
-  return page(`History of ${subject.length} operations: ${model.name}`, [
+  const legend = renderLegend(["applied", "unknown", "not-applied"]);
+  return renderPage(`History of ${subject.length} operations: ${model.name}`, [
     legend,
-    leftOut(subject.length - shown.length),
-    drawing(layOut(shown), marks),
+    renderOmittedCount(subject.length - shown.length),
+    renderSvg(layOut(shown), styleOf),
   ]);
 }
 
 /** The style and label of a bar. */
-interface Mark {
+interface BarStyle {
   readonly classes: string;
   readonly title: string;
   readonly label: string;
 }
 
-function violationPage<State, Input, Output>(
+function renderViolationPage<State, Input, Output>(
   model: Model<State, Input, Output>,
   violation: Violation<State, Input, Output>,
 ): string {
   const { order, stuck, history, key } = violation;
   const part = new Set(violation.part);
-  const places = new Map(order.map(({ operation, state }, index) => [operation, { place: index + 1, state }]));
-  const marks = (operation: Operation<Input, Output>): Mark => {
-    const placed = places.get(operation);
+  const positions = new Map(order.map(({ operation, state }, index) => [operation, { place: index + 1, state }]));
+  const styleOf = (operation: Operation<Input, Output>): BarStyle => {
+    const placed = positions.get(operation);
     const text = operationText(model, operation.input, operation.output);
     const after = placed === undefined ? "" : `, number ${placed.place}, then ${stateText(model, placed.state)}`;
     const classes = [
@@ -76,47 +76,47 @@ function violationPage<State, Input, Output>(
   };
   // Prefer the counterexample, then the operations nearest to its end.
   const others = history.filter((operation) => !part.has(operation));
-  const room = Math.max(0, barsMax - part.size);
-  const shown = [...[...part].slice(-barsMax), ...others.slice(Math.max(0, others.length - room))];
+  const remainingBars = Math.max(0, barsMax - part.size);
+  const shown = [...[...part].slice(-barsMax), ...others.slice(Math.max(0, others.length - remainingBars))];
   const of = key === undefined ? "" : ` of ${JSON.stringify(key)}`;
-  return page(`Violation${of}: not a linearizable ${model.name}`, [
-    `<pre>${escaped(describeViolation(model, violation))}</pre>`,
-    legendOf(["ordered", "free", "part", "stuck"]),
-    leftOut(history.length - shown.length),
-    drawing(layOut(shown), marks),
+  return renderPage(`Violation${of}: not a linearizable ${model.name}`, [
+    `<pre>${escapeHtml(describeViolation(model, violation))}</pre>`,
+    renderLegend(["ordered", "free", "part", "stuck"]),
+    renderOmittedCount(history.length - shown.length),
+    renderSvg(layOut(shown), styleOf),
   ]);
 }
 
-function drawing<Input, Output>(
+function renderSvg<Input, Output>(
   layout: Layout<Input, Output>,
-  marks: (operation: Operation<Input, Output>) => Mark,
+  styleOf: (operation: Operation<Input, Output>) => BarStyle,
 ): string {
   const { bars, columns, rowNames } = layout;
   const width = nameWidth + (columns.length + 1) * columnWidth;
   const height = top + rowNames.length * rowHeight;
   const grid = columns.map((time, column) => {
-    const x = xOf(column);
-    const label = `<text x="${x}" y="14">${escaped(fitted(String(time), columnWidth))}</text>`;
+    const x = columnX(column);
+    const label = `<text x="${x}" y="14">${escapeHtml(truncateToWidth(String(time), columnWidth))}</text>`;
     return `${label}<line x1="${x}" y1="20" x2="${x}" y2="${height}"/>`;
   });
   const names = rowNames.map((name, row) => {
     if (name === undefined) return "";
-    const text = `<text x="4" y="${top + row * rowHeight + 15}">${escaped(fitted(name, nameWidth))}</text>`;
-    return `<g><title>${escaped(name)}</title>${text}</g>`;
+    const text = `<text x="4" y="${top + row * rowHeight + 15}">${escapeHtml(truncateToWidth(name, nameWidth))}</text>`;
+    return `<g><title>${escapeHtml(name)}</title>${text}</g>`;
   });
   return [
     `<svg role="img" aria-label="timeline" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
     `<g class="grid">${grid.join("")}</g>`,
     `<g class="names">${names.join("")}</g>`,
-    ...bars.map((bar) => barOf(bar, marks(bar.operation), width)),
+    ...bars.map((bar) => renderBar(bar, styleOf(bar.operation), width)),
     "</svg>",
   ].join("\n");
 }
 
-function barOf<Input, Output>(bar: Bar<Input, Output>, mark: Mark, right: number): string {
-  const x = xOf(bar.from);
+function renderBar<Input, Output>(bar: Bar<Input, Output>, barStyle: BarStyle, right: number): string {
+  const x = columnX(bar.from);
   const y = top + bar.row * rowHeight;
-  const end = bar.to === undefined ? right - 8 : xOf(bar.to);
+  const end = bar.to === undefined ? right - 8 : columnX(bar.to);
   const width = Math.max(end - x, 10);
   const middle = y + barHeight / 2;
   // An open end is drawn as a point to the right, not as an edge.
@@ -124,22 +124,22 @@ function barOf<Input, Output>(bar: Bar<Input, Output>, mark: Mark, right: number
     bar.to === undefined
       ? `<path d="M${x} ${y}H${x + width}l8 ${barHeight / 2}l-8 ${barHeight / 2}H${x}Z"/>`
       : `<rect x="${x}" y="${y}" width="${width}" height="${barHeight}" rx="4"/>`;
-  const label = `<text x="${x + 5}" y="${middle + 4}">${escaped(fitted(mark.label, width - 8))}</text>`;
-  const classes = `bar ${mark.classes}${bar.to === undefined ? " open" : ""}`;
-  return `<g class="${classes}"><title>${escaped(mark.title)}</title>${shape}${label}</g>`;
+  const label = `<text x="${x + 5}" y="${middle + 4}">${escapeHtml(truncateToWidth(barStyle.label, width - 8))}</text>`;
+  const classes = `bar ${barStyle.classes}${bar.to === undefined ? " open" : ""}`;
+  return `<g class="${classes}"><title>${escapeHtml(barStyle.title)}</title>${shape}${label}</g>`;
 }
 
-function xOf(column: number): number {
+function columnX(column: number): number {
   return nameWidth + column * columnWidth;
 }
 
-function fitted(text: string, width: number): string {
+function truncateToWidth(text: string, width: number): string {
   const most = Math.floor(width / characterWidth);
   if (text.length <= most) return text;
   return most < 2 ? "" : `${text.slice(0, most - 1)}…`;
 }
 
-const meanings = {
+const legendLabels = {
   applied: "answered",
   unknown: "no response: may take effect at any later time, or never",
   "not-applied": "definitely not applied",
@@ -149,19 +149,19 @@ const meanings = {
   stuck: "cannot be linearized",
 } as const;
 
-function legendOf(classes: readonly (keyof typeof meanings)[]): string {
+function renderLegend(classes: readonly (keyof typeof legendLabels)[]): string {
   const items = classes.map((name) => {
     const swatch = '<svg width="26" height="16"><rect x="2" y="2" width="22" height="12" rx="3"/></svg>';
-    return `<li class="bar ${name}">${swatch} ${meanings[name]}</li>`;
+    return `<li class="bar ${name}">${swatch} ${legendLabels[name]}</li>`;
   });
   return `<ul>${items.join("")}</ul>`;
 }
 
-function leftOut(count: number): string {
+function renderOmittedCount(count: number): string {
   return count === 0 ? "" : `<p>${count} more operations are not shown.</p>`;
 }
 
-function escaped(text: string): string {
+function escapeHtml(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
 }
 
@@ -182,11 +182,11 @@ main { overflow: auto; } svg text { font: 11px ui-monospace, monospace; }
 .stuck rect, .stuck path { fill: #f9c6c4; stroke: #b3261e; stroke-width: 2.5; }
 `;
 
-function page(title: string, body: readonly string[]): string {
+function renderPage(title: string, body: readonly string[]): string {
   return [
     "<!doctype html>",
-    `<html lang="en"><head><meta charset="utf-8"><title>${escaped(title)}</title><style>${style}</style></head>`,
-    `<body><h1>${escaped(title)}</h1>`,
+    `<html lang="en"><head><meta charset="utf-8"><title>${escapeHtml(title)}</title><style>${style}</style></head>`,
+    `<body><h1>${escapeHtml(title)}</h1>`,
     "<main>",
     ...body.filter((text) => text !== ""),
     "</main></body></html>",

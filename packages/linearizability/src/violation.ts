@@ -6,7 +6,7 @@ import { type ShrinkBounds, shrink } from "./search/shrink.ts";
 import type { Placed, Violation } from "./verdict.ts";
 
 /** The steps that a failed search took, and its limit. */
-export interface Effort {
+export interface SearchCost {
   readonly steps: number;
   readonly statesMax: number;
 }
@@ -17,19 +17,19 @@ export interface Effort {
 const countMax = 1_000;
 
 /** Builds the violation for one object from the result of a failed search. */
-export function explain<State, Input, Output>(
+export function buildViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   key: string | undefined,
   schedule: Schedule<Input, Output>,
   deadEnd: DeadEnd<State>,
-  { steps, statesMax }: Effort,
+  { steps, statesMax }: SearchCost,
 ): Violation<State, Input, Output> {
   const stuck = schedule.required[deadEnd.decision];
   if (stuck === undefined)
     throw new Error(`internal error: the schedule has no required operation at index ${deadEnd.decision}`);
-  const beginning = beginningUntil(schedule, deadEnd.decision, stuck.return);
-  const bounds = boundsFor(beginning.length, { steps, statesMax });
-  const { part, isMinimal } = shrink(model, { entries: beginning, stuck, states: deadEnd.states }, bounds);
+  const prefix = prefixUntil(schedule, deadEnd.decision, stuck.return);
+  const bounds = shrinkBoundsFor(prefix.length, { steps, statesMax });
+  const { part, isMinimal } = shrink(model, { entries: prefix, stuck, states: deadEnd.states }, bounds);
   return {
     kind: "violation",
     model: model.name,
@@ -38,7 +38,7 @@ export function explain<State, Input, Output>(
     isMinimal,
     stuck: stuck.operation,
     states: deadEnd.states,
-    history: beginning.map(({ operation }) => operation),
+    history: prefix.map(({ operation }) => operation),
     order: orderOf(schedule, deadEnd.path),
   };
 }
@@ -46,14 +46,14 @@ export function explain<State, Input, Output>(
 /**
  * Returns the shrink budget. Proving that a few writes conflict takes time quadratic in the number of relaxed writes.
  */
-function boundsFor(count: number, { steps, statesMax }: Effort): ShrinkBounds {
+function shrinkBoundsFor(count: number, { steps, statesMax }: SearchCost): ShrinkBounds {
   const square = 4 * Math.min(count, countMax) ** 2;
   const stepsPerAttempt = 1_000 + 2 * steps + square;
   return { stepsPerAttempt, stepsMax: Math.max(2 * stepsPerAttempt, Math.min(20 * stepsPerAttempt, statesMax)) };
 }
 
 /** Returns the operations called by the given time. Those that returned later are optional, but keep their outputs. */
-function beginningUntil<Input, Output>(
+function prefixUntil<Input, Output>(
   { required, optional }: Schedule<Input, Output>,
   decision: number,
   end: number,

@@ -9,7 +9,7 @@ export interface AdministratorOptions extends ActorOptions {
 }
 
 /** The kinds of membership change that an administrator requests. */
-const shapes = [
+const changeKinds = [
   "grow",
   "grow-two",
   "shrink",
@@ -19,10 +19,10 @@ const shapes = [
   "replace-two",
   "disjoint",
 ] as const;
-type Shape = (typeof shapes)[number];
+type ChangeKind = (typeof changeKinds)[number];
 
 /** The changes that result in a layout with a witness: how many voters stay, and how many are added. */
-const witnessShapes = [
+const witnessChangeKinds = [
   { kept: 2, added: 0 },
   { kept: 2, added: 0 },
   { kept: 1, added: 1 },
@@ -31,7 +31,7 @@ const witnessShapes = [
   { kept: 1, added: 0 },
 ] as const;
 
-interface Wish {
+interface MembershipTarget {
   readonly target: readonly SimNode[];
   readonly replace: readonly SimNode[];
   /** The node in `target` that is to be the witness. */
@@ -46,7 +46,7 @@ const nodesMax = 14;
 export class Administrator {
   readonly #options: AdministratorOptions;
   /** The requested member sets, whose outcomes may be unknown. */
-  asked: (readonly SimNode[])[] = [];
+  requestedTargets: (readonly SimNode[])[] = [];
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
@@ -58,26 +58,26 @@ export class Administrator {
     // A separate random stream keeps runs without upgrades unchanged.
     const upgrades = stream.fork("upgrades");
     const roles = stream.fork("roles");
-    for (let left = plan.changes; left > 0 && !isOver(); left--) {
+    for (let remaining = plan.changes; remaining > 0 && !isOver(); remaining--) {
       await time.sleep(stream.between(plan.changeMs / 2, 2 * plan.changeMs));
       if (isOver()) return;
-      const by = this.#someMember();
-      const configuration = by?.replica?.status().configuration;
-      if (by === undefined || configuration?.kind !== "stable") continue;
-      if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#upgrade(by, configuration);
-      const wish = await this.#wish(configuration, roles);
-      if (wish !== undefined && by.isUp) await this.#ask(by, wish, configuration.epoch);
+      const coordinator = this.#pickRunningVoter();
+      const configuration = coordinator?.replica?.status().configuration;
+      if (coordinator === undefined || configuration?.kind !== "stable") continue;
+      if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#upgrade(coordinator, configuration);
+      const target = await this.#pickTarget(configuration, roles);
+      if (target !== undefined && coordinator.isUp) await this.#requestChange(coordinator, target, configuration.epoch);
     }
   }
 
   /** Raises the format level. If it is already raised, the request only consults a majority. */
-  async #upgrade(by: SimNode, configuration: Configuration): Promise<void> {
+  async #upgrade(coordinator: SimNode, configuration: Configuration): Promise<void> {
     const { cluster, trace, watch, name } = this.#options;
     const target = membersOf(configuration);
     const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
-    trace.note("ask-change", name, target.length, () => `${by.name}: to the newest format level`);
+    trace.note("ask-change", name, target.length, () => `${coordinator.name}: to the newest format level`);
     const end = await cluster
-      .call(by, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
+      .call(coordinator, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
       .then(
         (link) => {
           watch.reconfigured(link.configuration);
@@ -89,11 +89,15 @@ export class Administrator {
     trace.note("change-ended", name, target.length, () => end);
   }
 
-  async #ask(by: SimNode, { target, replace, witness }: Wish, epoch: number): Promise<void> {
+  async #requestChange(
+    coordinator: SimNode,
+    { target, replace, witness }: MembershipTarget,
+    epoch: number,
+  ): Promise<void> {
     const { cluster, trace, watch, stream, plan, name } = this.#options;
     const nameOf = (node: SimNode) => (node === witness ? `${node.name} (witness)` : node.name);
-    trace.note("ask-change", name, target.length, () => `${by.name}: to ${target.map(nameOf).join(",")}`);
-    this.asked = [...this.asked, target];
+    trace.note("ask-change", name, target.length, () => `${coordinator.name}: to ${target.map(nameOf).join(",")}`);
+    this.requestedTargets = [...this.requestedTargets, target];
     if (stream.chance(plan.aborts)) this.#abortLater(stream.between(1, 400));
     const allowDegraded = stream.chance(0.2);
     if (allowDegraded) watch.witness.allowDegraded(target.map((node) => node.target));
@@ -105,7 +109,7 @@ export class Administrator {
       allowDegraded,
     };
     const end = await cluster
-      .call(by, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
+      .call(coordinator, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
       .then(
         ({ configuration }) => {
           watch.reconfigured(configuration);
@@ -125,17 +129,17 @@ export class Administrator {
   #abortLater(delayMs: number): void {
     const { cluster, time, trace, name } = this.#options;
     time.after(delayMs, () => {
-      const by = this.#someMember();
-      if (by === undefined) return;
-      trace.note("ask-abort", name, 0, () => by.name);
+      const coordinator = this.#pickRunningVoter();
+      if (coordinator === undefined) return;
+      trace.note("ask-abort", name, 0, () => coordinator.name);
       const abort = (replica: Replica) => replica.abort(Number.POSITIVE_INFINITY);
       // The abort is rejected if no change is in progress.
-      cluster.call(by, abort).catch(() => undefined);
+      cluster.call(coordinator, abort).catch(() => undefined);
     });
   }
 
   /** Picks a target member set that excludes every member whose disk was lost. */
-  async #wish(configuration: Stable, roles: Stream): Promise<Wish | undefined> {
+  async #pickTarget(configuration: Stable, roles: Stream): Promise<MembershipTarget | undefined> {
     const { cluster, stream, plan } = this.#options;
     const present = membersOf(configuration).map(({ node, store, role }) => ({
       node: cluster.node(node),
@@ -144,46 +148,46 @@ export class Administrator {
     }));
     const witness = present.find(({ role }) => role === "witness")?.node;
     const lost = present.filter(({ store }) => cluster.isLost(store));
-    const sound = present.filter((each) => !lost.includes(each)).map(({ node }) => node);
+    const healthy = present.filter((each) => !lost.includes(each)).map(({ node }) => node);
     const repaired = lost.map(({ node }) => node).filter((node) => node.isUp);
     // A member whose disk was replaced rejoins under the same name.
     if (repaired.length > 0 && stream.chance(0.7))
-      return { target: [...sound, ...repaired], replace: repaired, witness };
-    const mixed = stream.shuffled(sound.filter((node) => node !== witness));
-    const soundWitness = sound.find((node) => node === witness);
-    if (roles.chance(plan.witnessChanges)) return this.#withWitness(mixed, soundWitness, roles);
-    const vacancies = present.length - mixed.length;
+      return { target: [...healthy, ...repaired], replace: repaired, witness };
+    const shuffledVoters = stream.shuffled(healthy.filter((node) => node !== witness));
+    const healthyWitness = healthy.find((node) => node === witness);
+    if (roles.chance(plan.witnessChanges)) return this.#pickTargetWithWitness(shuffledVoters, healthyWitness, roles);
+    const vacancies = present.length - shuffledVoters.length;
     if (lost.length > 0 || (vacancies > 0 && roles.chance(0.7))) {
-      return { target: [...mixed, ...(await this.#newcomers(vacancies))], replace: [] };
+      return { target: [...shuffledVoters, ...(await this.#nodesToAdd(vacancies))], replace: [] };
     }
-    const size = mixed.length;
-    const shape = stream.pick(shapes.filter((each) => fits(each, size)));
-    const target = await this.#shaped(shape, mixed);
+    const size = shuffledVoters.length;
+    const kind = stream.pick(changeKinds.filter((each) => isApplicable(each, size)));
+    const target = await this.#targetForKind(kind, shuffledVoters);
     return target.length === 0 ? undefined : { target, replace: [] };
   }
 
   /** Picks a target with a witness. `voters` may include a suspended voter, which the change then restores. */
-  async #withWitness(
+  async #pickTargetWithWitness(
     voters: readonly SimNode[],
     present: SimNode | undefined,
     roles: Stream,
-  ): Promise<Wish | undefined> {
-    const { kept, added } = roles.pick(witnessShapes);
+  ): Promise<MembershipTarget | undefined> {
+    const { kept, added } = roles.pick(witnessChangeKinds);
     const staying = voters.slice(0, kept);
     const keptWitness = roles.chance(0.6) ? present : undefined;
     const count = kept - staying.length + added + (keptWitness === undefined ? 1 : 0);
-    const newcomers = await this.#newcomers(count);
+    const newcomers = await this.#nodesToAdd(count);
     if (newcomers.length < count) return undefined;
     const target = [...staying, ...newcomers, ...(keptWitness === undefined ? [] : [keptWitness])];
     return { target, replace: [], witness: target.at(-1) };
   }
 
-  async #shaped(shape: Shape, members: readonly SimNode[]): Promise<readonly SimNode[]> {
-    switch (shape) {
+  async #targetForKind(kind: ChangeKind, members: readonly SimNode[]): Promise<readonly SimNode[]> {
+    switch (kind) {
       case "grow":
-        return [...members, ...(await this.#newcomers(1))];
+        return [...members, ...(await this.#nodesToAdd(1))];
       case "grow-two":
-        return [...members, ...(await this.#newcomers(2))];
+        return [...members, ...(await this.#nodesToAdd(2))];
       case "shrink":
         return members.slice(1);
       case "shrink-two":
@@ -191,23 +195,23 @@ export class Administrator {
       case "to-one":
         return members.slice(0, 1);
       case "replace-one":
-        return [...members.slice(1), ...(await this.#newcomers(1))];
+        return [...members.slice(1), ...(await this.#nodesToAdd(1))];
       case "replace-two":
-        return [...members.slice(2), ...(await this.#newcomers(2))];
+        return [...members.slice(2), ...(await this.#nodesToAdd(2))];
       case "disjoint":
-        return this.#newcomers(members.length);
+        return this.#nodesToAdd(members.length);
     }
   }
 
   /** Nodes that may join: new ones, or removed ones with a reformatted store. */
-  async #newcomers(count: number): Promise<readonly SimNode[]> {
+  async #nodesToAdd(count: number): Promise<readonly SimNode[]> {
     const { cluster, stream, watch, time } = this.#options;
     const stageOf = (node: SimNode) => node.replica?.status().stage.kind;
     // An operator would not add a node whose disk is known to be faulty.
-    const sound = cluster.nodes.filter((node) => node.isUp && node.disk.loss === undefined);
-    const retired = stream.shuffled(sound.filter((node) => stageOf(node) === "retired"));
-    const blank = sound.filter((node) => stageOf(node) === "blank");
-    const again: SimNode[] = [];
+    const healthy = cluster.nodes.filter((node) => node.isUp && node.disk.loss === undefined);
+    const retired = stream.shuffled(healthy.filter((node) => stageOf(node) === "retired"));
+    const blank = healthy.filter((node) => stageOf(node) === "blank");
+    const reformatted: SimNode[] = [];
     for (const node of retired.slice(0, stream.below(count + 1))) {
       const isDone = await cluster
         .call(node, (replica) => replica.reformat())
@@ -215,28 +219,28 @@ export class Administrator {
           () => true,
           () => false,
         );
-      if (isDone) again.push(node);
+      if (isDone) reformatted.push(node);
       if (isDone) watch.reach("a removed store was reformatted and joined again");
     }
-    const known = [...again, ...stream.shuffled(blank)].slice(0, count);
+    const known = [...reformatted, ...stream.shuffled(blank)].slice(0, count);
     const fresh = Math.min(count - known.length, nodesMax - cluster.nodes.length);
     const added = Array.from({ length: fresh }, () => cluster.add());
     if (added.length > 0) await time.sleep(10);
     return [...known, ...added];
   }
 
-  #someMember(): SimNode | undefined {
+  #pickRunningVoter(): SimNode | undefined {
     const { cluster, stream } = this.#options;
     const members = cluster.nodes.filter((node) => node.isUp && node.isVoter);
     return members.length === 0 ? undefined : stream.pick(members);
   }
 }
 
-function fits(shape: Shape, size: number): boolean {
-  switch (shape) {
+function isApplicable(kind: ChangeKind, size: number): boolean {
+  switch (kind) {
     case "grow":
     case "replace-one":
-      return size < membersMax || shape === "replace-one";
+      return size < membersMax || kind === "replace-one";
     case "grow-two":
       return size + 2 <= membersMax;
     case "shrink":

@@ -2,41 +2,41 @@ import { type Cut, type CutEntry, OperationError } from "@quorate/replica";
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { bankModel } from "./watching/bank-model.ts";
-import { type Held, causeMissing, historyBefore, settled } from "./watching/cut-judge.ts";
-import { judgeCut } from "./watching/judge.ts";
+import { type SnapshotValue, findCausalityViolation, historyBefore, resolveSnapshot } from "./watching/cut-judge.ts";
+import { checkSnapshotHistory } from "./watching/judge.ts";
 import { keyModel } from "./watching/model.ts";
 import type { ActorOptions } from "./cluster.ts";
 import { ProcessDied, type SimNode } from "./world/node.ts";
 import type { Workload } from "./workload.ts";
 
-export interface ArchivistOptions extends ActorOptions {
+export interface BackupCheckerOptions extends ActorOptions {
   readonly workload: Workload;
   readonly bank: Bank;
 }
 
-interface Stamps {
+interface Timestamps {
   readonly keys: number;
   readonly bank: number;
 }
 
 /** The contents of a backup snapshot, and the history timestamps between which it was taken. */
-interface Taken {
-  readonly held: ReadonlyMap<string, Held>;
-  readonly begun: Stamps;
-  readonly taken: Stamps;
+interface BackupRecord {
+  readonly contents: ReadonlyMap<string, SnapshotValue>;
+  readonly begun: Timestamps;
+  readonly taken: Timestamps;
 }
 
-const cutMs = 2_000;
+const snapshotTimeoutMs = 2_000;
 
 /** Call and return times that are later than any timestamp in the history. */
 const last = { call: 2 ** 52, return: 2 ** 52 + 1 };
 
 /** Takes backups and checks the consistency guarantees of each (R25). */
-export class Archivist {
-  readonly #options: ArchivistOptions;
-  readonly #taken: Taken[] = [];
+export class BackupChecker {
+  readonly #options: BackupCheckerOptions;
+  readonly #taken: BackupRecord[] = [];
 
-  constructor(options: ArchivistOptions) {
+  constructor(options: BackupCheckerOptions) {
     this.#options = options;
   }
 
@@ -44,18 +44,18 @@ export class Archivist {
   async run(isOver: () => boolean): Promise<void> {
     const { plan, stream, time, cluster, watch } = this.#options;
     const overlaps = stream.fork("overlaps");
-    for (let left = plan.cuts; left > 0 && !isOver(); left--) {
+    for (let remaining = plan.cuts; remaining > 0 && !isOver(); remaining--) {
       await time.sleep(stream.between(10, 600));
-      const able = cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
-      if (able.length === 0) continue;
-      const first = stream.pick(able);
+      const eligible = cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
+      if (eligible.length === 0) continue;
+      const first = stream.pick(eligible);
       // Concurrent backups share a snapshot if they run on the same node, and compete for the next epoch otherwise.
       const others = Array.from({ length: overlaps.pick([0, 0, 2, 3]) }, async () => {
-        const node = overlaps.chance(0.7) ? first : overlaps.pick(able);
+        const node = overlaps.chance(0.7) ? first : overlaps.pick(eligible);
         await time.sleep(overlaps.between(0, 30));
-        return node.isUp && !node.isEarlier ? await this.#take(node) : undefined;
+        return node.isUp && !node.isEarlier ? await this.#takeBackup(node) : undefined;
       });
-      for (const taken of await Promise.all([this.#take(first), ...others])) {
+      for (const taken of await Promise.all([this.#takeBackup(first), ...others])) {
         if (taken === undefined) continue;
         this.#taken.push(taken);
         watch.reach("a cut was taken");
@@ -66,45 +66,47 @@ export class Archivist {
   /** Describes the first inconsistent backup, if any. Call it after all operations have ended. */
   check(): string | undefined {
     const { workload, bank } = this.#options;
-    for (const { held, begun, taken } of this.#taken) {
-      const looks = workload.keys.map((key) => {
-        const output = { done: true, content: held.get(key)?.content };
+    for (const { contents, begun, taken } of this.#taken) {
+      const reads = workload.keys.map((key) => {
+        const output = { done: true, content: contents.get(key)?.content };
         return { client: "the cut", key, input: { kind: "read" }, output, outcome: "applied", ...last } as const;
       });
       const before = historyBefore(workload.history, { begun: begun.keys, taken: taken.keys });
-      const amounts = bank.amountsIn((key) => held.get(key)?.content);
+      const amounts = bank.balancesFrom((key) => contents.get(key)?.content);
       const sum = { client: "the cut", input: { kind: "sum" }, output: amounts, outcome: "applied", ...last } as const;
       const transfers = historyBefore(bank.history, { begun: begun.bank, taken: taken.bank });
       const problem =
-        judgeCut(keyModel([...workload.history, ...looks]), [...before, ...looks]) ??
-        causeMissing(held, workload.facts) ??
-        judgeCut(bankModel(bank.size), [...transfers, sum]);
+        checkSnapshotHistory(keyModel([...workload.history, ...reads]), [...before, ...reads]) ??
+        findCausalityViolation(contents, workload.observedRevisions) ??
+        checkSnapshotHistory(bankModel(bank.size), [...transfers, sum]);
       if (problem !== undefined) return problem;
     }
     return undefined;
   }
 
-  #stamps(): Stamps {
+  #timestamps(): Timestamps {
     const { workload, bank } = this.#options;
-    return { keys: workload.stamp(), bank: bank.stamp() };
+    return { keys: workload.nextTimestamp(), bank: bank.nextTimestamp() };
   }
 
-  async #take(node: SimNode): Promise<Taken | undefined> {
+  async #takeBackup(node: SimNode): Promise<BackupRecord | undefined> {
     const { plan, cluster, trace, stream, time, watch } = this.#options;
-    const [begun, { starts }] = [this.#stamps(), node];
+    const [begun, { starts }] = [this.#timestamps(), node];
     trace.note("ask-cut", node.name, begun.keys, () => "for a backup");
     try {
-      const cut = await cluster.call(node, (replica, nowMs) => replica.cut(nowMs + cutMs * plan.timeScale));
-      const taken = this.#stamps();
-      trace.note("cut", node.name, cut.epoch, () => `of ${cut.members.join(", ")}`);
+      const snapshot = await cluster.call(node, (replica, nowMs) =>
+        replica.cut(nowMs + snapshotTimeoutMs * plan.timeScale),
+      );
+      const taken = this.#timestamps();
+      trace.note("cut", node.name, snapshot.epoch, () => `of ${snapshot.members.join(", ")}`);
       // Delay the read, so that clients can write and the membership can change in the meantime.
       if (stream.chance(0.5)) await time.sleep(stream.between(1, 300));
       // A snapshot does not survive a restart of the process that took it.
       if (node.starts !== starts) throw new ProcessDied(`${node.name} died`);
-      const entries = await this.#read(node, cut);
-      await cluster.call(node, () => cut.close());
-      const held = settled(entries, (key) => watch.witness.isCollected(key, zeroBallot));
-      return { held, begun, taken };
+      const entries = await this.#readSnapshot(node, snapshot);
+      await cluster.call(node, () => snapshot.close());
+      const contents = resolveSnapshot(entries, (key) => watch.witness.isCollected(key, zeroBallot));
+      return { contents, begun, taken };
     } catch (error) {
       const why = error instanceof OperationError ? `${error.reason} ${error.message}` : "died";
       trace.note("cut-failed", node.name, 0, () => why);
@@ -112,9 +114,9 @@ export class Archivist {
     }
   }
 
-  async #read(node: SimNode, cut: Cut): Promise<readonly CutEntry[]> {
+  async #readSnapshot(node: SimNode, snapshot: Cut): Promise<readonly CutEntry[]> {
     const entries: CutEntry[] = [];
-    const pages = cut.pages()[Symbol.asyncIterator]();
+    const pages = snapshot.pages()[Symbol.asyncIterator]();
     for (;;) {
       const page = await this.#options.cluster.call(node, () => pages.next());
       if (page.done === true) return entries;

@@ -1,16 +1,16 @@
 import { defineMachine, transitionChange } from "@quorate/machine";
 import type { Change, Command, Current, Decision, Replica } from "@quorate/replica";
-import { type Content, type Input, type Output, applied, isCount } from "./watching/model.ts";
+import { type Content, type Input, type Output, applyOperation, isCount } from "./watching/model.ts";
 import { bytesOf, textOf } from "./text.ts";
 
 /** The state of a key that an operation returned. */
-export interface Known {
+export interface KeyState {
   readonly content: Content;
   readonly revision: string | undefined;
 }
 
 /** A replica's result, converted to the model's terms. */
-export interface Answer extends Known {
+export interface OperationResult extends KeyState {
   readonly output: Output;
   readonly isNew: boolean;
 }
@@ -24,13 +24,13 @@ const counter = defineMachine({
 const increment = transitionChange(counter, "increment", undefined);
 
 /** Runs an operation of the model on a replica. `revision` identifies the content that a compare-and-set expects. */
-export async function ask(
+export async function runOperation(
   replica: Replica,
   key: string,
   input: Input,
   revision: string | undefined,
   deadline: number,
-): Promise<Answer> {
+): Promise<OperationResult> {
   if (input.kind === "read") {
     const current = await replica.read(key, deadline);
     const content = current && textOf(current.payload);
@@ -45,7 +45,7 @@ export async function ask(
 }
 
 /** Decodes a forwarded operation into its change function. */
-export function changeIn(command: Uint8Array): Change<Uint8Array> {
+export function decodeChange(command: Uint8Array): Change<Uint8Array> {
   const { input, revision } = JSON.parse(textOf(command)) as { readonly input: Input; readonly revision?: string };
   const change = changeFor(input, revision);
   return (current) => {
@@ -65,7 +65,7 @@ function commandOf(input: Input, revision: string | undefined): Command<Output> 
 }
 
 /** Applies the counter's transition to its stored content. */
-function incremented(current: Current | undefined): Decision<Output> {
+function applyIncrement(current: Current | undefined): Decision<Output> {
   const content = current && textOf(current.payload);
   if (!isCount(content)) return { kind: "keep", output: { done: false, content } };
   const { output, ...decision } = increment(current);
@@ -78,13 +78,13 @@ function incremented(current: Current | undefined): Decision<Output> {
  * equivalent.
  */
 function changeFor(input: Input, revision: string | undefined): Change<Output> {
-  if (input.kind === "increment") return incremented;
+  if (input.kind === "increment") return applyIncrement;
   return (current) => {
     const content = current && textOf(current.payload);
     if (input.kind === "compare-and-set" && current?.revision !== revision) {
       return { kind: "keep", output: { done: false, content } };
     }
-    const result = applied(input.kind === "compare-and-set" ? input.expected : content, input);
+    const result = applyOperation(input.kind === "compare-and-set" ? input.expected : content, input);
     if (!result.output.done) return { kind: "keep", output: result.output };
     if (result.content === undefined) return { kind: "delete", output: result.output };
     return { kind: "write", payload: bytesOf(result.content), output: result.output };

@@ -7,10 +7,10 @@ import {
   type Resolution,
   withPrefix,
 } from "@quorate/replica";
-import { Revisions, type Sighting } from "./bank-revisions.ts";
+import { RevisionChecker, type RevisionReport } from "./bank-revisions.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { Stream } from "./random.ts";
-import { type BankInput, type BankOutput, after, placesIn } from "./watching/bank-model.ts";
+import { type BankInput, type BankOutput, balancesAfter, accountIndexesOf } from "./watching/bank-model.ts";
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -20,29 +20,29 @@ const accounts = ["account-a", "account-b", "account-c"] as const;
 const clients = 3;
 
 /** The number of operations that a client sometimes sends to one node at once, so that they form a group. */
-const burst = 3;
+const burstSize = 3;
 
-interface Call {
+interface CallOptions {
   /** A unique id, which a transaction stores as the tag of its writes. */
   readonly name: string;
   readonly deadline: number;
   /** Makes the transform asynchronous and slow. */
   readonly delay: (() => Promise<void>) | undefined;
-  readonly see: (sighting: Sighting) => void;
+  readonly onRevision: (report: RevisionReport) => void;
 }
 
 /** Clients that move money between accounts, using both transactions and single-key operations (R23). */
 export class Bank {
   readonly history: Operation<BankInput, BankOutput>[] = [];
   readonly #options: ActorOptions;
-  readonly #revisions = new Revisions();
-  #stamps = 0;
-  #left: number;
-  #waiting = 0;
+  readonly #revisions = new RevisionChecker();
+  #timestamp = 0;
+  #remaining: number;
+  #inFlight = 0;
 
   constructor(options: ActorOptions) {
     this.#options = options;
-    this.#left = options.plan.transfers;
+    this.#remaining = options.plan.transfers;
   }
 
   /** How many accounts there are. */
@@ -51,43 +51,48 @@ export class Bank {
   }
 
   /** Returns a logical timestamp that is later than all calls and returns so far, and earlier than all future ones. */
-  stamp(): number {
-    return this.#stamps++;
+  nextTimestamp(): number {
+    return this.#timestamp++;
   }
 
   /** Returns the balances of all accounts, given the content of their keys. */
-  amountsIn(contentOf: (key: string) => string | undefined): BankOutput {
+  balancesFrom(contentOf: (key: string) => string | undefined): BankOutput {
     return accounts.map((key) => Number(contentOf(key) ?? 0));
   }
 
   /** The number of operations in flight. */
-  get waiting(): number {
-    return this.#waiting;
+  get inFlight(): number {
+    return this.#inFlight;
   }
 
   /** Runs the operations that the plan specifies, and resolves when all have ended. */
   async run(): Promise<void> {
     const { stream } = this.#options;
     await Promise.all(
-      Array.from({ length: clients }, (_, index) => this.#client(index, stream.fork(`teller ${index}`))),
+      Array.from({ length: clients }, (_, index) => this.#runClient(index, stream.fork(`teller ${index}`))),
     );
   }
 
   /** Reads the balances of all accounts through a node. */
-  async sum(node: SimNode): Promise<BankOutput | undefined> {
-    return await this.#operate(`auditor at ${node.name}`, node, { kind: "sum" }, 10_000 * this.#options.plan.timeScale);
+  async readBalances(node: SimNode): Promise<BankOutput | undefined> {
+    return await this.#runAndRecord(
+      `auditor at ${node.name}`,
+      node,
+      { kind: "sum" },
+      10_000 * this.#options.plan.timeScale,
+    );
   }
 
-  async #client(index: number, stream: Stream): Promise<void> {
+  async #runClient(index: number, stream: Stream): Promise<void> {
     const { plan, time, cluster } = this.#options;
-    while (this.#left > 0) {
-      this.#left--;
+    while (this.#remaining > 0) {
+      this.#remaining--;
       const up = cluster.nodes.filter((node) => node.isUp);
       if (up.length > 0) {
         const [client, node] = [`teller ${index}`, stream.pick(up)];
-        if (stream.chance(0.1)) await this.#list(client, node);
-        else if (stream.chance(0.3)) await this.#burst(client, node, stream);
-        else await this.#operate(client, node, draw(stream), 2 * plan.deadlineMs);
+        if (stream.chance(0.1)) await this.#listAccounts(client, node);
+        else if (stream.chance(0.3)) await this.#runBurst(client, node, stream);
+        else await this.#runAndRecord(client, node, randomOperation(stream), 2 * plan.deadlineMs);
       }
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
@@ -97,13 +102,13 @@ export class Bank {
    * Sends several operations at once. Some have slow transforms and some short deadlines, so that transactions time out
    * while their group runs.
    */
-  async #burst(client: string, node: SimNode, stream: Stream): Promise<void> {
+  async #runBurst(client: string, node: SimNode, stream: Stream): Promise<void> {
     const { plan } = this.#options;
-    this.#left = Math.max(0, this.#left - (burst - 1));
-    const calls = Array.from({ length: burst }, (_, index) => {
+    this.#remaining = Math.max(0, this.#remaining - (burstSize - 1));
+    const calls = Array.from({ length: burstSize }, (_, index) => {
       const timeoutMs = stream.chance(0.3) ? stream.between(5, 100) : 2 * plan.deadlineMs;
       const delayMs = stream.chance(0.3) ? stream.between(1, 60) : undefined;
-      return this.#operate(`${client}.${index}`, node, draw(stream), timeoutMs, delayMs);
+      return this.#runAndRecord(`${client}.${index}`, node, randomOperation(stream), timeoutMs, delayMs);
     });
     await Promise.all(calls);
   }
@@ -112,9 +117,9 @@ export class Bank {
    * Lists the accounts and records one read for each, because a list reads each key at some point during the call
    * (R21).
    */
-  async #list(client: string, node: SimNode): Promise<void> {
+  async #listAccounts(client: string, node: SimNode): Promise<void> {
     const { cluster, plan } = this.#options;
-    const calls = accounts.map((key, at) => ({ key, at, call: this.#stamps++ }));
+    const calls = accounts.map((key, at) => ({ key, at, call: this.#timestamp++ }));
     const query = { ...withPrefix("account-"), entriesMax: 10, bytesMax: 1_000_000 };
     const listing = await cluster
       .call(node, (replica, nowMs) => replica.list(query, nowMs + plan.deadlineMs))
@@ -123,12 +128,12 @@ export class Bank {
     const contents = new Map(listing.entries.map(({ key, current }) => [key, current]));
     for (const { key, at, call } of calls) {
       const output = [amountOf(contents.get(key))];
-      const done = { output, call, return: this.#stamps++, outcome: "applied" } as const;
+      const done = { output, call, return: this.#timestamp++, outcome: "applied" } as const;
       this.history.push({ client: `${client} lists ${key}`, input: { kind: "look", at }, ...done });
     }
   }
 
-  async #operate(
+  async #runAndRecord(
     client: string,
     node: SimNode,
     input: BankInput,
@@ -136,37 +141,37 @@ export class Bank {
     delayMs?: number,
   ): Promise<BankOutput | undefined> {
     const { cluster, trace, watch, time } = this.#options;
-    const call = this.#stamps++;
-    this.#waiting++;
+    const call = this.#timestamp++;
+    this.#inFlight++;
     trace.note("call", client, call, () => `#${call} ${node.name} bank: ${JSON.stringify(input)}`);
     const delay = delayMs === undefined ? undefined : () => time.sleep(delayMs);
-    const see = (sighting: Sighting) => this.#see(sighting);
+    const onRevision = (report: RevisionReport) => this.#checkRevision(report);
     const result = await cluster
       .call(node, (replica, nowMs) =>
-        ask(replica, input, { name: `#${call}`, deadline: nowMs + timeoutMs, delay, see }),
+        runBankOperation(replica, input, { name: `#${call}`, deadline: nowMs + timeoutMs, delay, onRevision }),
       )
       .catch((error: unknown) => (isNotApplied(error) ? "not-applied" : "unknown"));
-    this.#waiting--;
+    this.#inFlight--;
     trace.note("return", client, call, () => `#${call} bank: ${String(result)}`);
     if (typeof result === "string") {
       this.history.push({ client, input, call, outcome: result });
       return undefined;
     }
-    this.history.push({ client, input, output: result, call, return: this.#stamps++, outcome: "applied" });
+    this.history.push({ client, input, output: result, call, return: this.#timestamp++, outcome: "applied" });
     if (input.kind === "transfer") watch.reach("a transaction was applied");
     return result;
   }
 
-  #see(sighting: Sighting): void {
+  #checkRevision(report: RevisionReport): void {
     const { watch } = this.#options;
-    const problem = this.#revisions.add(sighting);
-    if (problem !== undefined) watch.accuse("a write has one revision and one version", "R15, R23", problem);
+    const problem = this.#revisions.add(report);
+    if (problem !== undefined) watch.reportViolation("a write has one revision and one version", "R15, R23", problem);
     // A key's lock has index 0 in nearly every round, so its second write in one group has index 2.
-    if (Number(sighting.revision?.split(".").at(-1)) >= 2) watch.reach("several transactions shared a group");
+    if (Number(report.revision?.split(".").at(-1)) >= 2) watch.reach("several transactions shared a group");
   }
 }
 
-function draw(stream: Stream): BankInput {
+function randomOperation(stream: Stream): BankInput {
   const from = stream.below(accounts.length);
   const to = (from + 1 + stream.below(accounts.length - 1)) % accounts.length;
   const amount = stream.between(1, 9);
@@ -181,9 +186,13 @@ function draw(stream: Stream): BankInput {
   ]);
 }
 
-async function ask(replica: Replica, input: BankInput, { name, deadline, delay, see }: Call): Promise<BankOutput> {
-  const places = placesIn(input, accounts.length);
-  const keys = places.map((place) => accounts[place] as string);
+async function runBankOperation(
+  replica: Replica,
+  input: BankInput,
+  { name, deadline, delay, onRevision }: CallOptions,
+): Promise<BankOutput> {
+  const indexes = accountIndexesOf(input, accounts.length);
+  const keys = indexes.map((accountIndex) => accounts[accountIndex] as string);
   const [first = ""] = keys;
   if (input.kind === "look") return [amountOf(await replica.read(first, deadline))];
   if (input.kind === "deposit") {
@@ -197,16 +206,16 @@ async function ask(replica: Replica, input: BankInput, { name, deadline, delay, 
     );
     return [output];
   }
-  const wrote = input.kind === "sum" ? [] : places;
+  const wrote = input.kind === "sum" ? [] : indexes;
   const tags = new Map(keys.map((key) => [key, name]));
   const resolve = (contents: Contents): Resolution<Contents> => {
-    const next = after(
+    const next = balancesAfter(
       accounts.map((key) => amountOf(contents.get(key))),
       input,
     );
-    const writes = wrote.map((place) => {
-      const isClosed = input.kind === "close" && place === input.from;
-      return [accounts[place] as string, isClosed ? undefined : bytesOf(String(next[place]))] as const;
+    const writes = wrote.map((accountIndex) => {
+      const isClosed = input.kind === "close" && accountIndex === input.from;
+      return [accounts[accountIndex] as string, isClosed ? undefined : bytesOf(String(next[accountIndex]))] as const;
     });
     return { writes: new Map(writes), tags, output: contents };
   };
@@ -215,12 +224,12 @@ async function ask(replica: Replica, input: BankInput, { name, deadline, delay, 
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =
     (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??
-    (await replica.transact(keys, transform, deadline, undefined, (key, became) => {
-      if (wrote.length > 0 && became?.revision !== undefined) see({ key, write: name, ...became });
+    (await replica.transact(keys, transform, deadline, undefined, (key, written) => {
+      if (wrote.length > 0 && written?.revision !== undefined) onRevision({ key, write: name, ...written });
     }));
   for (const [key, current] of contents) {
     if (current?.tag !== undefined)
-      see({ key, write: current.tag, revision: current.revision, version: current.version });
+      onRevision({ key, write: current.tag, revision: current.revision, version: current.version });
   }
   return keys.map((key) => amountOf(contents.get(key)));
 }

@@ -1,24 +1,24 @@
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { changeIn } from "./asking.ts";
-import { Disk, DiskStore, type Loss, copyOf } from "./world/disk.ts";
+import { decodeChange } from "./asking.ts";
+import { Disk, DiskStore, type Loss, copyImage } from "./world/disk.ts";
 import type { GuestOf } from "./world/guest.ts";
 import { type Carry, Network } from "./world/network.ts";
 import { ProcessDied, SimNode } from "./world/node.ts";
-import { narrated } from "./narration.ts";
-import { type Faults, type WholePlan, noFaults } from "./plan.ts";
+import { traceReplicaEvent } from "./narration.ts";
+import { type Faults, type CompletePlan, noFaults } from "./plan.ts";
 import type { Stream } from "./random.ts";
 import type { Trace } from "./trace.ts";
 import { Owner, type VirtualTime } from "./world/virtual-time.ts";
-import type { Watch } from "./watching/watch.ts";
+import type { InvariantMonitor } from "./watching/watch.ts";
 
 export interface ClusterOptions {
-  readonly plan: WholePlan;
+  readonly plan: CompletePlan;
   readonly time: VirtualTime;
   readonly stream: Stream;
   readonly trace: Trace;
-  readonly watch: Watch;
+  readonly watch: InvariantMonitor;
   /** Delivers frames. If undefined, the network applies its own delay. */
   readonly carry: Carry | undefined;
   readonly guestOf?: GuestOf;
@@ -66,16 +66,16 @@ export class Cluster {
         const node = this.node(to.node);
         // Only a peer that saw a later state can detect a rolled-back disk, which is why rollback is unsupported. The
         // simulation therefore lets such a peer reach the node first.
-        if (node.disk.loss === "older" && !node.isBetrayedBy(frame)) return false;
+        if (node.disk.loss === "older" && !node.detectsRollback(frame)) return false;
         watch.arrived(frame, to, node.disk);
         return true;
       },
-      die: ({ node, owner }, why) => this.#die(this.node(node), owner, why),
+      die: ({ node, owner }, why) => this.#killProcess(this.node(node), owner, why),
     });
   }
 
   /** Enables or disables fault injection, which starts or ends the fault phase. */
-  storm(isOn: boolean): void {
+  setFaultsEnabled(isOn: boolean): void {
     this.#faults = isOn ? this.#options.plan.faults : noFaults;
   }
 
@@ -117,7 +117,7 @@ export class Cluster {
       (error: unknown) => {
         if (!owner.alive) return;
         if (node.disk.loss === "torn") watch.reach("a torn batch was found at open");
-        this.#stopBy(node, String(error));
+        this.#handleSelfStop(node, String(error));
       },
     );
   }
@@ -161,7 +161,7 @@ export class Cluster {
     if (store !== undefined) this.#lostStores.add(store.id);
     disk.loss = loss === "wiped" ? undefined : loss;
     if (loss === "wiped") disk.wipe();
-    if (loss === "older" && disk.snapshot !== undefined) disk.image = copyOf(disk.snapshot);
+    if (loss === "older" && disk.snapshot !== undefined) disk.image = copyImage(disk.snapshot);
     if (badKey !== undefined) disk.badKeys.add(badKey);
   }
 
@@ -190,7 +190,7 @@ export class Cluster {
         time.stir();
       };
       const run = () => {
-        act(replica, time.nowMs + offsetOf(owner))
+        act(replica, time.nowMs + clockOffsetOf(owner))
           .finally(end)
           .then(resolve, reject);
       };
@@ -207,12 +207,12 @@ export class Cluster {
       stream: stream.fork(`disk ${owner.name}`),
       syncMs: plan.syncMs,
       faults: () => this.#faults,
-      onFault: (kind) => this.#diskFault(node, kind),
-      die: (why) => this.#die(node, owner, why),
+      onFault: (kind) => this.#onDiskFault(node, kind),
+      die: (why) => this.#killProcess(node, owner, why),
     });
     node.isEarlier = stream.fork(`release ${owner.name}`).chance(plan.earlier);
     const protocol = node.isEarlier ? leastPeerProtocol : peerProtocol;
-    const clock = time.clockFor(owner, offsetOf(owner));
+    const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
     const replica = await openReplica({
       node: node.name,
@@ -221,17 +221,17 @@ export class Cluster {
       transport: this.network.connect(node.name, node.address, owner, protocol),
       clock,
       random: stream.fork(`random ${owner.name}`),
-      limits: limitsOf(node.isEarlier ? { ...plan, repairMs: never } : plan),
-      ...(plan.forwarding ? { commands: changeIn } : {}),
+      limits: limitsOf(node.isEarlier ? { ...plan, repairMs: neverMs } : plan),
+      ...(plan.forwarding ? { commands: decodeChange } : {}),
       ...(plan.upgrades > 0 ? { firstLevel: plan.firstLevel } : {}),
-      observe: (event) => this.#observe(node, owner, event),
+      observe: (event) => this.#onReplicaEvent(node, owner, event),
       failpoint: (name) => {
         if (!stream.fork(`failpoint ${owner.name} ${name} ${time.nowMs}`).chance(this.#faults.stepDeath)) {
           return Promise.resolve();
         }
         watch.fault("step-death", node.name);
         watch.reach(`a coordinator died in step ${name}` as never);
-        this.#die(node, owner, `in step ${name}`);
+        this.#killProcess(node, owner, `in step ${name}`);
         return new Promise(() => {});
       },
       ...ports,
@@ -240,19 +240,19 @@ export class Cluster {
     return replica;
   }
 
-  #observe(node: SimNode, owner: Owner, event: ReplicaEvent): void {
+  #onReplicaEvent(node: SimNode, owner: Owner, event: ReplicaEvent): void {
     const { trace, watch, time } = this.#options;
     time.stir();
     if (!owner.alive) return;
-    narrated(event, node, trace, watch);
+    traceReplicaEvent(event, node, trace, watch);
     if (event.kind === "unfit-link") {
-      watch.accuse("chosen configurations follow one another", "R3", `${node.name} reported: ${event.detail}`);
+      watch.reportViolation("chosen configurations follow one another", "R3", `${node.name} reported: ${event.detail}`);
     }
-    if (event.kind === "fatal") time.after(0, () => owner.alive && this.#stopBy(node, event.error.message));
+    if (event.kind === "fatal") time.after(0, () => owner.alive && this.#handleSelfStop(node, event.error.message));
   }
 
   /** Handles a process that stopped itself. That is a violation unless a disk fault caused it. */
-  #stopBy(node: SimNode, why: string): void {
+  #handleSelfStop(node: SimNode, why: string): void {
     const { watch } = this.#options;
     const { disk } = node;
     const isStorage = /input\/output error|no space left|fails its check|gap|damaged/.test(why);
@@ -262,12 +262,12 @@ export class Cluster {
     if (why.includes("input/output")) watch.reach("a node stopped at an input/output error");
     if (why.includes("no space")) watch.reach("a node stopped at a full disk");
     if (!isStorage && !isOlder) {
-      watch.accuse("no node stops without a fault of its disk", "R18, R3", `${node.name} stopped: ${why}`);
+      watch.reportViolation("no node stops without a fault of its disk", "R18, R3", `${node.name} stopped: ${why}`);
     }
     this.crash(node, why);
   }
 
-  #diskFault(node: SimNode, kind: string): void {
+  #onDiskFault(node: SimNode, kind: string): void {
     const { watch } = this.#options;
     watch.fault(kind, node.name);
     if (kind === "death-before-sync") watch.reach("a node died before its batch was durable");
@@ -275,7 +275,7 @@ export class Cluster {
   }
 
   /** Kills a process if it is still the node's current one. Its running task finishes with no visible effect. */
-  #die(node: SimNode, owner: Owner, why: string): void {
+  #killProcess(node: SimNode, owner: Owner, why: string): void {
     if (node.owner !== owner) return;
     if (why === "within a broadcast") this.#options.watch.reach("a node died within a broadcast");
     this.crash(node, why);
@@ -283,10 +283,10 @@ export class Cluster {
 }
 
 /** A duration that is longer than any run. */
-const never = 1e9;
+const neverMs = 1e9;
 
 /** Gives each process an unrelated clock offset. */
-function offsetOf({ name }: Owner): number {
+function clockOffsetOf({ name }: Owner): number {
   let mixed = 0x811c9dc5;
   for (let index = 0; index < name.length; index++) mixed = Math.imul(mixed ^ name.charCodeAt(index), 0x01000193);
   // Mix in the high bits: the low digits of this hash depend mostly on the last letters of the name.
@@ -304,7 +304,7 @@ function limitsOf({
   cachedPromises,
   retainedLinks,
   timeScale,
-}: WholePlan): ReplicaLimits {
+}: CompletePlan): ReplicaLimits {
   return {
     change: {
       probeMs: 400 * timeScale,

@@ -1,11 +1,11 @@
 import { type Member, canFailOver, membersOf } from "@quorate/membership";
 import type { ActorOptions } from "./cluster.ts";
-import { rested } from "./liveness.ts";
+import { waitForStableCluster } from "./liveness.ts";
 import type { Workload } from "./workload.ts";
-import { copyOf } from "./world/disk.ts";
+import { copyImage } from "./world/disk.ts";
 import type { SimNode } from "./world/node.ts";
 
-export interface DrillOptions extends ActorOptions {
+export interface FailoverDrillOptions extends ActorOptions {
   readonly workload: Workload;
 }
 
@@ -30,11 +30,11 @@ const client = "drill";
  * Injects one failure at a time into an otherwise healthy cluster of two voters and a witness. Writes must resume within
  * a time limit (W8, W9). The reads that follow on every node are part of the history, so a stale one is detected (W4).
  */
-export class Drill {
-  readonly #options: DrillOptions;
+export class FailoverDrill {
+  readonly #options: FailoverDrillOptions;
   #writes = 0;
 
-  constructor(options: DrillOptions) {
+  constructor(options: FailoverDrillOptions) {
     this.#options = options;
   }
 
@@ -42,17 +42,17 @@ export class Drill {
   async run(): Promise<boolean> {
     const { plan, stream } = this.#options;
     if (plan.drills === 0) return false;
-    const members = await this.#healthyMembers();
+    const members = await this.#waitForHealthyMembers();
     if (members === undefined) return false;
-    for (let left = plan.drills; left > 0; left--) await this.#failAndRecover(members);
+    for (let remaining = plan.drills; remaining > 0; remaining--) await this.#failAndRecover(members);
     if (stream.chance(0.3)) await this.#restoreOldDisk(members);
     return true;
   }
 
   /** Waits for the cluster to recover. Resolves with undefined unless it has two voters and a witness, all with a disk. */
-  async #healthyMembers(): Promise<readonly SimNode[] | undefined> {
+  async #waitForHealthyMembers(): Promise<readonly SimNode[] | undefined> {
     const { cluster } = this.#options;
-    const [voter] = await rested(this.#options);
+    const [voter] = await waitForStableCluster(this.#options);
     const configuration = voter?.replica?.status().configuration;
     const members: readonly Member[] = configuration === undefined ? [] : membersOf(configuration);
     if (!canFailOver(members) || members.some(({ store }) => cluster.isLost(store))) return undefined;
@@ -61,17 +61,17 @@ export class Drill {
 
   async #failAndRecover(members: readonly SimNode[]): Promise<void> {
     const { stream, watch } = this.#options;
-    await this.#survive(stream.pick(failures), stream.pick(members), members);
+    await this.#injectAndExpectRecovery(stream.pick(failures), stream.pick(members), members);
     const suspended = members.find((node) => this.#isSuspended(node));
     this.#heal(members);
     if (suspended !== undefined && stream.chance(0.5)) {
       // While a voter returns, writes need its vote, so its failure must abort the return (W9).
-      await this.#until(() => members.some((node) => node.replica?.status().configuration?.kind === "joint"));
-      await this.#survive(stream.pick(["crash", "isolation"] as const), suspended, members);
+      await this.#waitUntil(() => members.some((node) => node.replica?.status().configuration?.kind === "joint"));
+      await this.#injectAndExpectRecovery(stream.pick(["crash", "isolation"] as const), suspended, members);
       watch.reach("a voter failed again during its return");
       this.#heal(members);
     }
-    await rested(this.#options);
+    await waitForStableCluster(this.#options);
   }
 
   /** Restores a voter's disk from the time when it was the sole voter. It must not serve from that disk (R19). */
@@ -79,31 +79,31 @@ export class Drill {
     const { cluster, stream, time, plan, watch } = this.#options;
     const [survivor, peer] = stream.shuffled(members.filter((node) => node.replica?.status().role === "voter"));
     if (survivor === undefined || peer === undefined) return;
-    await this.#survive("crash", peer, members);
-    survivor.disk.snapshot = copyOf(survivor.disk.image);
+    await this.#injectAndExpectRecovery("crash", peer, members);
+    survivor.disk.snapshot = copyImage(survivor.disk.image);
     this.#heal(members);
-    await rested(this.#options);
+    await waitForStableCluster(this.#options);
     await this.#write(survivor);
     cluster.lose(survivor, "older");
-    this.#fail("isolation", survivor, members);
+    this.#injectFailure("isolation", survivor, members);
     cluster.start(survivor);
     // Longer than a restarted store waits for silent members in a cluster without a witness.
     await time.sleep(4 * plan.roundMs);
-    await this.#expectService("restored disk", survivor, members);
+    await this.#expectWritesToResume("restored disk", survivor, members);
     watch.reach("a sole voter's disk was restored");
     this.#heal(members);
   }
 
-  async #survive(failure: Failure, victim: SimNode, members: readonly SimNode[]): Promise<void> {
+  async #injectAndExpectRecovery(failure: Failure, victim: SimNode, members: readonly SimNode[]): Promise<void> {
     const { cluster, plan } = this.#options;
     // A voter that shuts down hands over first (W8).
     if (failure === "shutdown") await cluster.call(victim, (replica, nowMs) => replica.drain(nowMs + plan.roundMs));
-    this.#fail(failure, victim, members);
-    await this.#expectService(failure, victim, members);
+    this.#injectFailure(failure, victim, members);
+    await this.#expectWritesToResume(failure, victim, members);
   }
 
   /** Requires a successful write within the time limit, then reads through every node and deletes the key. */
-  async #expectService(failure: string, victim: SimNode, members: readonly SimNode[]): Promise<void> {
+  async #expectWritesToResume(failure: string, victim: SimNode, members: readonly SimNode[]): Promise<void> {
     const { time, watch, plan, workload, stream } = this.#options;
     const limitMs = resumeLimitMs(plan);
     const untilMs = time.nowMs + limitMs;
@@ -111,7 +111,7 @@ export class Drill {
     while (writer === undefined) {
       if (time.nowMs > untilMs) {
         const detail = `no write succeeded within ${limitMs} ms of a failure at ${victim.name}: ${failure}`;
-        return watch.accuse("writes resume after one failure", "W8, W9, liveness", detail);
+        return watch.reportViolation("writes resume after one failure", "W8, W9, liveness", detail);
       }
       const up = members.filter((node) => node.isUp);
       const results = await Promise.all(up.map((node) => this.#write(node)));
@@ -137,7 +137,7 @@ export class Drill {
     return this.#options.workload.keys.at(-1) as string;
   }
 
-  #fail(failure: Failure, victim: SimNode, members: readonly SimNode[]): void {
+  #injectFailure(failure: Failure, victim: SimNode, members: readonly SimNode[]): void {
     const { cluster, stream, trace } = this.#options;
     trace.note("fault", victim.name, 0, () => `drill: ${failure}`);
     if (failure === "crash" || failure === "shutdown") {
@@ -168,7 +168,7 @@ export class Drill {
     return latest !== undefined && membersOf(latest).some(({ node, role }) => node === name && role === "suspended");
   }
 
-  async #until(condition: () => boolean): Promise<void> {
+  async #waitUntil(condition: () => boolean): Promise<void> {
     while (!condition()) await this.#options.time.sleep(pollMs);
   }
 }

@@ -1,9 +1,9 @@
 export { type RunOptions, type SeedResult, planOfSeed, runSeed } from "./run-seed.ts";
 export { planWith } from "./plan-with.ts";
 export { runMany, runTwice, sameTrace } from "./run-many.ts";
-export { type Shrunken, differenceOf, shrink } from "./shrink.ts";
-export { type Finding, type Summary, emptySummary, merged, sumOf } from "./summary.ts";
-export type { Faults, Mix, Plan, Storm } from "./plan.ts";
+export { type ShrinkResult, differenceOf, shrink } from "./shrink.ts";
+export { type Finding, type Summary, emptySummary, mergeSummaries, sumOf } from "./summary.ts";
+export type { Faults, Mix, Plan, TimedFaults } from "./plan.ts";
 export { type Situation, allSituations } from "./watching/sometimes.ts";
 export { type TraceEvent, renderTrace } from "./trace.ts";
 export { type Settle, settlePromises } from "./world/virtual-time.ts";

@@ -48,7 +48,7 @@ export class Isolation {
     cluster.onSend = (frame, sender) => {
       if (this.#isOver || time.nowMs < fromMs) return;
       const isSelective = time.nowMs < fromMs + selectiveMs;
-      const accept = acceptsIn(frame).find(({ value }) => !isSelective || kindOf(value) === wanted);
+      const accept = acceptsIn(frame).find(({ value }) => !isSelective || valueKindOf(value) === wanted);
       if (accept === undefined) return;
       cluster.onSend = undefined;
       this.#ended = this.#isolate(sender, accept).then(() => this.start());
@@ -63,7 +63,7 @@ export class Isolation {
 
   async #isolate(sender: SimNode, accept: Accept): Promise<void> {
     const { stream, time, cluster, watch } = this.#options;
-    const minority = [sender, ...this.#companionsOf(sender)];
+    const minority = [sender, ...this.#pickCoIsolatedNodes(sender)];
     const [leastMs, mostMs] = stream.pick(durationsMs);
     const forMs = stream.between(leastMs, mostMs);
     watch.fault("isolation", sender.name);
@@ -73,8 +73,8 @@ export class Isolation {
     const reconnects = sides.map((side) => cluster.network.isolate(side.map(({ address }) => address)));
     await time.sleep(forMs);
     await this.#atNextRound(sender, accept.key, () => {
-      if (forMs >= recoveryMs && this.#isStranded(sender, accept)) {
-        watch.reach(`a node returned from a long isolation with an unchosen ${kindOf(accept.value)}`);
+      if (forMs >= recoveryMs && this.#hasUnchosenValue(sender, accept)) {
+        watch.reach(`a node returned from a long isolation with an unchosen ${valueKindOf(accept.value)}`);
       }
       for (const reconnect of reconnects) reconnect();
     });
@@ -101,14 +101,14 @@ export class Isolation {
   }
 
   /** With four or more voters, a second node may accept the value too. */
-  #companionsOf(sender: SimNode): readonly SimNode[] {
+  #pickCoIsolatedNodes(sender: SimNode): readonly SimNode[] {
     const { stream, cluster, watch } = this.#options;
     const { latest } = watch.witness;
     const others = (latest === undefined ? [] : votersOf(latest)).filter(({ node }) => node !== sender.name);
     return others.length >= 3 && stream.chance(0.5) ? [cluster.node(stream.pick(others).node)] : [];
   }
 
-  #isStranded({ disk }: SimNode, { key, ballot }: Accept): boolean {
+  #hasUnchosenValue({ disk }: SimNode, { key, ballot }: Accept): boolean {
     const stored = disk.image.registers.get(key)?.accepted ?? zeroBallot;
     const chosen = this.#options.watch.witness.chosen.get(key) ?? zeroBallot;
     return sameBallot(stored, ballot) && !sameBallot(chosen, ballot);
@@ -119,7 +119,7 @@ function acceptsIn({ messages }: Frame): readonly Accept[] {
   return messages.flatMap(({ body }) => (body.kind === "accept" && !isReserved(body.key) ? [body] : []));
 }
 
-function kindOf(value: Uint8Array): ValueKind {
+function valueKindOf(value: Uint8Array): ValueKind {
   const { marks } = decodeEnvelope(value);
   if (marks !== undefined) return marks.note === undefined ? "lock" : "commit record";
   return isTombstone(value) ? "tombstone" : "value";

@@ -52,7 +52,7 @@ export class LargeTransactions {
           Promise.all(this.#keys.map((key) => replica.read(key, nowMs + 10 * plan.deadlineMs))),
         )
         .catch(() => undefined);
-      if (found !== undefined) return this.#check(found.map((current) => current?.payload));
+      if (found !== undefined) return this.#checkValues(found.map((current) => current?.payload));
     }
   }
 
@@ -64,22 +64,23 @@ export class LargeTransactions {
       const before = await cluster.call(node, (replica, nowMs) =>
         replica.transact(this.#keys, transform, nowMs + 2 * plan.deadlineMs),
       );
-      this.#check(this.#keys.map((key) => before.get(key)?.payload));
+      this.#checkValues(this.#keys.map((key) => before.get(key)?.payload));
       this.#possible = new Set([value]);
       watch.reach("a transaction at the size limit was applied");
     } catch (error) {
       if (!(error instanceof OperationError) || error.outcome === "unknown") this.#possible.add(value);
       else if (error.reason === "VALUE_TOO_LARGE" || error.reason === "INVALID_ARGUMENT") {
-        watch.accuse("a transaction within the limits is accepted", "R23", error.message);
+        watch.reportViolation("a transaction within the limits is accepted", "R23", error.message);
       }
     }
   }
 
-  #check(payloads: readonly (Uint8Array | undefined)[]): void {
+  #checkValues(payloads: readonly (Uint8Array | undefined)[]): void {
     const values = [...new Set(payloads.map((payload) => payload && textOf(payload)))];
     if (values.length <= 1 && this.#possible.has(values[0])) return;
-    const names = (all: Iterable<string | undefined>) => [...all].map((value) => value?.split(";")[0] ?? "nothing");
-    const detail = `the keys hold ${names(values).join(" and ")}, expected ${names(this.#possible).join(" or ")}`;
-    this.#options.watch.accuse("large transactions are atomic", "R23", detail);
+    const valueLabels = (all: Iterable<string | undefined>) =>
+      [...all].map((value) => value?.split(";")[0] ?? "nothing");
+    const detail = `the keys hold ${valueLabels(values).join(" and ")}, expected ${valueLabels(this.#possible).join(" or ")}`;
+    this.#options.watch.reportViolation("large transactions are atomic", "R23", detail);
   }
 }

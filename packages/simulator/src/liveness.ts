@@ -4,78 +4,78 @@ import { hasMarks, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
 import type { Cluster } from "./cluster.ts";
 import type { LargeTransactions } from "./large-transactions.ts";
-import type { WholePlan } from "./plan.ts";
-import { keptMsMax } from "./world/network.ts";
+import type { CompletePlan } from "./plan.ts";
+import { heldDeliveryMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
-import type { Spectator } from "./spectator.ts";
-import type { Watch } from "./watching/watch.ts";
+import type { WatchChecker } from "./spectator.ts";
+import type { InvariantMonitor } from "./watching/watch.ts";
 import type { Bank } from "./bank.ts";
 import type { Workload } from "./workload.ts";
 
 export interface ClusterUnderTest {
-  readonly plan: Pick<WholePlan, "timeScale">;
+  readonly plan: Pick<CompletePlan, "timeScale">;
   readonly cluster: Cluster;
   readonly time: VirtualTime;
-  readonly watch: Watch;
+  readonly watch: InvariantMonitor;
 }
 
-export interface FinishOptions extends ClusterUnderTest {
+export interface LivenessOptions extends ClusterUnderTest {
   readonly workload: Workload;
-  readonly spectators: readonly Pick<Spectator, "differenceTo">[];
+  readonly spectators: readonly Pick<WatchChecker, "differenceTo">[];
   readonly bank: Bank;
   readonly large: LargeTransactions;
 }
 
 /** Time limit for deleted keys to be garbage collected after the faults stop. */
-const traceMsMax = 15_000;
+const collectionMsMax = 15_000;
 /** Time limit for a running member to catch up after the faults stop. */
-const lackMsMax = 15_000;
+const catchUpMsMax = 15_000;
 /** Time limit for a watcher to receive the latest state of a key once all members have it. */
-const untoldMsMax = 15_000;
+const watchDeliveryMsMax = 15_000;
 /** The polling interval. */
-const lookMs = 50;
+const pollMs = 50;
 
 /**
  * Runs the liveness checks after the faults have stopped: waits until all members with a disk have adopted one stable
  * configuration, and then reads every key through each of them.
  */
-export async function finish(options: FinishOptions): Promise<void> {
+export async function checkLiveness(options: LivenessOptions): Promise<void> {
   const { cluster, time, watch } = options;
   // These checks come before any read, because a read repairs lagging members and resolves the transactions it meets.
-  await repaired(options);
-  await unmarked(options);
-  await audited(options);
-  if (options.large.isUsed) await options.large.audit(() => rested(options));
-  await told(options);
-  await readThroughAll(options);
+  await waitForRepair(options);
+  await waitForLockRemoval(options);
+  await checkAccountsReadable(options);
+  if (options.large.isUsed) await options.large.audit(() => waitForStableCluster(options));
+  await waitForWatchDelivery(options);
+  await readThroughEveryVoter(options);
   // Background work must finish too: catch-up and garbage collection.
-  while (pendingIn(await rested(options)) > 0) await time.sleep(lookMs);
-  await untraced(options);
+  while (countPendingOperations(await waitForStableCluster(options)) > 0) await time.sleep(pollMs);
+  await waitForGarbageCollection(options);
   // Very late duplicates must have no effect.
   if (cluster.network.deliverKept()) {
-    await time.sleep(keptMsMax);
-    await readThroughAll(options);
-    await untraced(options);
+    await time.sleep(heldDeliveryMsMax);
+    await readThroughEveryVoter(options);
+    await waitForGarbageCollection(options);
   }
-  checkAtRest(await rested(options), watch);
+  checkRegisterCounts(await waitForStableCluster(options), watch);
 }
 
 /** Checks that the replicas clean up: no transaction lock, commit record, tombstone or pending operation remains. */
 export async function checkCleanup(options: ClusterUnderTest): Promise<void> {
-  await unmarked(options);
-  await untraced(options);
-  while (pendingIn(await rested(options)) > 0) await options.time.sleep(lookMs);
+  await waitForLockRemoval(options);
+  await waitForGarbageCollection(options);
+  while (countPendingOperations(await waitForStableCluster(options)) > 0) await options.time.sleep(pollMs);
 }
 
 /** Resolves with the voters that have a disk, once the cluster has settled on one stable configuration. */
-export async function rested({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
+export async function waitForStableCluster({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
   for (;;) {
     // Keeps the promise chain between two waits from being mistaken for an idle queue.
     time.stir();
-    const members = settled(cluster);
+    const members = stableVotersOf(cluster);
     if (members !== undefined) return members;
-    await time.sleep(lookMs);
+    await time.sleep(pollMs);
   }
 }
 
@@ -83,11 +83,11 @@ export async function rested({ cluster, time }: ClusterUnderTest): Promise<reado
  * Reads sequentially: an operation with an unknown outcome may take effect in between, and the checker verifies the
  * order.
  */
-async function readThroughAll(options: FinishOptions): Promise<void> {
-  for (const node of await rested(options)) await readAll(options, node);
+async function readThroughEveryVoter(options: LivenessOptions): Promise<void> {
+  for (const node of await waitForStableCluster(options)) await readAllKeys(options, node);
 }
 
-function pendingIn(members: readonly SimNode[]): number {
+function countPendingOperations(members: readonly SimNode[]): number {
   return members.reduce((sum, { replica }) => sum + (replica?.status().pendingOperations ?? 0), 0);
 }
 
@@ -97,29 +97,30 @@ function isAvailable(node: SimNode): boolean {
 }
 
 /** Reads every key through a node. Retries if the node becomes unavailable. */
-async function readAll({ workload, time, watch }: FinishOptions, node: SimNode): Promise<void> {
+async function readAllKeys({ workload, time, watch }: LivenessOptions, node: SimNode): Promise<void> {
   let unread = workload.keys;
   while (unread.length > 0) {
-    while (!isAvailable(node)) await time.sleep(lookMs);
+    while (!isAvailable(node)) await time.sleep(pollMs);
     const { starts } = node;
     const reader = `reader at ${node.name}`;
     const contents = await Promise.all(unread.map((key) => workload.read(reader, node, key)));
     unread = unread.filter((_, index) => contents[index] === undefined);
     if (unread.length === 0 || !isAvailable(node) || node.starts !== starts) continue;
     const detail = `cannot read ${unread.join(", ")} through ${node.name}`;
-    return watch.accuse("every key is readable through every member", "liveness", detail);
+    return watch.reportViolation("every key is readable through every member", "liveness", detail);
   }
 }
 
 /** Checks that anti-entropy alone brings every member up to date on every register (R29). */
-async function repaired(options: ClusterUnderTest): Promise<void> {
+async function waitForRepair(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + lackMsMax * options.plan.timeScale;
+  const untilMs = time.nowMs + catchUpMsMax * options.plan.timeScale;
   for (;;) {
-    const lack = lackOf(await rested(options));
-    if (lack === undefined) return;
-    if (time.nowMs > untilMs) return watch.accuse("every member holds every register", "R29, liveness", lack);
-    await time.sleep(lookMs);
+    const missing = findMissingRegister(await waitForStableCluster(options));
+    if (missing === undefined) return;
+    if (time.nowMs > untilMs)
+      return watch.reportViolation("every member holds every register", "R29, liveness", missing);
+    await time.sleep(pollMs);
   }
 }
 
@@ -127,7 +128,7 @@ async function repaired(options: ClusterUnderTest): Promise<void> {
  * Describes a register that one disk is missing and another has. A deleted key may be absent, but must not have a
  * value.
  */
-function lackOf(members: readonly SimNode[]): string | undefined {
+function findMissingRegister(members: readonly SimNode[]): string | undefined {
   // One member with anti-entropy is enough: it repairs the members that run an earlier release.
   if (members.every(({ isEarlier }) => isEarlier)) return undefined;
   const latest = new Map<string, Register>();
@@ -140,9 +141,9 @@ function lackOf(members: readonly SimNode[]): string | undefined {
   for (const [key, { accepted, value }] of latest) {
     if (value === undefined || isReserved(key)) continue;
     for (const { name, disk } of members) {
-      const held = disk.image.registers.get(key);
-      if (held !== undefined && sameBallot(held.accepted, accepted)) continue;
-      if (isTombstone(value) && (held?.value === undefined || isTombstone(held.value))) continue;
+      const stored = disk.image.registers.get(key);
+      if (stored !== undefined && sameBallot(stored.accepted, accepted)) continue;
+      if (isTombstone(value) && (stored?.value === undefined || isTombstone(stored.value))) continue;
       return `${name} is missing ballot ${formatBallot(accepted)} of ${key}`;
     }
   }
@@ -150,38 +151,38 @@ function lackOf(members: readonly SimNode[]): string | undefined {
 }
 
 /** Checks that every watcher receives the latest state of every key without further access to it (R22). */
-async function told(options: FinishOptions): Promise<void> {
+async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
   const { spectators, cluster, time, watch } = options;
-  const untilMs = time.nowMs + untoldMsMax * options.plan.timeScale;
+  const untilMs = time.nowMs + watchDeliveryMsMax * options.plan.timeScale;
   for (;;) {
-    const members = await rested(options);
+    const members = await waitForStableCluster(options);
     const [member] = members;
     if (member === undefined || members.every(({ isEarlier }) => isEarlier)) return;
     const difference = spectators.map((spectator) => spectator.differenceTo(member)).find((each) => each !== undefined);
     if (difference === undefined) return;
     if (time.nowMs <= untilMs) {
-      await time.sleep(lookMs);
+      await time.sleep(pollMs);
       continue;
     }
     // A voter whose known members were all replaced never learns of its removal. The services end the watches of a node
     // without a quorum, but the watch checker uses the replica directly.
     const stranded = cluster.nodes.filter((node) => node.isUp && node.isVoter && !members.includes(node));
     if (stranded.length === 0)
-      return watch.accuse("watchers get the last state of every key", "R22, liveness", difference);
+      return watch.reportViolation("watchers get the last state of every key", "R22, liveness", difference);
     for (const node of stranded) {
       node.staysDown = true;
       cluster.crash(node, "it was removed without learning of it");
     }
-    return await told(options);
+    return await waitForWatchDelivery(options);
   }
 }
 
 /** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
-async function unmarked(options: ClusterUnderTest): Promise<void> {
+async function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + lackMsMax * options.plan.timeScale;
+  const untilMs = time.nowMs + catchUpMsMax * options.plan.timeScale;
   for (;;) {
-    const members = await rested(options);
+    const members = await waitForStableCluster(options);
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
         !isReserved(key) && value !== undefined && hasMarks(value)
@@ -190,44 +191,49 @@ async function unmarked(options: ClusterUnderTest): Promise<void> {
       ),
     );
     if (marked.length === 0) return;
-    if (time.nowMs > untilMs) return watch.accuse("every transaction ends", "R23, liveness", marked.join(", "));
-    await time.sleep(lookMs);
+    if (time.nowMs > untilMs)
+      return watch.reportViolation("every transaction ends", "R23, liveness", marked.join(", "));
+    await time.sleep(pollMs);
   }
 }
 
 /** Reads all bank accounts through every voter. Retries if the node becomes unavailable. */
-async function audited(options: FinishOptions): Promise<void> {
+async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
   const { bank, time, watch } = options;
   if (bank.history.length === 0) return;
-  for (const node of await rested(options)) {
+  for (const node of await waitForStableCluster(options)) {
     const { configuration } = node.replica?.status() ?? {};
     // A cluster of an earlier release has no transactions.
     if (configuration === undefined || levelOf(configuration) < transactionsLevel) return;
     for (let starts = -1; ; ) {
-      while (!isAvailable(node)) await time.sleep(lookMs);
+      while (!isAvailable(node)) await time.sleep(pollMs);
       starts = node.starts;
-      if ((await bank.sum(node)) !== undefined) break;
+      if ((await bank.readBalances(node)) !== undefined) break;
       if (!isAvailable(node) || node.starts !== starts) continue;
-      return watch.accuse("every transaction ends", "R23, liveness", `cannot read the accounts through ${node.name}`);
+      return watch.reportViolation(
+        "every transaction ends",
+        "R23, liveness",
+        `cannot read the accounts through ${node.name}`,
+      );
     }
   }
 }
 
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
-async function untraced(options: ClusterUnderTest): Promise<void> {
+async function waitForGarbageCollection(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
-  const untilMs = time.nowMs + traceMsMax * options.plan.timeScale;
+  const untilMs = time.nowMs + collectionMsMax * options.plan.timeScale;
   for (;;) {
-    const members = await rested(options);
-    const trace = isComplete(members) ? traceOn(members) : undefined;
-    if (trace === undefined) return;
-    if (time.nowMs > untilMs) return watch.accuse("deleted keys leave no trace", "R14, liveness", trace);
-    await time.sleep(lookMs);
+    const members = await waitForStableCluster(options);
+    const leftover = canCollectGarbage(members) ? findUncollectedRecord(members) : undefined;
+    if (leftover === undefined) return;
+    if (time.nowMs > untilMs) return watch.reportViolation("deleted keys leave no trace", "R14, liveness", leftover);
+    await time.sleep(pollMs);
   }
 }
 
 /** Whether all members other than the witness are voters with a disk, so that deleted keys can be collected (R14, W6). */
-function isComplete(members: readonly SimNode[]): boolean {
+function canCollectGarbage(members: readonly SimNode[]): boolean {
   const configuration = members[0]?.replica?.status().configuration;
   if (configuration === undefined) return false;
   return membersOf(configuration).filter(({ role }) => role !== "witness").length === members.length;
@@ -236,7 +242,7 @@ function isComplete(members: readonly SimNode[]): boolean {
 /**
  * Describes a record that should have been collected. A member that missed a key's re-creation may keep its tombstone.
  */
-function traceOn(members: readonly SimNode[]): string | undefined {
+function findUncollectedRecord(members: readonly SimNode[]): string | undefined {
   for (const { name, disk } of members) {
     for (const [key, { value }] of disk.image.registers) {
       if (isReserved(key)) continue;
@@ -248,19 +254,19 @@ function traceOn(members: readonly SimNode[]): string | undefined {
 }
 
 function isDeleted(key: string, members: readonly SimNode[]): boolean {
-  const held = members.flatMap(({ disk }) => disk.image.registers.get(key) ?? []);
-  const latest = held.reduce((a, b) => (compareBallots(b.accepted, a.accepted) > 0 ? b : a));
+  const stored = members.flatMap(({ disk }) => disk.image.registers.get(key) ?? []);
+  const latest = stored.reduce((a, b) => (compareBallots(b.accepted, a.accepted) > 0 ? b : a));
   return latest.value === undefined || isTombstone(latest.value);
 }
 
 /** Checks that an idle store reports its register count correctly. */
-function checkAtRest(nodes: readonly SimNode[], watch: Watch): void {
+function checkRegisterCounts(nodes: readonly SimNode[], watch: InvariantMonitor): void {
   for (const { name, replica, disk } of nodes) {
     const registers = replica?.status().registers;
     // The count already includes a pending batch.
     if (replica === undefined || disk.pending.length > 0 || registers === disk.image.registers.size) continue;
     const detail = `${name} reports ${registers} registers, but its disk holds ${disk.image.registers.size}`;
-    watch.accuse("a store counts its registers", "R18", detail);
+    watch.reportViolation("a store counts its registers", "R18", detail);
   }
 }
 
@@ -268,7 +274,7 @@ function checkAtRest(nodes: readonly SimNode[], watch: Watch): void {
  * Returns the voters that have a disk, if the latest configuration is stable, every member with a disk has adopted it, and
  * neither a failover nor a return is due.
  */
-function settled(cluster: Cluster): readonly SimNode[] | undefined {
+function stableVotersOf(cluster: Cluster): readonly SimNode[] | undefined {
   const latest = cluster.nodes
     .flatMap((node) => node.replica?.status().configuration ?? [])
     .reduce<Configuration | undefined>((a, b) => (a === undefined || b.epoch > a.epoch ? b : a), undefined);

@@ -4,7 +4,7 @@ import type { Situation } from "./watching/sometimes.ts";
 import type { Trace } from "./trace.ts";
 
 /** Records a replica's event in the trace, along with any situation that it reaches. */
-export function narrated(
+export function traceReplicaEvent(
   event: ReplicaEvent,
   node: { readonly name: string },
   trace: Trace,
@@ -23,7 +23,7 @@ export function narrated(
       const { end, operations } = event;
       trace.note("forwarded", node.name, operations, () => `${operations} operations: ${end}`);
       if (operations > 1) watch.reach("several operations were forwarded together");
-      return watch.reach(forwardEnds[end]);
+      return watch.reach(forwardOutcomeSituations[end]);
     }
     case "conflict":
       trace.note("conflict", node.name, event.highest.counter, () => event.phase);
@@ -38,7 +38,7 @@ export function narrated(
       return;
     case "change":
       trace.note("change", node.name, event.detail.length, () => event.detail);
-      return spotChange(event.detail, watch);
+      return recordChangeCoverage(event.detail, watch);
     case "fatal":
       trace.note("fatal", node.name, 0, () => event.error.message);
       return;
@@ -52,13 +52,13 @@ export function narrated(
   }
 }
 
-const forwardEnds = {
+const forwardOutcomeSituations = {
   chosen: "an operation was forwarded and chosen",
   declined: "forwarded operations were declined",
   late: "the owner of a key did not answer",
 } as const;
 
-function spotChange(detail: string, watch: { reach(situation: Situation): void }): void {
+function recordChangeCoverage(detail: string, watch: { reach(situation: Situation): void }): void {
   if ([...stepNames, ...upgradeStepNames].includes(detail as StepName)) return;
   if (detail.startsWith("abandoning the backup snapshot")) watch.reach("a cut was given up");
   if (detail.startsWith("taking over")) watch.reach("a watcher took a change over");

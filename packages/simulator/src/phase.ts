@@ -1,9 +1,9 @@
-import type { Watch } from "./watching/watch.ts";
+import type { InvariantMonitor } from "./watching/watch.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
 
 export interface PhaseOptions {
   readonly time: VirtualTime;
-  readonly watch: Watch;
+  readonly watch: InvariantMonitor;
 }
 
 /** Advances virtual time until the script ends or an invariant is violated. Returns true if there was no violation. */
@@ -24,8 +24,8 @@ export async function runPhase(
   );
   const isDone = () => isOver || watch.violation !== undefined;
   const ended = await time.run(isDone, time.nowMs + limitMs);
-  if (failure !== undefined) watch.accuse("the run ends", "simulator", describeError(failure));
-  if (!ended) watch.accuse("everything pending ends", "liveness", `the ${name} phase did not finish`);
+  if (failure !== undefined) watch.reportViolation("the run ends", "simulator", describeError(failure));
+  if (!ended) watch.reportViolation("everything pending ends", "liveness", `the ${name} phase did not finish`);
   return watch.violation === undefined;
 }
 

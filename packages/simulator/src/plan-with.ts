@@ -1,10 +1,10 @@
 import { newestLevel } from "@quorate/membership";
-import type { Plan, WholePlan } from "./plan.ts";
+import type { Plan, CompletePlan } from "./plan.ts";
 
 /** The range of a numeric plan field. Unlisted fields are amounts: finite and non-negative. */
-type Kind = "count" | "at least one" | "probability" | "patience" | "level" | "amount";
+type FieldRange = "count" | "at least one" | "probability" | "patience" | "level" | "amount";
 
-const kinds: Readonly<Record<string, Kind>> = {
+const fieldRanges: Readonly<Record<string, FieldRange>> = {
   variant: "count",
   nodes: "at least one",
   keys: "at least one",
@@ -46,17 +46,17 @@ const choices: Readonly<Record<string, readonly string[]>> = {
  * Returns a copy of a plan with some fields, including nested ones, replaced. Throws a TypeError naming the field if it
  * is unknown, is `seed`, or has an invalid value.
  */
-export function planWith(drawn: Plan, difference: Readonly<Record<string, unknown>>): WholePlan {
+export function planWith(generated: Plan, difference: Readonly<Record<string, unknown>>): CompletePlan {
   if ("seed" in difference) {
     throw new TypeError(
-      `plan.seed cannot be overridden because the plan is generated from it, got ${textOf(difference["seed"])}`,
+      `plan.seed cannot be overridden because the plan is generated from it, got ${formatValue(difference["seed"])}`,
     );
   }
-  const plan = changed(drawn, difference, "plan") as WholePlan;
+  const plan = applyOverrides(generated, difference, "plan") as CompletePlan;
   const { witness, nodes, birth, upgrades } = plan;
   if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
     // The caller's overrides take precedence over a witness that only the seed chose.
-    if (drawn.witness === true) return { ...plan, witness: false };
+    if (generated.witness === true) return { ...plan, witness: false };
     const got = JSON.stringify({ nodes, birth, upgrades });
     throw new TypeError(
       `plan.witness requires 2 or 3 nodes, birth "form" and no upgrades, got ${got}; set witness to false`,
@@ -66,7 +66,7 @@ export function planWith(drawn: Plan, difference: Readonly<Record<string, unknow
 }
 
 /** Fields that plans of release 0.1.0 do not have. */
-const later: ReadonlySet<string> = new Set([
+const fieldsAddedLater: ReadonlySet<string> = new Set([
   "repairMs",
   "earlier",
   "lists",
@@ -88,53 +88,55 @@ const later: ReadonlySet<string> = new Set([
  * Validates a caller's plan against the generated one. Throws a TypeError naming the field that is missing or out of
  * range, or if the seeds differ.
  */
-export function checkedPlan(drawn: WholePlan, plan: Plan): WholePlan {
-  const needed = Object.entries(drawn).filter(([name]) => !later.has(name));
-  checkWhole(Object.fromEntries(needed), plan, "plan");
+export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan {
+  const needed = Object.entries(generated).filter(([name]) => !fieldsAddedLater.has(name));
+  checkAllFieldsPresent(Object.fromEntries(needed), plan, "plan");
   const { seed, ...parts } = plan;
-  if (seed !== drawn.seed) {
-    throw new TypeError(`plan.seed must match the seed being run, ${drawn.seed}, got ${textOf(seed)}`);
+  if (seed !== generated.seed) {
+    throw new TypeError(`plan.seed must match the seed being run, ${generated.seed}, got ${formatValue(seed)}`);
   }
   // If a plan omits these fields, the features that they control are disabled.
   const absent = { witness: false, witnessChanges: 0, drills: 0, isolation: false, largeKeys: 0, timeScale: 1 };
-  return planWith(drawn, { ...absent, ...parts });
+  return planWith(generated, { ...absent, ...parts });
 }
 
-function checkWhole(drawn: object, plan: unknown, what: string): void {
-  if (typeof plan !== "object" || plan === null) throw new TypeError(`${what} must be an object, got ${textOf(plan)}`);
-  for (const [name, part] of Object.entries(drawn) as [string, unknown][]) {
+function checkAllFieldsPresent(generated: object, plan: unknown, what: string): void {
+  if (typeof plan !== "object" || plan === null)
+    throw new TypeError(`${what} must be an object, got ${formatValue(plan)}`);
+  for (const [name, part] of Object.entries(generated) as [string, unknown][]) {
     if (!Object.hasOwn(plan, name)) {
       throw new TypeError(`${what}.${name} is missing; build the plan with planWith(planOfSeed(seed), { … })`);
     }
-    if (typeof part === "object" && part !== null) checkWhole(part, Reflect.get(plan, name), `${what}.${name}`);
+    if (typeof part === "object" && part !== null)
+      checkAllFieldsPresent(part, Reflect.get(plan, name), `${what}.${name}`);
   }
 }
 
-function changed(drawn: object, difference: object, what: string): object {
-  const parts = drawn as Readonly<Record<string, unknown>>;
+function applyOverrides(generated: object, difference: object, what: string): object {
+  const parts = generated as Readonly<Record<string, unknown>>;
   const result: Record<string, unknown> = { ...parts };
   for (const [name, value] of Object.entries(difference) as [string, unknown][]) {
-    if (!Object.hasOwn(parts, name)) throw new TypeError(`${what} has no field ${textOf(name)}`);
+    if (!Object.hasOwn(parts, name)) throw new TypeError(`${what} has no field ${formatValue(name)}`);
     const present = parts[name];
     if (typeof present !== typeof value || value === null || Array.isArray(value)) {
       throw new TypeError(
-        `${what}.${name} must be ${typeof present === "object" ? "an" : "a"} ${typeof present}, got ${textOf(value)}`,
+        `${what}.${name} must be ${typeof present === "object" ? "an" : "a"} ${typeof present}, got ${formatValue(value)}`,
       );
     }
     if (typeof present === "object" && present !== null) {
-      result[name] = changed(present, value as object, `${what}.${name}`);
+      result[name] = applyOverrides(present, value as object, `${what}.${name}`);
       continue;
     }
-    const range = typeof value === "number" ? rangeOf(name, value, what) : choiceOf(name, value);
-    if (range !== undefined) throw new TypeError(`${what}.${name} must be ${range}, got ${textOf(value)}`);
+    const range = typeof value === "number" ? checkRange(name, value, what) : checkChoice(name, value);
+    if (range !== undefined) throw new TypeError(`${what}.${name} must be ${range}, got ${formatValue(value)}`);
     result[name] = value;
   }
   return result;
 }
 
 /** Returns the requirement that a number violates, or undefined if it is valid. */
-function rangeOf(name: string, value: number, what: string): string | undefined {
-  const kind = what === "plan.faults" ? "probability" : (kinds[name] ?? "amount");
+function checkRange(name: string, value: number, what: string): string | undefined {
+  const kind = what === "plan.faults" ? "probability" : (fieldRanges[name] ?? "amount");
   switch (kind) {
     case "count":
       return Number.isSafeInteger(value) && value >= 0 ? undefined : "an integer of at least 0";
@@ -155,12 +157,12 @@ function rangeOf(name: string, value: number, what: string): string | undefined 
 }
 
 /** Returns the allowed values if a string is not one of them, otherwise undefined. */
-function choiceOf(name: string, value: unknown): string | undefined {
+function checkChoice(name: string, value: unknown): string | undefined {
   const words = choices[name];
   if (words === undefined || words.some((word) => word === value)) return undefined;
-  return words.map(textOf).join(" or ");
+  return words.map(formatValue).join(" or ");
 }
 
-function textOf(value: unknown): string {
+function formatValue(value: unknown): string {
   return typeof value === "number" ? String(value) : (JSON.stringify(value) ?? typeof value);
 }

@@ -52,7 +52,7 @@ export const noFaults: Faults = {
 };
 
 /** Relative frequencies of the node, network and disk faults that are injected on a timer. 0 disables the fault. */
-export interface Storm {
+export interface TimedFaults {
   readonly crash: number;
   readonly pause: number;
   readonly cut: number;
@@ -148,7 +148,7 @@ export interface Plan {
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
   readonly faults: Faults;
-  readonly storm: Storm;
+  readonly storm: TimedFaults;
   /** The average interval between the faults of `storm`, in milliseconds. */
   readonly stormMs: number;
   /** The latest time at which fault injection stops, in milliseconds. */
@@ -163,15 +163,15 @@ export interface Plan {
 }
 
 /** A plan in which all optional fields are set. */
-export type WholePlan = Required<Plan>;
+export type CompletePlan = Required<Plan>;
 
 /** Generates the plan for a seed. Each seed gets its own subset and intensity of faults. */
-export function planOf(seed: number, stream: Stream): WholePlan {
+export function generatePlan(seed: number, stream: Stream): CompletePlan {
   const shape = stream.fork("shape");
   const nodes = shape.pick([1, 3, 3, 3, 3, 4, 5]);
   const keys = shape.pick([1, 1, 2, 3, 5, 8, 16, 48]);
   const strength = shape.pick([0, 0.3, 1, 1]);
-  const faults = faultsOf(stream.fork("faults"), strength);
+  const faults = randomFaults(stream.fork("faults"), strength);
   // In one seed of eight, every store misses some keys, so a listing cannot rely on a single store.
   const isSparse = keys > 16;
   return {
@@ -189,7 +189,7 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     forwarding: stream.fork("forwarding").chance(0.75),
     thinkMs: shape.pick([5, 20, 60]),
     deadlineMs: shape.pick([150, 400, 800]),
-    mix: mixOf(stream.fork("mix")),
+    mix: randomMix(stream.fork("mix")),
     delayMs: shape.pick([1, 2, 4, 12]),
     syncMs: shape.pick([0, 1, 1, 4]),
     roundMs: shape.pick([60, 120, 250]),
@@ -214,7 +214,7 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
     faults: isSparse ? { ...faults, thrifty: Math.max(0.5, faults.thrifty) } : faults,
-    storm: stormOf(stream.fork("storm")),
+    storm: randomTimedFaults(stream.fork("storm")),
     stormMs: shape.pick([100, 300, 600]) / Math.max(0.3, strength),
     calmAtMs: 4_000,
     changes: shape.pick([0, 1, 1, 1, 2, 3]),
@@ -226,7 +226,7 @@ export function planOf(seed: number, stream: Stream): WholePlan {
 }
 
 /** Changes a plan so that the cluster starts with a witness, or gets one from a membership change. */
-export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
+export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
   const witness = stream.chance(0.75);
   return {
     ...plan,
@@ -248,15 +248,15 @@ export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
 }
 
 /** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */
-export function withExtremes(plan: WholePlan, stream: Stream): WholePlan {
-  const dice = stream.below(100);
-  if (dice < 30) return withIsolation(plan, stream);
-  if (dice < 38) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
+export function withExtremes(plan: CompletePlan, stream: Stream): CompletePlan {
+  const roll = stream.below(100);
+  if (roll < 30) return withIsolation(plan, stream);
+  if (roll < 38) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
   // With smaller pages, the scan of a restarted store would exceed the time limits.
-  return dice < 42 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
+  return roll < 42 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
 }
 
-function withIsolation(plan: WholePlan, stream: Stream): WholePlan {
+function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {
   const hasTransactions = stream.chance(0.75);
   return {
     ...plan,
@@ -270,7 +270,7 @@ function withIsolation(plan: WholePlan, stream: Stream): WholePlan {
 }
 
 /** Delays each frame by up to `delayMs`, and slows the clients, faults and timers down to match. */
-function withSlowNetwork(plan: WholePlan, delayMs: number): WholePlan {
+function withSlowNetwork(plan: CompletePlan, delayMs: number): CompletePlan {
   const timeScale = delayMs / 15;
   return {
     ...plan,
@@ -289,43 +289,51 @@ function withSlowNetwork(plan: WholePlan, delayMs: number): WholePlan {
   };
 }
 
-function mixOf(stream: Stream): Mix {
-  const some = (): number => stream.pick([0, 1, 1, 3]);
-  return { read: 1 + some(), write: some(), append: 1 + some(), compareAndSet: some(), create: some(), delete: some() };
-}
-
-function faultsOf(stream: Stream, strength: number): Faults {
-  const some = (most: number): number => (stream.chance(0.45) ? most * strength * stream.pick([0.1, 0.4, 1]) : 0);
+function randomMix(stream: Stream): Mix {
+  const randomWeight = (): number => stream.pick([0, 1, 1, 3]);
   return {
-    loss: some(0.2),
-    duplicate: some(0.3),
-    late: some(0.03),
-    reorder: some(0.3),
-    broadcastDeath: some(0.006),
-    thrifty: some(0.7),
-    writeDeath: some(0.008),
-    stepDeath: some(0.15),
-    slowSync: some(0.05),
-    eio: some(0.003),
-    fullDisk: some(0.002),
+    read: 1 + randomWeight(),
+    write: randomWeight(),
+    append: 1 + randomWeight(),
+    compareAndSet: randomWeight(),
+    create: randomWeight(),
+    delete: randomWeight(),
   };
 }
 
-function stormOf(stream: Stream): Storm {
-  const some = (): number => (stream.chance(0.4) ? stream.pick([1, 3]) : 0);
-  const rarely = (): number => (stream.chance(0.15) ? 1 : 0);
+function randomFaults(stream: Stream, strength: number): Faults {
+  const randomProbability = (most: number): number =>
+    stream.chance(0.45) ? most * strength * stream.pick([0.1, 0.4, 1]) : 0;
   return {
-    crash: some(),
-    pause: some(),
-    cut: some(),
-    partition: some(),
-    slowLink: some(),
+    loss: randomProbability(0.2),
+    duplicate: randomProbability(0.3),
+    late: randomProbability(0.03),
+    reorder: randomProbability(0.3),
+    broadcastDeath: randomProbability(0.006),
+    thrifty: randomProbability(0.7),
+    writeDeath: randomProbability(0.008),
+    stepDeath: randomProbability(0.15),
+    slowSync: randomProbability(0.05),
+    eio: randomProbability(0.003),
+    fullDisk: randomProbability(0.002),
+  };
+}
+
+function randomTimedFaults(stream: Stream): TimedFaults {
+  const randomWeight = (): number => (stream.chance(0.4) ? stream.pick([1, 3]) : 0);
+  const rareWeight = (): number => (stream.chance(0.15) ? 1 : 0);
+  return {
+    crash: randomWeight(),
+    pause: randomWeight(),
+    cut: randomWeight(),
+    partition: randomWeight(),
+    slowLink: randomWeight(),
     heal: 2,
-    wipe: rarely(),
+    wipe: rareWeight(),
     // Takes two draws: one saves the disk state, and a later one restores it.
-    olderDisk: 4 * rarely(),
-    tornBatch: rarely(),
-    corruption: rarely(),
-    misdirection: rarely(),
+    olderDisk: 4 * rareWeight(),
+    tornBatch: rareWeight(),
+    corruption: rareWeight(),
+    misdirection: rareWeight(),
   };
 }

@@ -4,14 +4,14 @@ import { streamOf } from "./random.ts";
 const byValue = (a: number, b: number) => a - b;
 
 describe("streamOf", () => {
-  const numbers = (seed: number) => {
+  const firstNumbersOf = (seed: number) => {
     const stream = streamOf(seed);
     return Array.from({ length: 20 }, () => stream.uint32());
   };
 
   it("returns the same numbers for the same seed and different ones for different seeds, including seeds above 2^32", () => {
-    expect(numbers(7)).toEqual(numbers(7));
-    const all = [7, 8, 7 + 2 ** 32, 7 + 2 ** 33].map((seed) => numbers(seed).join());
+    expect(firstNumbersOf(7)).toEqual(firstNumbersOf(7));
+    const all = [7, 8, 7 + 2 ** 32, 7 + 2 ** 33].map((seed) => firstNumbersOf(seed).join());
     expect(new Set(all).size).toBe(4);
   });
 

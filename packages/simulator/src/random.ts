@@ -20,11 +20,11 @@ export interface Stream {
 
 /** The stream of a seed, an integer in [0, 2^53). */
 export function streamOf(seed: number): Stream {
-  return new Sfc(seed >>> 0, Math.floor(seed / 2 ** 32) >>> 0);
+  return new SfcGenerator(seed >>> 0, Math.floor(seed / 2 ** 32) >>> 0);
 }
 
 /** An SFC (small fast counting) generator. Its 128-bit state makes collisions of generated IDs negligible. */
-class Sfc implements Stream {
+class SfcGenerator implements Stream {
   readonly #low: number;
   readonly #high: number;
   #a: number;
@@ -35,9 +35,9 @@ class Sfc implements Stream {
   constructor(low: number, high: number) {
     this.#low = low;
     this.#high = high;
-    this.#a = scrambled(low ^ 0x9e3779b9);
-    this.#b = scrambled(high ^ 0x7f4a7c15);
-    this.#c = scrambled(low + 0x632be5ab);
+    this.#a = scramble(low ^ 0x9e3779b9);
+    this.#b = scramble(high ^ 0x7f4a7c15);
+    this.#c = scramble(low + 0x632be5ab);
     for (let round = 0; round < 12; round++) this.uint32();
   }
 
@@ -83,11 +83,11 @@ class Sfc implements Stream {
       low = Math.imul(low ^ name.charCodeAt(index), 0x01000193);
       high = Math.imul(high ^ low, 0xc2b2ae35);
     }
-    return new Sfc(scrambled(low), scrambled(high));
+    return new SfcGenerator(scramble(low), scramble(high));
   }
 }
 
-function scrambled(value: number): number {
+function scramble(value: number): number {
   let mixed = value >>> 0;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);

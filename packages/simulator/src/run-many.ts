@@ -1,5 +1,5 @@
 import { type RunOptions, type SeedResult, runSeed } from "./run-seed.ts";
-import { type Summary, emptySummary, merged, summaryOf } from "./summary.ts";
+import { type Summary, emptySummary, mergeSummaries, summaryOf } from "./summary.ts";
 
 /** One seed in this many is run twice, to check that runs are deterministic. */
 const repeatEvery = 100;
@@ -12,7 +12,7 @@ export async function runMany(from: number, to: number, run: typeof runSeed = ru
   let summary = emptySummary;
   for (let seed = from; seed < to; seed++) {
     const result = seed % repeatEvery === 0 ? await runTwice(seed, {}, run) : await run(seed);
-    summary = merged(summary, summaryOf(result));
+    summary = mergeSummaries(summary, summaryOf(result));
   }
   return summary;
 }

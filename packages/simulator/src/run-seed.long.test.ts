@@ -18,14 +18,14 @@ const calm = {
 };
 
 /** Returns the plan of a seed with only one kind of fault enabled. */
-function planOfOne(seed: number, part: "faults" | "storm", kind: string, strength: number): Plan {
+function planWithOnlyFault(seed: number, part: "faults" | "storm", kind: string, strength: number): Plan {
   const quiet = planWith(planOfSeed(seed), calm);
   return planWith(quiet, { [part]: { [kind]: strength } });
 }
 
 const byCodeUnits = (a: string, b: string) => (a < b ? -1 : 1);
 
-function wrong(results: readonly SeedResult[]): readonly string[] {
+function describeViolations(results: readonly SeedResult[]): readonly string[] {
   return results.flatMap(({ seed, violation }) =>
     violation === undefined ? [] : [`SEED=${seed}: ${violation.invariant}: ${violation.detail}`],
   );
@@ -74,22 +74,22 @@ describe("runSeed", () => {
 });
 
 describe("runSeed argument validation", () => {
-  const whole = planOfSeed(1);
-  const { keys: _, ...keyless } = whole;
-  const { loss: __, ...lossless } = whole.faults;
+  const complete = planOfSeed(1);
+  const { keys: _, ...keyless } = complete;
+  const { loss: __, ...lossless } = complete.faults;
   it.each([
     [{ nodes: 3 }, "plan.seed is missing; build the plan with planWith(planOfSeed(seed), { … })"],
     [keyless, "plan.keys is missing"],
-    [{ ...whole, faults: lossless }, "plan.faults.loss is missing"],
-    [{ ...whole, faults: 1 }, "plan.faults must be an object, got 1"],
-    [{ ...whole, loss: 1 }, 'plan has no field "loss"'],
-    [{ ...whole, settleMs: 0 }, "plan.settleMs must be a finite number of at least 1, got 0"],
+    [{ ...complete, faults: lossless }, "plan.faults.loss is missing"],
+    [{ ...complete, faults: 1 }, "plan.faults must be an object, got 1"],
+    [{ ...complete, loss: 1 }, 'plan has no field "loss"'],
+    [{ ...complete, settleMs: 0 }, "plan.settleMs must be a finite number of at least 1, got 0"],
     [planOfSeed(2), "plan.seed must match the seed being run, 1, got 2"],
     [null, "plan must be an object, got null"],
   ])("rejects with a TypeError for invalid plan %#", async (plan, message) => {
-    const refused = await runSeed(1, { plan: plan as never }).catch((error: unknown) => error);
-    expect(refused).toBeInstanceOf(TypeError);
-    expect(String(refused)).toContain(message);
+    const rejection = await runSeed(1, { plan: plan as never }).catch((error: unknown) => error);
+    expect(rejection).toBeInstanceOf(TypeError);
+    expect(String(rejection)).toContain(message);
   });
 
   it.each([-1, 1.5, Number.NaN, 2 ** 53, "1", undefined])(
@@ -107,7 +107,7 @@ describe("regressions found by simulation", () => {
   it("completes a membership change when a page holds only one key, which could be the configuration key", async () => {
     const plan = planWith(planOfSeed(14), { ...calm, keys: 3, pageEntries: 1, changes: 1 });
     const result = await runSeed(14, { plan });
-    expect(wrong([result])).toEqual([]);
+    expect(describeViolations([result])).toEqual([]);
     expect(result.reconfigurations.completed).toBe(2);
   });
 
@@ -115,7 +115,7 @@ describe("regressions found by simulation", () => {
     const slow = { delayMs: 12, syncMs: 4, roundMs: 60, settleMs: 30 };
     const mix = { read: 1, write: 1, append: 1, compareAndSet: 0, create: 1, delete: 3 };
     const result = await runSeed(30, { plan: planWith(planOfSeed(30), { ...calm, ...slow, mix, nodes: 3, keys: 3 }) });
-    expect(wrong([result])).toEqual([]);
+    expect(describeViolations([result])).toEqual([]);
     expect(result.situations).toContain("a tombstone was collected");
   });
 });
@@ -149,8 +149,8 @@ describe("fault injection", () => {
     async (part, kind, strength, expected) => {
       const counts: Record<string, number> = {};
       for (const seed of seeds) {
-        const result = await runSeed(seed, { plan: planOfOne(seed, part, kind, strength) });
-        expect(wrong([result])).toEqual([]);
+        const result = await runSeed(seed, { plan: planWithOnlyFault(seed, part, kind, strength) });
+        expect(describeViolations([result])).toEqual([]);
         for (const [name, count] of Object.entries(result.faults)) counts[name] = (counts[name] ?? 0) + count;
         if (expected.every((name) => (counts[name] ?? 0) > 0)) break;
       }
@@ -167,7 +167,7 @@ describe("fault injection", () => {
       for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(isStranded); seed++) {
         results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
       }
-      expect(wrong(results)).toEqual([]);
+      expect(describeViolations(results)).toEqual([]);
       expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(byCodeUnits)).toEqual([
         "cut-frame",
         "isolation",
@@ -177,7 +177,7 @@ describe("fault injection", () => {
 
   it("injects no faults if the plan has none", async () => {
     const result = await runSeed(firstSeed, { plan: planWith(planOfSeed(firstSeed), calm) });
-    expect(wrong([result])).toEqual([]);
+    expect(describeViolations([result])).toEqual([]);
     expect(result.faults).toEqual({});
     expect(result.operations.unknown).toBe(0);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Plan, type SeedResult, differenceOf, planOfSeed, planWith, runSeed, shrink } from "./index.ts";
 
 /** A fake run that fails exactly if the plan has message loss and at least two operations. */
-async function broken(plan: Plan): Promise<SeedResult> {
+async function runFailingOnLoss(plan: Plan): Promise<SeedResult> {
   const isBroken = plan.faults.loss > 0 && plan.operations >= 2;
   const violation = isBroken ? { invariant: "it holds", rule: "R0", detail: "it does not", atMs: 700 } : undefined;
   return { ...(await base), plan, violation };
@@ -12,7 +12,7 @@ const base = runSeed(1, { plan: planWith(planOfSeed(1), { operations: 0, changes
 describe("shrink", () => {
   it("removes all faults and load that the violation does not depend on", async () => {
     const full = planWith(planOfSeed(1), { faults: { loss: 0.1, duplicate: 0.2 }, storm: { crash: 3 }, clients: 5 });
-    const { plan, result } = await shrink(await broken(full), 1_000, broken);
+    const { plan, result } = await shrink(await runFailingOnLoss(full), 1_000, runFailingOnLoss);
     expect(plan.faults).toMatchObject({ loss: 0.1, duplicate: 0 });
     expect(plan.storm.crash).toBe(0);
     expect(plan).toMatchObject({ clients: 1, changes: 0, administrators: 1, keys: 1 });
@@ -23,10 +23,14 @@ describe("shrink", () => {
 
   it("stops after runsMax runs and returns a plan that still fails", async () => {
     let runs = 0;
-    const { result } = await shrink(await broken(planWith(planOfSeed(1), { faults: { loss: 0.1 } })), 3, (plan) => {
-      runs++;
-      return broken(plan);
-    });
+    const { result } = await shrink(
+      await runFailingOnLoss(planWith(planOfSeed(1), { faults: { loss: 0.1 } })),
+      3,
+      (plan) => {
+        runs++;
+        return runFailingOnLoss(plan);
+      },
+    );
     expect(runs).toBe(3);
     expect(result.violation).toBeDefined();
   });

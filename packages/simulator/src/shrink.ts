@@ -1,8 +1,8 @@
-import type { Faults, Plan, Storm } from "./plan.ts";
+import type { Faults, Plan, TimedFaults } from "./plan.ts";
 import { type SeedResult, runSeed } from "./run-seed.ts";
 
 /** The result of {@link shrink}: a reduced plan that violates the same invariant, and the number of runs it took. */
-export interface Shrunken {
+export interface ShrinkResult {
   readonly plan: Plan;
   readonly result: SeedResult;
   readonly runs: number;
@@ -17,7 +17,7 @@ export async function shrink(
   failed: SeedResult,
   runsMax: number,
   run: (plan: Plan) => Promise<SeedResult> = (plan) => runSeed(plan.seed, { plan }),
-): Promise<Shrunken> {
+): Promise<ShrinkResult> {
   const { violation } = failed;
   if (violation === undefined)
     throw new TypeError(`shrink requires a failed run, but seed ${failed.seed} has no violation`);
@@ -25,8 +25,8 @@ export async function shrink(
   let runs = 0;
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
-    for (const make of reductions) {
-      const plan = make(result.plan, result);
+    for (const reduce of reductions) {
+      const plan = reduce(result.plan, result);
       if (plan === undefined || JSON.stringify(plan) === JSON.stringify(result.plan)) continue;
       for (const variant of [plan.variant, 1, 2, 3]) {
         if (runs >= runsMax) return { plan: result.plan, result, runs };
@@ -73,7 +73,7 @@ const faultKinds: readonly (keyof Faults)[] = [
   "fullDisk",
 ];
 
-const stormKinds: readonly (keyof Storm)[] = [
+const timedFaultKinds: readonly (keyof TimedFaults)[] = [
   "crash",
   "pause",
   "cut",
@@ -91,7 +91,7 @@ const reductions: readonly Reduction[] = [
     (kind): Reduction =>
       (plan) => ({ ...plan, faults: { ...plan.faults, [kind]: 0 } }),
   ),
-  ...stormKinds.map(
+  ...timedFaultKinds.map(
     (kind): Reduction =>
       (plan) => ({ ...plan, storm: { ...plan.storm, [kind]: 0 } }),
   ),

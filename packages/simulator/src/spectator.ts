@@ -1,6 +1,6 @@
 import { OperationError, type Replica } from "@quorate/replica";
 import { decodeEnvelope } from "@quorate/replica/steps";
-import type { Known } from "./asking.ts";
+import type { KeyState } from "./asking.ts";
 import { compareRevisions } from "./invariants/revisions-grow.ts";
 import type { Stream } from "./random.ts";
 import { textOf } from "./text.ts";
@@ -8,29 +8,29 @@ import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import type { Workload } from "./workload.ts";
 
-type Watch = ReturnType<Replica["watch"]>;
-type WatchEvent = NonNullable<Awaited<ReturnType<Watch["next"]>>>[number];
+type ReplicaWatch = ReturnType<Replica["watch"]>;
+type WatchEvent = NonNullable<Awaited<ReturnType<ReplicaWatch["next"]>>>[number];
 
-export interface SpectatorOptions extends ActorOptions {
+export interface WatchCheckerOptions extends ActorOptions {
   readonly name: string;
-  readonly workload: Pick<Workload, "look">;
+  readonly workload: Pick<Workload, "beginReadOfAllKeys">;
 }
 
 /** The delay between attempts to open a watch. */
 const pauseMs = 50;
 
 /** A client that watches all keys, moving from node to node, and checks the watch guarantees (R22). */
-export class Spectator {
+export class WatchChecker {
   readonly name: string;
-  readonly #options: SpectatorOptions;
-  readonly #state = new Map<string, Known>();
+  readonly #options: WatchCheckerOptions;
+  readonly #state = new Map<string, KeyState>();
   /** The newest revision received for each key, including deleted keys. */
   readonly #newest = new Map<string, string>();
   /** Completes the pending read of all keys when the requested progress event arrives. */
-  #seen: ((state: ReadonlyMap<string, Known>) => void) | undefined;
+  #completeRead: ((state: ReadonlyMap<string, KeyState>) => void) | undefined;
   #position: string | undefined;
 
-  constructor(options: SpectatorOptions) {
+  constructor(options: WatchCheckerOptions) {
     this.name = options.name;
     this.#options = options;
   }
@@ -39,7 +39,7 @@ export class Spectator {
   async run(): Promise<void> {
     const { stream, time } = this.#options;
     for (let turn = 0; ; turn++) {
-      const node = this.#someNode(stream);
+      const node = this.#pickNode(stream);
       if (node !== undefined) await this.#watchAt(node, stream.fork(`turn ${turn}`));
       await time.sleep(pauseMs);
     }
@@ -52,17 +52,17 @@ export class Spectator {
       if (key.startsWith("\u0000")) continue;
       const value = disk.image.registers.get(key)?.value;
       const payload = value && decodeEnvelope(value).payload;
-      const [is, told] = [payload && textOf(payload), this.#state.get(key)?.content];
-      if (is !== told)
-        return `${this.name} last received ${told ?? "nothing"} for ${key}, but the key is ${is ?? "absent"}`;
+      const [stored, received] = [payload && textOf(payload), this.#state.get(key)?.content];
+      if (stored !== received)
+        return `${this.name} last received ${received ?? "nothing"} for ${key}, but the key is ${stored ?? "absent"}`;
     }
     return undefined;
   }
 
-  #someNode(stream: Stream): SimNode | undefined {
+  #pickNode(stream: Stream): SimNode | undefined {
     // Release 0.1.0 has no watches.
-    const able = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
-    return able.length === 0 ? undefined : stream.pick(able);
+    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
+    return eligible.length === 0 ? undefined : stream.pick(eligible);
   }
 
   async #watchAt(node: SimNode, stream: Stream): Promise<void> {
@@ -70,28 +70,28 @@ export class Spectator {
     if (stream.chance(0.2)) this.#position = undefined;
     const after = this.#position;
     if (after === undefined) this.#state.clear();
-    this.#seen = workload.look(this.name);
+    this.#completeRead = workload.beginReadOfAllKeys(this.name);
     try {
       const open = (replica: Replica) =>
         Promise.resolve().then(() => replica.watch({ from: "", end: undefined, after }));
       const watch = await cluster.call(node, open);
-      for (let left = stream.between(1, 60); left > 0; left--) {
+      for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
         const events = await cluster.call(node, () => watch.next());
         if (events === undefined) return;
-        for (const event of events) this.#take(event);
-        if (this.#seen === undefined && stream.chance(0.2)) {
-          this.#seen = workload.look(this.name);
+        for (const event of events) this.#applyEvent(event);
+        if (this.#completeRead === undefined && stream.chance(0.2)) {
+          this.#completeRead = workload.beginReadOfAllKeys(this.name);
           watch.progress();
         }
       }
       watch.close();
     } catch (error) {
-      const isWrong = error instanceof OperationError && error.reason === "INTERNAL";
-      if (isWrong) this.#options.watch.accuse("watches end as the rules say", "R22", error.message);
+      const isInternalError = error instanceof OperationError && error.reason === "INTERNAL";
+      if (isInternalError) this.#options.watch.reportViolation("watches end as the rules say", "R22", error.message);
     }
   }
 
-  #take(event: WatchEvent): void {
+  #applyEvent(event: WatchEvent): void {
     const { watch } = this.#options;
     this.#position = event.position;
     switch (event.kind) {
@@ -105,13 +105,13 @@ export class Spectator {
         const chosen = watch.witness.possiblyChosen(key);
         const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
         if (!isChosen)
-          watch.accuse(
+          watch.reportViolation(
             "watchers hear only of what is chosen",
             "R22",
             `${this.name} received revision ${revision} of ${key}, which is not chosen`,
           );
         if (isOld)
-          watch.accuse(
+          watch.reportViolation(
             "revisions grow for watchers",
             "R22",
             `${this.name} received revision ${revision} of ${key} after ${newest}`,
@@ -129,8 +129,8 @@ export class Spectator {
       case "synced":
       case "progress":
         watch.reach(event.kind === "synced" ? "all keys were watched" : "a watcher asked how far it is");
-        this.#seen?.(this.#state);
-        this.#seen = undefined;
+        this.#completeRead?.(this.#state);
+        this.#completeRead = undefined;
     }
   }
 }

@@ -2,63 +2,63 @@ import { membersOf } from "@quorate/membership";
 import type { ActorOptions } from "./cluster.ts";
 import { listsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
-import { type Loss, copyOf } from "./world/disk.ts";
-import type { Storm as Weights } from "./plan.ts";
+import { type Loss, copyImage } from "./world/disk.ts";
+import type { TimedFaults as Weights } from "./plan.ts";
 
-export interface StormOptions extends ActorOptions {
+export interface FaultInjectorOptions extends ActorOptions {
   /** The member sets that administrators requested, whose outcomes may be unknown. */
   readonly asked: () => readonly (readonly SimNode[])[];
 }
 
 /** How often stopped nodes are restarted after fault injection ends. */
-const bringBackMs = 100;
+const restartIntervalMs = 100;
 
 /** Injects node, disk and network faults at random times until it is stopped. */
-export class Storm {
-  readonly #options: StormOptions;
+export class FaultInjector {
+  readonly #options: FaultInjectorOptions;
   #isOver = false;
 
-  constructor(options: StormOptions) {
+  constructor(options: FaultInjectorOptions) {
     this.#options = options;
   }
 
   start(): void {
-    this.#options.cluster.storm(true);
-    this.#later();
+    this.#options.cluster.setFaultsEnabled(true);
+    this.#scheduleNextFault();
   }
 
   /** Stops the faults, heals the network, and restarts every node whose disk is intact. */
   stop(): void {
     const { cluster } = this.#options;
     this.#isOver = true;
-    cluster.storm(false);
+    cluster.setFaultsEnabled(false);
     cluster.network.heal();
-    this.#bringBack();
+    this.#keepRestartingNodes();
   }
 
   /** Keeps restarting nodes, because a fault that was already in progress can still crash one. */
-  #bringBack(): void {
+  #keepRestartingNodes(): void {
     const { cluster, time } = this.#options;
     for (const node of cluster.nodes) if (node.disk.loss === undefined && !node.staysDown) cluster.start(node);
-    time.after(bringBackMs, () => this.#bringBack());
+    time.after(restartIntervalMs, () => this.#keepRestartingNodes());
   }
 
-  #later(): void {
+  #scheduleNextFault(): void {
     const { plan, stream, time } = this.#options;
     time.after(stream.between(1, 2 * plan.stormMs), () => {
       if (this.#isOver) return;
-      this.#strike();
+      this.#injectRandomFault();
       // A supervisor also restarts nodes that stopped themselves.
       for (const node of this.#options.cluster.nodes) {
         if (!node.owner.alive && node.disk.loss === undefined && stream.chance(0.3)) this.#options.cluster.start(node);
       }
-      this.#later();
+      this.#scheduleNextFault();
     });
   }
 
-  #strike(): void {
+  #injectRandomFault(): void {
     const { cluster, stream, plan, watch } = this.#options;
-    const kind = this.#draw(plan.storm);
+    const kind = this.#pickFaultKind(plan.storm);
     const node = stream.pick(cluster.nodes);
     switch (kind) {
       case undefined:
@@ -69,30 +69,30 @@ export class Storm {
         watch.fault(kind, node.name);
         return cluster.pause(node, stream.between(20, 1500));
       case "cut":
-        return this.#between(node, kind, ({ address }) => cluster.network.cut(node.address, address));
+        return this.#injectLinkFault(node, kind, ({ address }) => cluster.network.cut(node.address, address));
       case "partition":
         return this.#partition();
       case "slowLink":
-        return this.#between(node, "slow-link", ({ address }) =>
+        return this.#injectLinkFault(node, "slow-link", ({ address }) =>
           cluster.network.slow(node.address, address, stream.between(20, 300)),
         );
       case "heal":
         return cluster.network.heal();
       case "wipe":
-        return this.#lose(node, "wiped");
+        return this.#loseDisk(node, "wiped");
       case "olderDisk":
-        return this.#goBack(node);
+        return this.#saveOrRollBackDisk(node);
       case "tornBatch":
-        return this.#lose(node, "torn");
+        return this.#loseDisk(node, "torn");
       case "corruption":
-        return this.#lose(node, "corrupt", stream.chance(0.5));
+        return this.#loseDisk(node, "corrupt", stream.chance(0.5));
       case "misdirection":
-        return this.#lose(node, "misdirected", true);
+        return this.#loseDisk(node, "misdirected", true);
     }
   }
 
   /** Applies a fault to the link from a node to a random other node. */
-  #between(node: SimNode, kind: string, act: (other: SimNode) => void): void {
+  #injectLinkFault(node: SimNode, kind: string, act: (other: SimNode) => void): void {
     const { cluster, stream, watch } = this.#options;
     const others = cluster.nodes.filter((each) => each !== node);
     if (others.length === 0) return;
@@ -100,7 +100,7 @@ export class Storm {
     act(stream.pick(others));
   }
 
-  #draw(weights: Weights): keyof Weights | undefined {
+  #pickFaultKind(weights: Weights): keyof Weights | undefined {
     const entries = Object.entries(weights) as [keyof Weights, number][];
     let rest = (this.#options.stream.uint32() / 2 ** 32) * entries.reduce((sum, [, weight]) => sum + weight, 0);
     for (const [kind, weight] of entries) {
@@ -126,11 +126,11 @@ export class Storm {
   #partition(): void {
     const { cluster, stream, watch } = this.#options;
     watch.fault("partition", "network");
-    const mixed = stream.shuffled(cluster.nodes);
-    const few = mixed.slice(0, stream.between(1, Math.max(1, Math.floor(mixed.length / 2))));
-    for (const one of few) {
-      for (const other of mixed) {
-        if (few.includes(other)) continue;
+    const shuffled = stream.shuffled(cluster.nodes);
+    const minority = shuffled.slice(0, stream.between(1, Math.max(1, Math.floor(shuffled.length / 2))));
+    for (const one of minority) {
+      for (const other of shuffled) {
+        if (minority.includes(other)) continue;
         cluster.network.cut(one.address, other.address);
         cluster.network.cut(other.address, one.address);
       }
@@ -138,23 +138,23 @@ export class Storm {
   }
 
   /** Saves the disk's state on the first call, and rolls back to it on a later one. */
-  #goBack(node: SimNode): void {
+  #saveOrRollBackDisk(node: SimNode): void {
     const { watch } = this.#options;
     const { disk } = node;
     const configuration = watch.witness.storeOn(disk)?.configuration;
     if (disk.snapshot === undefined) {
       // A store rolled back to a state in which it was the only member would form a quorum that no peer could correct.
       const isAlone = configuration?.kind !== "stable" || configuration.members.length < 3;
-      if (!isAlone && disk.loss === undefined) disk.snapshot = copyOf(disk.image);
+      if (!isAlone && disk.loss === undefined) disk.snapshot = copyImage(disk.image);
     } else if (disk.snapshot.sequence < disk.image.sequence) {
-      this.#lose(node, "older");
+      this.#loseDisk(node, "older");
     }
   }
 
   /** Loses a disk if every possibly active member set keeps a quorum. The disk is replaced after a delay. */
-  #lose(node: SimNode, loss: Loss, isRecord: boolean = false): void {
+  #loseDisk(node: SimNode, loss: Loss, isRecord: boolean = false): void {
     const { cluster, stream, time, plan } = this.#options;
-    if (node.disk.loss !== undefined || !this.#mayBeLost(node)) return;
+    if (node.disk.loss !== undefined || !this.#canLoseDisk(node)) return;
     // A node serves until it reads a damaged record. It could become the sole voter first, whose loss is not tolerated.
     if (isRecord && (plan.witness || plan.witnessChanges > 0)) return;
     const keys = [...node.disk.image.registers.keys()];
@@ -166,7 +166,7 @@ export class Storm {
     });
   }
 
-  #mayBeLost(node: SimNode): boolean {
+  #canLoseDisk(node: SimNode): boolean {
     const { cluster, watch, asked } = this.#options;
     const { latest, proposals } = watch.witness;
     const store = watch.witness.storeOn(node.disk);
@@ -174,12 +174,12 @@ export class Storm {
     // A failover that this node has proposed may still be chosen, and would make it the sole voter.
     const pending = [...proposals.values()].filter(({ configuration }) => configuration.epoch > latest.epoch);
     if (pending.some(({ configuration }) => survivorOf(configuration) === store.id)) return false;
-    const inForce = listsOf(latest).every((members) => {
+    const keepsQuorum = listsOf(latest).every((members) => {
       if (!members.some((member) => member.store === store.id)) return true;
       if (voterStores(members).every((voter) => voter === store.id)) return false;
       return members.length >= 3 && !members.some((member) => cluster.isLost(member.store));
     });
-    if (!inForce || !membersOf(latest).some((member) => member.store === store.id)) return false;
+    if (!keepsQuorum || !membersOf(latest).some((member) => member.store === store.id)) return false;
     return asked().every((set) => {
       const isLost = (each: SimNode) => {
         const view = watch.witness.storeOn(each.disk);

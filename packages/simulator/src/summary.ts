@@ -61,17 +61,17 @@ function findingOf(seed: number, { invariant, rule, detail }: Violation): Findin
 }
 
 /** Combines two summaries. */
-export function merged(a: Summary, b: Summary): Summary {
+export function mergeSummaries(a: Summary, b: Summary): Summary {
   return {
     seeds: a.seeds + b.seeds,
     events: a.events + b.events,
     virtualMs: a.virtualMs + b.virtualMs,
-    operations: added(a.operations, b.operations),
+    operations: addCounts(a.operations, b.operations),
     operationsMin: Math.min(a.operationsMin, b.operationsMin),
-    faults: added(a.faults, b.faults),
+    faults: addCounts(a.faults, b.faults),
     completed: a.completed + b.completed,
     aborted: a.aborted + b.aborted,
-    situations: added(a.situations, b.situations),
+    situations: addCounts(a.situations, b.situations),
     findings: [...a.findings, ...b.findings],
   };
 }
@@ -81,7 +81,7 @@ export function sumOf(counts: Readonly<Record<string, number>>): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }
 
-function added(
+function addCounts(
   a: Readonly<Record<string, number>>,
   b: Readonly<Record<string, number>>,
 ): Readonly<Record<string, number>> {

@@ -36,8 +36,8 @@ export class Trace {
   note(kind: string, where: string, number: number, detail: () => string, data?: () => unknown): void {
     const atMs = this.#now();
     this.#mix(atMs);
-    this.#mix(this.#codeOf(kind));
-    this.#mix(this.#codeOf(where));
+    this.#mix(this.#hashOfText(kind));
+    this.#mix(this.#hashOfText(where));
     this.#mix(number);
     if (this.#eventsMax === 0) return;
     this.events.push({ atMs, kind, where, detail: detail(), ...(data && { data: data() }) });
@@ -56,7 +56,7 @@ export class Trace {
   }
 
   /** Hashes a string and caches the result. */
-  #codeOf(text: string): number {
+  #hashOfText(text: string): number {
     const known = this.#codes.get(text);
     if (known !== undefined) return known;
     let code = 0;

@@ -9,13 +9,13 @@ import {
   type SnapshotQuery,
   compareKeys,
 } from "@quorate/replica";
-import { type Answer, type Known, ask } from "./asking.ts";
+import { type OperationResult, type KeyState, runOperation } from "./asking.ts";
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import { compareRevisions } from "./invariants/revisions-grow.ts";
-import type { Fact } from "./watching/cut-judge.ts";
+import type { ObservedRevision } from "./watching/cut-judge.ts";
 import { Frontiers } from "./watching/frontiers.ts";
-import { type Input, type Output, answerText, describe } from "./watching/model.ts";
+import { type Input, type Output, describeOutput, describeInput } from "./watching/model.ts";
 import type { Stream } from "./random.ts";
 import { textOf } from "./text.ts";
 
@@ -25,84 +25,84 @@ export class Workload {
   readonly counts: Record<Outcome, number> = { applied: 0, "not-applied": 0, unknown: 0 };
   readonly keys: readonly string[];
   /** The results that included a revision. */
-  readonly facts: Fact[] = [];
+  readonly observedRevisions: ObservedRevision[] = [];
   readonly #options: ActorOptions;
   readonly #newest = new Map<string, string>();
   readonly #deleted = new Set<string>();
   readonly #frontiers = new Frontiers();
-  readonly #known = new Map<string, Known>();
-  #stamps = 0;
+  readonly #known = new Map<string, KeyState>();
+  #timestamp = 0;
   #tags = 0;
-  #left: number;
-  #waiting = 0;
+  #remaining: number;
+  #inFlight = 0;
 
   constructor(options: ActorOptions) {
     this.#options = options;
     const { keys, counters, operations } = options.plan;
     this.keys = Array.from({ length: keys }, (_, index) => (index < counters ? `counter-${index}` : `key-${index}`));
-    this.#left = operations;
+    this.#remaining = operations;
   }
 
   /** A logical timestamp after all calls and returns so far, and before all later ones. */
-  stamp(): number {
-    return this.#stamps++;
+  nextTimestamp(): number {
+    return this.#timestamp++;
   }
 
   /** The number of operations in flight. */
-  get waiting(): number {
-    return this.#waiting;
+  get inFlight(): number {
+    return this.#inFlight;
   }
 
   /** The number of operations that have not started. */
-  get left(): number {
-    return this.#left;
+  get remaining(): number {
+    return this.#remaining;
   }
 
   /** Runs the plan's operations, and resolves when all have ended. */
   async run(): Promise<void> {
     const { plan, stream } = this.#options;
     const clients = Array.from({ length: plan.clients }, (_, index) =>
-      this.#client(index, stream.fork(`client ${index}`)),
+      this.#runClient(index, stream.fork(`client ${index}`)),
     );
     await Promise.all(clients);
   }
 
   /** Reads a key through a node, and adds the read to the history. Resolves with undefined if it fails. */
-  async read(client: string, node: SimNode, key: string): Promise<Known | undefined> {
+  async read(client: string, node: SimNode, key: string): Promise<KeyState | undefined> {
     return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000 * this.#options.plan.timeScale);
   }
 
   /** Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. */
-  operate(client: string, node: SimNode, key: string, input: Input, timeoutMs: number): Promise<Known | undefined> {
+  operate(client: string, node: SimNode, key: string, input: Input, timeoutMs: number): Promise<KeyState | undefined> {
     return this.#operate(client, node, key, input, undefined, timeoutMs);
   }
 
-  async #client(index: number, stream: Stream): Promise<void> {
+  async #runClient(index: number, stream: Stream): Promise<void> {
     const { plan, time } = this.#options;
     const client = `client ${index}`;
     // A separate random stream keeps runs without listings unchanged.
     const lists = stream.fork("lists");
-    while (this.#left > 0) {
+    while (this.#remaining > 0) {
       if (plan.lists > 0 && lists.chance(plan.lists)) {
         const part = lists.chance(0.5) ? lists.between(1, 2 * this.keys.length) : undefined;
-        await this.#list(client, await this.#someNode(lists, "key-0"), part);
+        await this.#listKeys(client, await this.#pickNode(lists, "key-0"), part);
       }
-      this.#left--;
+      this.#remaining--;
       const key = stream.pick(this.keys);
-      const node = await this.#someNode(stream, key);
+      const node = await this.#pickNode(stream, key);
       const known = this.#known.get(`${client} ${key}`);
-      const input = this.#draw(stream, key, known);
-      const answer = await this.#operate(client, node, key, input, known?.revision, plan.deadlineMs);
-      if (answer !== undefined) this.#known.set(`${client} ${key}`, answer);
+      const input = this.#randomOperation(stream, key, known);
+      const result = await this.#operate(client, node, key, input, known?.revision, plan.deadlineMs);
+      if (result !== undefined) this.#known.set(`${client} ${key}`, result);
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
   }
 
-  #draw(stream: Stream, key: string, known: Known | undefined): Input {
+  #randomOperation(stream: Stream, key: string, known: KeyState | undefined): Input {
     const { read, write, append, compareAndSet, create, delete: remove } = this.#options.plan.mix;
     const tag = `t${++this.#tags}`;
-    const dice = stream.uint32() / 2 ** 32;
-    if (key.startsWith("counter")) return dice < 0.3 ? { kind: "read" } : { kind: "increment" };
+    const roll = stream.uint32() / 2 ** 32;
+    if (key.startsWith("counter")) return roll < 0.3 ? { kind: "read" } : { kind: "increment" };
     const choices: readonly (readonly [number, Input])[] = [
       [read, { kind: "read" }],
       [write, { kind: "write", tag }],
@@ -111,7 +111,7 @@ export class Workload {
       [create, { kind: "create", tag }],
       [remove, { kind: "delete" }],
     ];
-    let rest = dice * choices.reduce((sum, [weight]) => sum + weight, 0);
+    let rest = roll * choices.reduce((sum, [weight]) => sum + weight, 0);
     for (const [weight, input] of choices) {
       if (rest < weight) return input;
       rest -= weight;
@@ -120,7 +120,7 @@ export class Workload {
   }
 
   /** Picks a running node, usually one that considers itself a voter, with a bias towards the key's preferred node. */
-  async #someNode(stream: Stream, key: string): Promise<SimNode> {
+  async #pickNode(stream: Stream, key: string): Promise<SimNode> {
     const { cluster, plan, time } = this.#options;
     for (;;) {
       const up = cluster.nodes.filter((node) => node.isUp);
@@ -137,35 +137,35 @@ export class Workload {
    * Starts a read of all keys. The returned function completes it with the observed state, which each key must have had
    * at some point in between (R21, R22). Keys beyond `end` were not read.
    */
-  look(client: string): (seen: ReadonlyMap<string, Known>, end?: string) => void {
-    const calls = this.keys.map((key) => ({ key, call: this.#stamps++, since: this.#newest.get(key) }));
+  beginReadOfAllKeys(client: string): (seen: ReadonlyMap<string, KeyState>, end?: string) => void {
+    const calls = this.keys.map((key) => ({ key, call: this.#timestamp++, since: this.#newest.get(key) }));
     return (seen, end) => {
       for (const { key, call, since } of calls) {
         if (end !== undefined && compareKeys(key, end) > 0) continue;
         const { revision, content } = seen.get(key) ?? { revision: undefined, content: undefined };
         const [input, output] = [{ kind: "read" } as const, { done: true, content }];
-        this.history.push({ client, key, input, output, call, return: this.#stamps++, outcome: "applied" });
+        this.history.push({ client, key, input, output, call, return: this.#timestamp++, outcome: "applied" });
         this.#options.watch.told({ key, revision, content, since, isNew: false });
       }
     };
   }
 
   /** Lists all keys, or takes an atomic snapshot of them in parts of `part` entries (R21). */
-  async #list(client: string, node: SimNode, part: number | undefined): Promise<void> {
+  async #listKeys(client: string, node: SimNode, part: number | undefined): Promise<void> {
     const { cluster, plan, trace, watch } = this.#options;
-    trace.note("call", client, this.#stamps, () => `${node.name} lists all keys`);
-    const end = this.look(client);
+    trace.note("call", client, this.#timestamp, () => `${node.name} lists all keys`);
+    const end = this.beginReadOfAllKeys(client);
     const query = { from: "", end: undefined, entriesMax: part ?? 1_000, bytesMax: 1_000_000 };
     const list = (replica: Replica, nowMs: number) => replica.list(query, nowMs + plan.deadlineMs);
-    const snapshot = (replica: Replica, nowMs: number) => snapshotIn(replica, query, nowMs + plan.deadlineMs);
+    const snapshot = (replica: Replica, nowMs: number) => readWholeSnapshot(replica, query, nowMs + plan.deadlineMs);
     const listing = await cluster
       .call(node, part === undefined ? list : snapshot)
       .catch((error: unknown) => void this.#outcomeOf(error));
     if (listing === undefined) return;
     watch.reach(part === undefined ? "keys were listed" : "a snapshot was taken");
-    const shown = new Map(listing.entries.map(({ key, current }) => [key, current.revision]));
-    const fault = part === undefined ? undefined : this.#frontiers.faultOf(shown);
-    if (fault !== undefined) watch.accuse("a snapshot is of one instant", "R21", fault);
+    const revisions = new Map(listing.entries.map(({ key, current }) => [key, current.revision]));
+    const violation = part === undefined ? undefined : this.#frontiers.findViolation(revisions);
+    if (violation !== undefined) watch.reportViolation("a snapshot is of one instant", "R21", violation);
     const seen = listing.entries.map(({ key, current: { payload, revision } }) => {
       return [key, { content: textOf(payload), revision }] as const;
     });
@@ -179,17 +179,17 @@ export class Workload {
     input: Input,
     revision: string | undefined,
     deadlineMs: number,
-  ): Promise<Answer | undefined> {
+  ): Promise<OperationResult | undefined> {
     const { cluster, plan, trace, watch } = this.#options;
-    const call = this.#stamps++;
+    const call = this.#timestamp++;
     const since = this.#newest.get(key);
     const frontier = plan.lists > 0 ? new Map(this.#newest) : undefined;
-    this.#waiting++;
-    trace.note("call", client, call, () => `#${call} ${node.name} ${key}: ${describe(input)}`);
+    this.#inFlight++;
+    trace.note("call", client, call, () => `#${call} ${node.name} ${key}: ${describeInput(input)}`);
     const result = await cluster
-      .call(node, (replica, nowMs) => ask(replica, key, input, revision, nowMs + deadlineMs))
+      .call(node, (replica, nowMs) => runOperation(replica, key, input, revision, nowMs + deadlineMs))
       .catch((error: unknown) => this.#outcomeOf(error));
-    this.#waiting--;
+    this.#inFlight--;
     const outcome = typeof result === "string" ? result : "applied";
     this.counts[outcome]++;
     if (typeof result === "string") {
@@ -197,27 +197,27 @@ export class Workload {
       this.history.push({ client, key, input, call, outcome: result });
       return undefined;
     }
-    const returned = this.#stamps++;
+    const returned = this.#timestamp++;
     trace.note(
       "return",
       client,
       call,
-      () => `#${call} to #${returned} ${key}: ${outcome} ${answerText(result.output)}`,
+      () => `#${call} to #${returned} ${key}: ${outcome} ${describeOutput(result.output)}`,
     );
     this.history.push({ client, key, input, output: result.output, call, return: returned, outcome });
     const { isNew } = result;
     watch.told({ key, revision: result.revision, content: result.content, since, isNew });
     if (result.revision !== undefined && plan.cuts > 0) {
-      this.facts.push({ key, revision: result.revision, call, return: returned, isNew });
+      this.observedRevisions.push({ key, revision: result.revision, call, return: returned, isNew });
     }
     if (frontier && result.isNew && result.revision !== undefined) {
-      this.#frontiers.made(key, result.revision, frontier);
+      this.#frontiers.recordWrite(key, result.revision, frontier);
     }
-    this.#note(key, input, result);
+    this.#recordResult(key, input, result);
     return result;
   }
 
-  #note(key: string, input: Input, { revision, output }: Answer): void {
+  #recordResult(key: string, input: Input, { revision, output }: OperationResult): void {
     const { watch } = this.#options;
     const newest = this.#newest.get(key);
     if (revision !== undefined && (newest === undefined || compareRevisions(revision, newest) > 0)) {
@@ -234,14 +234,15 @@ export class Workload {
   #outcomeOf(error: unknown): "not-applied" | "unknown" {
     if (!(error instanceof OperationError)) return "unknown";
     const { reason, outcome, message } = error;
-    const isWrong = reason === "INTERNAL" || outcome === "applied";
-    if (isWrong) this.#options.watch.accuse("operations end as the rules say", "R16", `${reason}: ${message}`);
+    const isInvalid = reason === "INTERNAL" || outcome === "applied";
+    if (isInvalid)
+      this.#options.watch.reportViolation("operations end as the rules say", "R16", `${reason}: ${message}`);
     return outcome === "not-applied" ? "not-applied" : "unknown";
   }
 }
 
 /** Reads all parts of a snapshot. They are valid only once the last has arrived. */
-async function snapshotIn(replica: Replica, query: ListQuery, deadline: number): Promise<Listing> {
+async function readWholeSnapshot(replica: Replica, query: ListQuery, deadline: number): Promise<Listing> {
   const entries: ListedEntry[] = [];
   for (let before: SnapshotQuery["before"]; ; ) {
     const part = await replica.snapshot({ ...query, before }, deadline);

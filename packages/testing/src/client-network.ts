@@ -174,7 +174,7 @@ export class SimulatedConnection implements Connection {
     };
     this.#clientCalls.add(end);
     this.#onCall(path);
-    if (!this.isOpen) this.#soon(() => end({ kind: "unsent" }));
+    if (!this.isOpen) this.#deferOnClient(() => end({ kind: "unsent" }));
     let remote: Call | undefined;
     this.#send(() => {
       trace?.note("rpc", this.server.process.name, path.length, () => `${path} from ${this.client.name}`);
@@ -210,7 +210,7 @@ export class SimulatedConnection implements Connection {
       resume: () => forward((call) => call.resume()),
       cancel: () => {
         forward((call) => call.cancel());
-        this.#soon(() => end(cancelled));
+        this.#deferOnClient(() => end(cancelled));
       },
     };
   }
@@ -224,7 +224,7 @@ export class SimulatedConnection implements Connection {
     this.requests.close(() => this.#closeServerSide());
     this.responses.cut();
     this.isOpen = false;
-    this.#soon(() => this.#closeClientSide());
+    this.#deferOnClient(() => this.#closeClientSide());
   }
 
   retire(): void {
@@ -264,7 +264,7 @@ export class SimulatedConnection implements Connection {
     for (const call of this.#serverCalls) call.cancel();
   }
 
-  #soon(task: () => void): void {
+  #deferOnClient(task: () => void): void {
     this.#network.simulation.time.defer(() => this.#network.inProcess(this.client, task), this.client);
   }
 }

@@ -59,9 +59,9 @@ describe("testCluster: virtual time", () => {
     await startTimer(cluster, day, 29);
     await cluster.advance("30d");
     const times = await firedAt(cluster);
-    const lateness = times.map((at, index) => at - (times[index - 1] ?? began) - day);
-    expect(lateness).toHaveLength(29);
-    expect(lateness.filter((ms) => ms < 0 || ms > 1_000)).toEqual([]);
+    const delays = times.map((at, index) => at - (times[index - 1] ?? began) - day);
+    expect(delays).toHaveLength(29);
+    expect(delays.filter((ms) => ms < 0 || ms > 1_000)).toEqual([]);
     expect(cluster.now - began - 30 * day).toBeLessThan(1_000);
   });
 
@@ -191,9 +191,9 @@ it("waits for real I/O in the function of a transaction or an update", async () 
 });
 
 it("derives the random numbers of transitions from the seed", async () => {
-  const draw = async (seed: number) => (await startTimer(await start({ seed }), 1)).output;
-  expect(await draw(7)).toBe(await draw(7));
-  expect(await draw(7)).not.toBe(await draw(8));
+  const firstRandomNumber = async (seed: number) => (await startTimer(await start({ seed }), 1)).output;
+  expect(await firstRandomNumber(7)).toBe(await firstRandomNumber(7));
+  expect(await firstRandomNumber(7)).not.toBe(await firstRandomNumber(8));
 });
 
 it("rejects pending and later calls after the cluster is closed", async () => {
@@ -208,14 +208,17 @@ it("rejects pending and later calls after the cluster is closed", async () => {
 });
 
 it("rejects invalid arguments with a message that explains the problem", async () => {
-  const invalid = (options: object, message: string) =>
+  const expectInvalid = (options: object, message: string) =>
     expect(testCluster({ machines: [], ...options })).rejects.toThrow(message);
-  await invalid({ node: 3 }, 'unknown option "node"');
-  await invalid({ nodes: 0 }, "nodes must be an integer between 1 and 7, got 0");
-  await invalid({ seed: 1.5 }, "seed must be a non-negative integer, got 1.5");
-  await invalid({ machines: ["timer"] }, "machines[0] must be a result of defineMachine, got 'timer'");
-  await invalid({ machines: [{ __xstatenode: true }] }, "machines[0] is an XState machine; wrap it with fromXState");
-  await invalid({ machines: [timer, { ...timer }] }, "distinct names");
+  await expectInvalid({ node: 3 }, 'unknown option "node"');
+  await expectInvalid({ nodes: 0 }, "nodes must be an integer between 1 and 7, got 0");
+  await expectInvalid({ seed: 1.5 }, "seed must be a non-negative integer, got 1.5");
+  await expectInvalid({ machines: ["timer"] }, "machines[0] must be a result of defineMachine, got 'timer'");
+  await expectInvalid(
+    { machines: [{ __xstatenode: true }] },
+    "machines[0] is an XState machine; wrap it with fromXState",
+  );
+  await expectInvalid({ machines: [timer, { ...timer }] }, "distinct names");
   const cluster = await start();
   for (const duration of ["30", "30 minutes", "", "-1s", -1, Number.NaN]) {
     await expect(cluster.advance(duration)).rejects.toThrow('a string such as "30m"');

@@ -15,7 +15,7 @@ const ignore = (): void => {};
 const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 /** Version 2 adds a currency to every input. The schemas of version 1 would strip it. */
-const moneyOf = (version: number) => z.object({ cents: z.int(), ...(version > 1 && { currency: z.string() }) });
+const moneySchema = (version: number) => z.object({ cents: z.int(), ...(version > 1 && { currency: z.string() }) });
 const addCurrency = (input: object, version: number): object => ({ ...input, currency: `USD from ${version}` });
 const [usd, eur] = [{ cents: 5 }, { cents: 5, currency: "EUR" }];
 const migrated = { cents: 5, currency: "USD from 1" };
@@ -24,7 +24,7 @@ const migrated = { cents: 5, currency: "USD from 1" };
  * Returns a machine whose `book` transition appends its input to the state. `do` returns its input as the transition's
  * result.
  */
-function ledgerOf(version: number, inputVersion = version): AnyMachine {
+function ledgerMachine(version: number, inputVersion = version): AnyMachine {
   const migrateInput = inputVersion > 1 ? addCurrency : undefined;
   return defineMachine({
     name: "ledger",
@@ -34,13 +34,13 @@ function ledgerOf(version: number, inputVersion = version): AnyMachine {
     migrateEffectInput: version > 1 ? { charge: addCurrency } : undefined,
     transitions: {
       do: { input: z.unknown(), apply: (state, result) => ({ state, ...(result as object) }) },
-      book: { input: moneyOf(inputVersion), migrateInput, apply: (state, line) => ({ state: [...state, line] }) },
+      book: { input: moneySchema(inputVersion), migrateInput, apply: (state, line) => ({ state: [...state, line] }) },
       failed: { input: effectError, apply: (state, _, { effect }) => ({ state: [...state, effect?.version] }) },
     },
   });
 }
 
-function orderOf(version: number, receiver: AnyMachine | string): AnyMachine {
+function orderMachine(version: number, receiver: AnyMachine | string): AnyMachine {
   const send = (id: string, line: unknown): Message[] => [message(receiver, id, "book", line)];
   return defineMachine({
     name: "order",
@@ -53,10 +53,10 @@ function orderOf(version: number, receiver: AnyMachine | string): AnyMachine {
   });
 }
 
-const [ledger1, ledger2] = [ledgerOf(1), ledgerOf(2)];
+const [ledger1, ledger2] = [ledgerMachine(1), ledgerMachine(2)];
 const [v1, v2] = [
-  [ledger1, orderOf(1, ledger1)],
-  [ledger2, orderOf(2, ledger2)],
+  [ledger1, orderMachine(1, ledger1)],
+  [ledger2, orderMachine(2, ledger2)],
 ];
 
 async function start(machines: readonly AnyMachine[], nodes = 1) {
@@ -94,7 +94,7 @@ const charge = (input: object) => ({
  * Returns a ledger without the transition `book`. A message to it becomes a failure, which a test can retry at any
  * time.
  */
-const closedLedger = (version: number): AnyMachine =>
+const ledgerWithoutBook = (version: number): AnyMachine =>
   defineMachine({
     name: "ledger",
     initial: [],
@@ -105,10 +105,10 @@ const closedLedger = (version: number): AnyMachine =>
 
 describe("messages across a deployment", () => {
   it.each([
-    ["both machines", [closedLedger(2), orderOf(2, ledger2)], v2],
-    ["the receiver, given by definition", [closedLedger(2), orderOf(1, ledger2)], [ledger2]],
-    ["the receiver, given by name", [closedLedger(2), orderOf(1, "ledger")], [ledger2]],
-    ["the sender", [closedLedger(1), orderOf(2, ledger1)], [ledgerOf(1, 2), orderOf(2, ledger1)]],
+    ["both machines", [ledgerWithoutBook(2), orderMachine(2, ledger2)], v2],
+    ["the receiver, given by definition", [ledgerWithoutBook(2), orderMachine(1, ledger2)], [ledger2]],
+    ["the receiver, given by name", [ledgerWithoutBook(2), orderMachine(1, "ledger")], [ledger2]],
+    ["the sender", [ledgerWithoutBook(1), orderMachine(2, ledger1)], [ledgerMachine(1, 2), orderMachine(2, ledger1)]],
   ])("holds a message from newer code until a node has the new version of %s", async (_, sending, upgraded) => {
     const { cluster, run, booked, reasons, retryAll } = await start(sending, 3);
     await run("order", "pay", eur);
@@ -123,7 +123,7 @@ describe("messages across a deployment", () => {
   });
 
   it("migrates the input from the version that the sender knew, regardless of the version that the node has loaded", async () => {
-    const { cluster, run, booked } = await start([ledger2, orderOf(3, ledger1)]);
+    const { cluster, run, booked } = await start([ledger2, orderMachine(3, ledger1)]);
     await run("order", "pay", usd);
     await run("ledger", "do", { send: [{ machine: "ledger", id: "a", transition: "book", input: eur }] });
     await cluster.settle();
@@ -131,7 +131,7 @@ describe("messages across a deployment", () => {
   });
 
   it("keeps a message's original version when newer code retries it", async () => {
-    const { cluster, run, booked, retryAll } = await start([closedLedger(1), orderOf(1, ledger1)]);
+    const { cluster, run, booked, retryAll } = await start([ledgerWithoutBook(1), orderMachine(1, ledger1)]);
     await run("order", "pay", usd);
     await cluster.settle();
     cluster.deploy(v2);
@@ -141,7 +141,7 @@ describe("messages across a deployment", () => {
   });
 
   it("records the versions of a message that a transaction sends", async () => {
-    const { cluster, client, booked } = await start([ledger2, orderOf(1, ledger1)]);
+    const { cluster, client, booked } = await start([ledger2, orderMachine(1, ledger1)]);
     await client.transaction(async (tx) => void (await tx.machine("order", "a").execute("pay", usd)));
     await cluster.settle();
     expect(await booked()).toEqual([migrated]);
@@ -222,7 +222,10 @@ describe("effects across a deployment", () => {
 });
 
 it("lists work from newer code as failed an hour after a rollback, and runs it unchanged after the next deployment", async () => {
-  const { cluster, client, run, booked, reasons, retryAll } = await start([closedLedger(2), orderOf(2, ledger2)]);
+  const { cluster, client, run, booked, reasons, retryAll } = await start([
+    ledgerWithoutBook(2),
+    orderMachine(2, ledger2),
+  ]);
   await run("order", "pay", eur);
   await cluster.settle();
   cluster.deploy(v2);

@@ -75,7 +75,7 @@ export class Driver {
       if (time.events >= yieldAt) {
         yieldAt = time.events + burstEvents;
         await new Promise((resolve) => setImmediate(resolve));
-      } else if (this.#mustWait(untilMs) && (await this.#idle()) && !this.#options.isDeterministic) {
+      } else if (this.#mustWait(untilMs) && (await this.#waitForWake()) && !this.#options.isDeterministic) {
         untilMs = time.nowMs + idleStepMs;
         time.after(idleStepMs, () => {});
       }
@@ -90,7 +90,7 @@ export class Driver {
   }
 
   /** Waits for a change. Resolves with true when the waits add up to a step of real time. */
-  async #idle(): Promise<boolean> {
+  async #waitForWake(): Promise<boolean> {
     const beganAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {

@@ -28,7 +28,7 @@ export interface InjectedFault {
 /** Each worker fault costs an effect at most one attempt, so this many cannot exhaust the default of five. */
 const workerFaultsMax = 3;
 /** After a fault of a node or the network, the cluster has this long to recover before the next. */
-const calmMs = 1_500;
+const recoveryMs = 1_500;
 const outageMsMax = 3_000;
 const cutOffMsMax = 60_000;
 
@@ -50,7 +50,7 @@ export class FaultInjector {
    */
   readonly #workerRate: number;
   #workerFaults = 0;
-  #isDisturbed = false;
+  #isFaultActive = false;
   #isStopped = false;
 
   constructor(world: World, kinds: readonly Fault[]) {
@@ -71,24 +71,24 @@ export class FaultInjector {
   }
 
   #onActivity(): void {
-    if (this.#isStopped || this.#isDisturbed || !this.#stream.chance(this.#rate)) return;
+    if (this.#isStopped || this.#isFaultActive || !this.#stream.chance(this.#rate)) return;
     const kind = this.#pick(["node-crash", "partition", "delay", "lost-response"]);
     if (kind === undefined) return;
-    this.#isDisturbed = true;
-    this.#later(this.#stream.between(0, 10), () => {
+    this.#isFaultActive = true;
+    this.#scheduleFaultStep(this.#stream.between(0, 10), () => {
       const forMs = this.#stream.between(1, this.#stream.pick([100, outageMsMax]));
-      const end = this.#isStopped ? undefined : this.#disturb(kind, forMs);
-      if (end === undefined) this.#isDisturbed = false;
+      const end = this.#isStopped ? undefined : this.#startFault(kind, forMs);
+      if (end === undefined) this.#isFaultActive = false;
       else
-        this.#later(forMs, () => {
+        this.#scheduleFaultStep(forMs, () => {
           end();
-          this.#later(calmMs, () => (this.#isDisturbed = false));
+          this.#scheduleFaultStep(recoveryMs, () => (this.#isFaultActive = false));
         });
     });
   }
 
   /** Starts a fault, and returns the function that ends it; undefined if the fault is not possible now. */
-  #disturb(kind: Fault, forMs: number): (() => void) | undefined {
+  #startFault(kind: Fault, forMs: number): (() => void) | undefined {
     const world = this.#world;
     if (kind === "delay") {
       const { latency } = world.networks;
@@ -121,7 +121,7 @@ export class FaultInjector {
     const world = this.#world;
     const expectsUnknown = this.#kinds.includes("lost-response");
     // The scenario may have stopped a node itself. Without a majority, a call on any node could end as unknown.
-    if (!world.isWhole || (world.nodes.length === 2 && !expectsUnknown)) return undefined;
+    if (!world.isFullyAvailable || (world.nodes.length === 2 && !expectsUnknown)) return undefined;
     const nodes = world.nodes.filter((node) => expectsUnknown || !world.isServingClient(node));
     return nodes.length === 0 ? undefined : this.#stream.pick(nodes);
   }
@@ -133,13 +133,14 @@ export class FaultInjector {
     const effect = `attempt ${attempt} of effect ${effectId}`;
     if (kind !== undefined) this.#workerFaults++;
     const isEarly = kind === "worker-crash" && stream.chance(0.25);
-    if (isEarly) this.#crash(worker, `before ${effect}`);
+    if (isEarly) this.#crashWorker(worker, `before ${effect}`);
     // Time stands still during real I/O, so handlers that started together end in an order that the seed decides.
     const turn = new Promise<void>((resolve) => void this.#world.time.after(stream.between(1, 10), resolve));
     const [result] = await Promise.allSettled([run(), turn]);
-    if (kind === "worker-crash" && !isEarly) this.#crash(worker, `after ${effect}, before it reports the result`);
+    if (kind === "worker-crash" && !isEarly) this.#crashWorker(worker, `after ${effect}, before it reports the result`);
     if (kind === "lost-completion" && stream.chance(0.5) && !signal.aborted) await this.#loseResult(effect, signal);
-    if (kind === "lost-completion") this.#later(stream.between(0, 4), () => this.#isolate(worker, `after ${effect}`));
+    if (kind === "lost-completion")
+      this.#scheduleFaultStep(stream.between(0, 4), () => this.#isolateWorker(worker, `after ${effect}`));
     if (result.status === "rejected") throw result.reason;
     return result.value;
   }
@@ -154,29 +155,29 @@ export class FaultInjector {
     throw new DOMException("the result was lost", "TimeoutError");
   }
 
-  #crash(worker: WorkerProcess, when: string): void {
+  #crashWorker(worker: WorkerProcess, when: string): void {
     if (worker.process === undefined || worker.isRecovering || this.#isStopped) return;
     this.#record("worker-crash", `${worker.name} crashes ${when}`);
     const restart = this.#world.crash(worker);
-    this.#recover(worker, this.#stream.between(1, outageMsMax), restart);
+    this.#scheduleRecovery(worker, this.#stream.between(1, outageMsMax), restart);
   }
 
-  #isolate(worker: WorkerProcess, when: string): void {
+  #isolateWorker(worker: WorkerProcess, when: string): void {
     if (!worker.isConnected || this.#isStopped) return;
     const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, cutOffMsMax]));
     this.#record("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
-    this.#recover(worker, forMs, this.#world.partition([worker]));
+    this.#scheduleRecovery(worker, forMs, this.#world.partition([worker]));
   }
 
-  #recover(worker: WorkerProcess, afterMs: number, recover: () => void): void {
+  #scheduleRecovery(worker: WorkerProcess, afterMs: number, recover: () => void): void {
     worker.isRecovering = true;
-    this.#later(afterMs, () => {
+    this.#scheduleFaultStep(afterMs, () => {
       worker.isRecovering = false;
       recover();
     });
   }
 
-  #later(delayMs: number, task: () => void): void {
+  #scheduleFaultStep(delayMs: number, task: () => void): void {
     this.#world.faults++;
     this.#world.time.after(delayMs, () => {
       this.#world.faults--;

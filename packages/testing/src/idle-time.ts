@@ -46,7 +46,7 @@ export class IdleTime {
   get remainingMs(): number {
     if (this.quietMs < quietMs || !this.#host.maySkip()) return 0;
     // Work that has just become due is about to run.
-    const ms = this.#skippableMs(this.#renewed(), (overdueMs) => Math.min(overdueMs, this.quietMs));
+    const ms = this.#skippableMs(this.#renewedRegisters(), (overdueMs) => Math.min(overdueMs, this.quietMs));
     return Number.isFinite(ms) ? Math.floor(ms) : 0;
   }
 
@@ -58,25 +58,25 @@ export class IdleTime {
   /** `events` is the event count at the previous check. A skip would time out any request that is in flight. */
   #check(events = 0): void {
     const { time, maySkip, latencyMs } = this.#host;
-    const later = (delayMs: number): void => {
+    const scheduleCheck = (delayMs: number): void => {
       const seen = time.events;
       time.after(delayMs, () => this.#check(seen));
     };
-    if (this.quietMs < quietMs || !maySkip()) return later(checkMs);
-    if (time.events !== events + 1) return later(0);
-    if ((time.nextAtMs ?? Number.POSITIVE_INFINITY) <= time.nowMs + latencyMs) return later(latencyMs + 1);
+    if (this.quietMs < quietMs || !maySkip()) return scheduleCheck(checkMs);
+    if (time.events !== events + 1) return scheduleCheck(0);
+    if ((time.nextAtMs ?? Number.POSITIVE_INFINITY) <= time.nowMs + latencyMs) return scheduleCheck(latencyMs + 1);
     this.#skip();
-    later(checkMs);
+    scheduleCheck(checkMs);
   }
 
-  #renewed(): readonly string[] | undefined {
+  #renewedRegisters(): readonly string[] | undefined {
     return this.#host.renewedLeases()?.map((id) => leasePrefix + id);
   }
 
-  #skippableMs(renewed: readonly string[] | undefined, retryMs: (overdueMs: number) => number): number {
-    if (renewed === undefined) return 0;
+  #skippableMs(renewedRegisters: readonly string[] | undefined, retryMs: (overdueMs: number) => number): number {
+    if (renewedRegisters === undefined) return 0;
     let skipMs = this.#host.time.untilUnownedMs;
-    for (const leftMs of this.#timesLeft(new Set(renewed))) {
+    for (const leftMs of this.#timesLeft(new Set(renewedRegisters))) {
       // Work that cannot proceed, such as an effect without a worker, is retried at doubling intervals.
       if (leftMs <= 0 && this.quietMs < overdueQuietMs) return 0;
       skipMs = Math.min(skipMs, leftMs > 0 ? leftMs : retryMs(-leftMs));
@@ -86,26 +86,26 @@ export class IdleTime {
 
   #skip(): void {
     const { time, nodes } = this.#host;
-    const renewed = this.#renewed();
-    const skipMs = this.#skippableMs(renewed, () => this.quietMs);
-    if (renewed === undefined || skipMs < checkMs || !Number.isFinite(skipMs)) return;
+    const renewedRegisters = this.#renewedRegisters();
+    const skipMs = this.#skippableMs(renewedRegisters, () => this.quietMs);
+    if (renewedRegisters === undefined || skipMs < checkMs || !Number.isFinite(skipMs)) return;
     time.skip(Math.floor(skipMs) - 1);
     for (const { services, leases } of nodes.flatMap(({ running }) => running ?? [])) {
       // Restarts the countdown, as the renewals that were skipped would have.
-      for (const register of renewed) {
+      for (const register of renewedRegisters) {
         services.leaseExpiry.stored(register, undefined);
         services.leaseExpiry.stored(register, leases.get(register));
       }
     }
   }
 
-  *#timesLeft(renewed: ReadonlySet<string>): Generator<number> {
+  *#timesLeft(renewedRegisters: ReadonlySet<string>): Generator<number> {
     const { time, nodes } = this.#host;
     for (const node of nodes) {
       if (node.running === undefined) continue;
       for (const atMs of dueTimes(node)) yield atMs - time.wallMs;
       for (const [register, { atMs, ttlMs }] of node.running.services.leaseExpiry.ages.entries()) {
-        if (!renewed.has(register)) yield atMs + ttlMs - time.elapsedMs;
+        if (!renewedRegisters.has(register)) yield atMs + ttlMs - time.elapsedMs;
       }
     }
   }

@@ -79,9 +79,9 @@ export class TestNode {
       const isRenewal = current !== undefined && leases.has(register);
       // A promise is a write too, and a node without a quorum makes them forever.
       const isChange = revisions.get(register) !== current?.revision;
-      assign(revisions, register, current?.revision);
-      if (register.startsWith(machinePrefix)) assign(this.tags, register, current?.tag);
-      if (register.startsWith(leasePrefix)) assign(leases, register, current && copyOf(current));
+      setOrDelete(revisions, register, current?.revision);
+      if (register.startsWith(machinePrefix)) setOrDelete(this.tags, register, current?.tag);
+      if (register.startsWith(leasePrefix)) setOrDelete(leases, register, current && copyOf(current));
       attention.stored(register, current, isOwn);
       if (isChange && !isRenewal && owner.alive) onWrite();
     };
@@ -107,7 +107,7 @@ export class TestNode {
   }
 }
 
-function assign<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
+function setOrDelete<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
   if (value === undefined) map.delete(key);
   else map.set(key, value);
 }

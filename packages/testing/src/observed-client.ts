@@ -23,29 +23,32 @@ export function observedClient(client: Client, observe: Observe, realIo: RealIo)
     return operation;
   };
   /** Wraps a callback to track its real I/O. A non-function is passed through, so that the client rejects it. */
-  const tracked = <Given, Result>(act: (given: Given) => Result, wrap: (given: Given) => unknown = (given) => given) =>
-    typeof act === "function" ? (given: Given) => realIo.track(() => act(wrap(given) as Given)) : act;
+  const trackCallback = <Given, Result>(
+    callback: (given: Given) => Result,
+    wrap: (given: Given) => unknown = (given) => given,
+  ) =>
+    typeof callback === "function" ? (given: Given) => realIo.track(() => callback(wrap(given) as Given)) : callback;
   const tracking: Pick<Client, "transaction" | "update"> = {
-    transaction: (act, options) => {
-      const observedAct = tracked(act, (transaction) => observed(transaction, "transaction", waitFor));
+    transaction: (callback, options) => {
+      const observedAct = trackCallback(callback, (transaction) => withObserver(transaction, "transaction", waitFor));
       return client.transaction(observedAct, options);
     },
-    update: (key, act, options) => client.update(key, tracked(act), options),
+    update: (key, callback, options) => client.update(key, trackCallback(callback), options),
   };
-  return observed(Object.setPrototypeOf(tracking, client), "client", observe) as Client;
+  return withObserver(Object.setPrototypeOf(tracking, client), "client", observe) as Client;
 }
 
 /**
  * Wraps a value so that its promises pass through `observe`. `name` is the property or method that produced the value.
  */
-function observed(value: unknown, name: string, observe: Observe): unknown {
+function withObserver(value: unknown, name: string, observe: Observe): unknown {
   if (subscriptions.has(name) || typeof value !== "object" || value === null || Array.isArray(value)) return value;
   if (value instanceof Promise) return observe(value, !unbounded.has(name));
   return new Proxy(value, {
     get(target, key) {
       const member: unknown = Reflect.get(target, key);
-      if (typeof member !== "function") return observed(member, String(key), observe);
-      return (...args: unknown[]) => observed(member.apply(target, args), String(key), observe);
+      if (typeof member !== "function") return withObserver(member, String(key), observe);
+      return (...args: unknown[]) => withObserver(member.apply(target, args), String(key), observe);
     },
   });
 }

@@ -4,7 +4,7 @@ import type { TestNode } from "./node.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Selects the work to wait for. */
-export interface Awaited {
+export interface WorkFilter {
   /** The Unix time by which an alarm counts as due. */
   readonly dueAtMs: number;
   /** Whether effects that wait for a retry, or whose handler is running, count too. */
@@ -17,19 +17,20 @@ export interface Awaited {
 const readMs = 1_000;
 
 /** Describes one alarm, message or effect that is still pending; undefined if there is none. */
-export async function pendingWork(
+export async function findPendingWork(
   time: Timeline,
   nodes: readonly TestNode[],
-  awaited: Awaited,
+  filter: WorkFilter,
 ): Promise<string | undefined> {
   const reader = nodes.map(({ running }) => running?.services).find((services) => services?.health.isServing);
   for (const node of nodes) {
     for (const [register, tag] of node.tags) {
-      const local = describe(register, parseTag(tag), awaited);
+      const local = describePendingWork(register, parseTag(tag), filter);
       if (local === undefined) continue;
       // One store may be out of date, so a quorum decides.
       const read = reader && (await readTag(time, reader, register));
-      const found = read === undefined ? `${local}, and the cluster has no quorum` : describe(register, read, awaited);
+      const found =
+        read === undefined ? `${local}, and the cluster has no quorum` : describePendingWork(register, read, filter);
       if (found !== undefined) return found;
     }
   }
@@ -59,23 +60,23 @@ function readTag(time: Timeline, { replica, clock }: Services, register: string)
   });
 }
 
-function describe(
+function describePendingWork(
   register: string,
   { alarms = {}, outbox = [], effects = [] }: Tag,
-  awaited: Awaited,
+  filter: WorkFilter,
 ): string | undefined {
   const instance = register.slice(machinePrefix.length);
   const [message] = outbox;
   if (message !== undefined) {
     return `${instance} has an undelivered message "${message.transition}" for ${message.machine}/${message.id}`;
   }
-  const alarm = Object.entries(alarms).find(([, { at }]) => at <= awaited.dueAtMs);
+  const alarm = Object.entries(alarms).find(([, { at }]) => at <= filter.dueAtMs);
   if (alarm !== undefined) return `${instance} has a due alarm "${alarm[0]}"`;
   const machine = instance.slice(0, instance.indexOf("/"));
   const effect = effects.find(({ id, type, queue, at, claim }, index) => {
     const isQueued = queue !== undefined && effects.slice(0, index).some((other) => other.queue === queue);
-    if (isQueued || !awaited.isHandled(machine, type)) return false;
-    return awaited.includesRetries || (claim === undefined ? at <= awaited.dueAtMs : !awaited.isRunning(id));
+    if (isQueued || !filter.isHandled(machine, type)) return false;
+    return filter.includesRetries || (claim === undefined ? at <= filter.dueAtMs : !filter.isRunning(id));
   });
   if (effect === undefined) return undefined;
   const error = effect.error === undefined ? "" : `, last error: ${effect.error}`;

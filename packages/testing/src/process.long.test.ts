@@ -7,7 +7,7 @@ const imports = `
   import { testCluster } from ${JSON.stringify(new URL("index.ts", import.meta.url))};
   import { job } from ${JSON.stringify(new URL("job.test-support.ts", import.meta.url))};`;
 
-function run(program: string): string {
+function runProgram(program: string): string {
   const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", imports + program];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: 50_000 });
   expect(status, stdout + stderr).toBe(0);
@@ -15,7 +15,7 @@ function run(program: string): string {
 }
 
 it("runs under node:test within a second of CPU time, and leaves no open handles", () => {
-  const output = run(`
+  const output = runProgram(`
     test("a job", async () => {
       const began = process.cpuUsage();
       await using cluster = await testCluster({ machines: [job] });
@@ -31,7 +31,7 @@ it("runs under node:test within a second of CPU time, and leaves no open handles
 });
 
 it("keeps the process alive for a pending watch, but not for a cluster that was not closed", () => {
-  const output = run(`
+  const output = runProgram(`
     const { client } = await testCluster({ machines: [job] });
     await client.put("key", "value", { ttlMs: 1_000 });
     for await (const { type } of client.watch("key")) if (type === "delete") break;

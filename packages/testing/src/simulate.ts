@@ -42,7 +42,7 @@ export class SimulationError extends Error {
   readonly faults: readonly InjectedFault[];
 
   constructor(seed: number, phase: string, faults: readonly InjectedFault[], cause: unknown) {
-    super(reportOf(seed, phase, faults, cause), { cause });
+    super(formatFailureReport(seed, phase, faults, cause), { cause });
     this.name = "SimulationError";
     this.seed = seed;
     this.faults = faults;
@@ -130,7 +130,7 @@ async function runPhase<Result>(world: World, task: () => Result): Promise<Await
   }
 }
 
-function reportOf(seed: number, phase: string, faults: readonly InjectedFault[], cause: unknown): string {
+function formatFailureReport(seed: number, phase: string, faults: readonly InjectedFault[], cause: unknown): string {
   const omitted = Math.max(0, faults.length - faultsShownMax);
   const isUnknown = cause instanceof QuorateError && cause.outcome === "unknown";
   return [

@@ -84,7 +84,7 @@ export class WorkerProcess {
     const { machine, options } = this.#work;
     const process = this.#host.spawn(`${this.name} start ${++this.#starts}`);
     const crash = new AbortController();
-    const handlers = [...this.#handlers].map(([type, handler]) => [type, this.#observed(handler, crash.signal)]);
+    const handlers = [...this.#handlers].map(([type, handler]) => [type, this.#wrapHandler(handler, crash.signal)]);
     const onError = options?.onError ?? this.#logError;
     const worker = process.client.work(machine, Object.fromEntries(handlers), { ...options, onError });
     this.#current = { process, worker, crash };
@@ -118,7 +118,7 @@ export class WorkerProcess {
     this.#host.log[isExpected ? "warn" : "error"](`${this.name}: ${subject} failed: ${String(err)}`);
   };
 
-  #observed(handler: EffectHandler, crashed: AbortSignal): EffectHandler {
+  #wrapHandler(handler: EffectHandler, crashed: AbortSignal): EffectHandler {
     return async (input, given) => {
       const signal = AbortSignal.any([given.signal, crashed]);
       const context = { ...given, signal };

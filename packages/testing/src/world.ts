@@ -10,7 +10,7 @@ import { IdleTime } from "./idle-time.ts";
 import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { observedClient } from "./observed-client.ts";
-import { isCommitting, pendingWork } from "./pending-work.ts";
+import { isCommitting, findPendingWork } from "./pending-work.ts";
 import { Timeline } from "./timeline.ts";
 import { type Intercept, type Work, WorkerProcess } from "./worker.ts";
 
@@ -69,7 +69,7 @@ export class World {
     this.networks = new Networks(time, stream, latencyMs, () => this.nodes);
     const { peers } = this.networks;
     const machines = inlineMachines(options.machines);
-    const host = { time, stream, peers, machines, log, onFailure, onWrite: () => this.#touch() };
+    const host = { time, stream, peers, machines, log, onFailure, onWrite: () => this.#recordActivity() };
     this.nodes = Array.from({ length: options.nodes }, (_, index) => new TestNode(`n${index + 1}`, host));
     this.#idle = new IdleTime({
       time,
@@ -82,7 +82,7 @@ export class World {
       renewedLeases: () => this.#renewedLeases(),
     });
     this.#main = this.#spawn("client");
-    this.client = this.#observed(this.#main.client);
+    this.client = this.#wrapClient(this.#main.client);
   }
 
   /** Forms the cluster. Resolves at the start time, when every node serves. */
@@ -92,7 +92,7 @@ export class World {
     const members = this.nodes.map(({ name, url }) => ({ node: name as NodeId, address: url }));
     const forming = this.nodes[0]?.running?.services.replica().formWith({ members, token: "test" });
     await Promise.all([forming && this.driver.drive(forming), this.sleep(bootMs - 1)]);
-    if (!this.isWhole) {
+    if (!this.isFullyAvailable) {
       throw new Error(`internal error: the test cluster did not form within ${bootMs} ms of virtual time`);
     }
   }
@@ -147,7 +147,7 @@ export class World {
   }
 
   /** Whether every node is running, reachable and serving. */
-  get isWhole(): boolean {
+  get isFullyAvailable(): boolean {
     return this.nodes.every((node) => this.#isReachable(node));
   }
 
@@ -167,7 +167,7 @@ export class World {
 
   /** Stops everything. Rejects if a node has failed. */
   async close(): Promise<void> {
-    this.#end(new Error("the test cluster is closed; is an await missing?"));
+    this.#shutDown(new Error("the test cluster is closed; is an await missing?"));
     await this.driver.stop();
     if (this.#failure !== undefined) throw this.#failure;
   }
@@ -180,7 +180,7 @@ export class World {
     for (let last = "it is still being written to"; ; ) {
       this.checkOpen();
       const checkedAtMs = time.elapsedMs;
-      const pending = await pendingWork(time, this.nodes, {
+      const pending = await findPendingWork(time, this.nodes, {
         dueAtMs: time.wallMs,
         includesRetries,
         isHandled: (machine, type) => workers.some((worker) => worker.handles(machine, type)),
@@ -198,7 +198,7 @@ export class World {
     }
   }
 
-  #observed(client: Client): Client {
+  #wrapClient(client: Client): Client {
     const work = (machine: Work["machine"], handlers: Work["handlers"], options: Work["options"]): unknown => {
       // The real client validates the arguments. With an aborted signal, its worker never polls.
       client.work(machine, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
@@ -211,12 +211,12 @@ export class World {
           spawn: (name) => this.#spawn(name),
           isCutOff: (each) => this.networks.isCutOff(each),
           kill: (process) => this.#kill(process),
-          drive: (closing) => this.#observe(closing, true),
+          drive: (closing) => this.#trackCall(closing, true),
           intercept: (...args) => this.intercept(...args),
         },
       );
       this.workers.push(worker);
-      this.#touch();
+      this.#recordActivity();
       return worker.handle;
     };
     const close = (): void => {
@@ -227,13 +227,13 @@ export class World {
       work: { value: work, configurable: true },
       close: { value: close, configurable: true },
     }) as Client;
-    return observedClient(extended, (call, isBounded) => this.#observe(call, isBounded), this.driver.realIo);
+    return observedClient(extended, (call, isBounded) => this.#trackCall(call, isBounded), this.driver.realIo);
   }
 
-  #observe<Result>(call: Promise<Result>, isBounded: boolean): Promise<Result> {
+  #trackCall<Result>(call: Promise<Result>, isBounded: boolean): Promise<Result> {
     const endWait = this.driver.realIo.beginWait();
     this.#calls++;
-    this.#touch();
+    this.#recordActivity();
     const onDeadlock = (): void =>
       this.#fail(new Error("a call of lock or campaign has waited for 1h of virtual time"));
     const hasLimit = !isBounded && this.#options.isDeterministic;
@@ -245,7 +245,7 @@ export class World {
     });
   }
 
-  #touch(): void {
+  #recordActivity(): void {
     this.#idle.touch();
     this.onActivity();
   }
@@ -277,10 +277,10 @@ export class World {
 
   #fail(cause: unknown): void {
     this.#failure ??= new Error(`the test cluster has failed: ${String(cause)}`, { cause });
-    this.#end(this.#failure);
+    this.#shutDown(this.#failure);
   }
 
-  #end(error: Error): void {
+  #shutDown(error: Error): void {
     if (this.#ended !== undefined) return;
     this.#ended = error;
     for (const worker of this.workers) worker.crash();

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const accessTest = "apps/node/src/integration/access.test.ts";
 
@@ -15,7 +15,7 @@ export const access: readonly Mutant[] = [
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
     ],
-    killer: scripted(accessTest, "is felt by what is open: a watch follows the rights, and ends with the token"),
+    killer: byTest(accessTest, "is felt by what is open: a watch follows the rights, and ends with the token"),
   },
   {
     name: "users-never-asked-for-again",
@@ -28,7 +28,7 @@ export const access: readonly Mutant[] = [
         to: "    if (this.#version >= 0) return undefined;",
       },
     ],
-    killer: scripted(accessTest, "allows nothing before a quorum has answered"),
+    killer: byTest(accessTest, "allows nothing before a quorum has answered"),
   },
   {
     name: "comparisons-need-no-right",
@@ -41,7 +41,7 @@ export const access: readonly Mutant[] = [
         to: "...compare.slice(0, 0).map(",
       },
     ],
-    killer: scripted(accessTest, "does all of a transaction or nothing"),
+    killer: byTest(accessTest, "does all of a transaction or nothing"),
   },
   {
     name: "list-tells-where-it-ends",
@@ -54,7 +54,7 @@ export const access: readonly Mutant[] = [
         to: "  if (spans.length > 0) return await list({});",
       },
     ],
-    killer: scripted(accessTest, "sees of a list what it may read, and no place in between"),
+    killer: byTest(accessTest, "sees of a list what it may read, and no place in between"),
   },
   {
     name: "wait-outlives-right",
@@ -67,6 +67,6 @@ export const access: readonly Mutant[] = [
         to: "if (caller !== undefined && access.isOff) access.check",
       },
     ],
-    killer: scripted(accessTest, "gives nobody a lock who may not have it any more"),
+    killer: byTest(accessTest, "gives nobody a lock who may not have it any more"),
   },
 ];

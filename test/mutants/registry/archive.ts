@@ -1,6 +1,6 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
-const room = "packages/replica/src/archive/";
+const folder = "packages/replica/src/archive/";
 
 /** Mutants of restore and disaster recovery. */
 export const archive: readonly Mutant[] = [
@@ -15,7 +15,7 @@ export const archive: readonly Mutant[] = [
         to: "erasing: false",
       },
     ],
-    killer: scripted("packages/store-level/src/copy.test.ts", "are gone when the store is opened before the last one"),
+    killer: byTest("packages/store-level/src/copy.test.ts", "are gone when the store is opened before the last one"),
   },
   {
     name: "undecided-restored",
@@ -23,12 +23,12 @@ export const archive: readonly Mutant[] = [
     breaks: "a key that a committed transaction still locks is restored with its old value",
     rewrites: [
       {
-        file: `${room}settling.ts`,
+        file: `${folder}settling.ts`,
         from: "if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
         to: "if (write === marks?.hold) return undefined;",
       },
     ],
-    killer: scripted(`${room}settling.test.ts`, "has a decided transaction as a whole"),
+    killer: byTest(`${folder}settling.test.ts`, "has a decided transaction as a whole"),
   },
   {
     name: "stranger-rescued",
@@ -36,12 +36,12 @@ export const archive: readonly Mutant[] = [
     breaks: "a rescue merges the store of a member that was removed",
     rewrites: [
       {
-        file: `${room}survey.ts`,
+        file: `${folder}survey.ts`,
         from: "const member = memberWith(configuration, state.identity.store);",
         to: "const member = memberWith(adoptedIn(state) ?? configuration, state.identity.store);",
       },
     ],
-    killer: scripted("packages/replica/src/rescued.test.ts", "are left out where the newest members are others"),
+    killer: byTest("packages/replica/src/rescued.test.ts", "are left out where the newest members are others"),
   },
   {
     name: "old-fences-restored",
@@ -54,6 +54,6 @@ export const archive: readonly Mutant[] = [
         to: "const least = fence;",
       },
     ],
-    killer: scripted("apps/node/src/start/joining/restoring.long.test.ts", "all its locks give higher numbers"),
+    killer: byTest("apps/node/src/start/joining/restoring.long.test.ts", "all its locks give higher numbers"),
   },
 ];

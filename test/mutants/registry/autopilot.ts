@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/membership/src/autopilot";
 const [decide, observations, placement] = [
@@ -16,14 +16,14 @@ export const autopilot: readonly Mutant[] = [
     rule: "G4",
     breaks: "a change is requested without the epoch of its decision, and undoes an operator's concurrent change",
     rewrites: [{ file: decide, from: "expectedEpoch: configuration.epoch,", to: "expectedEpoch: undefined," }],
-    killer: scripted(onReplicas, "does not undo an operator's change"),
+    killer: byTest(onReplicas, "does not undo an operator's change"),
   },
   {
     name: "autopilot-allows-degraded",
     rule: "G4",
     breaks: "a standby that fails during its promotion becomes a voter without data",
     rewrites: [{ file: decide, from: "allowDegraded: false,", to: "allowDegraded: true," }],
-    killer: scripted(onReplicas, "if a promotion fails"),
+    killer: byTest(onReplicas, "if a promotion fails"),
   },
   {
     name: "autopilot-shrinks-on-failure",
@@ -36,7 +36,7 @@ export const autopilot: readonly Mutant[] = [
         to: 'next.remove ? { state: "ready", next } : { state: "blocked", reason: "no-standby", next }',
       },
     ],
-    killer: scripted(decisions, "has fewer voters only down to a lowered target"),
+    killer: byTest(decisions, "has fewer voters only down to a lowered target"),
   },
   {
     name: "autopilot-trusts-one-observer",
@@ -50,41 +50,41 @@ export const autopilot: readonly Mutant[] = [
         to: '["unreachable", "reachable"] as const',
       },
     ],
-    killer: scripted(onReplicas, "that one other voter still reaches"),
+    killer: byTest(onReplicas, "that one other voter still reaches"),
   },
   {
     name: "autopilot-replaces-during-reboot",
     rule: "G6",
     breaks: "a voter is replaced as soon as a majority cannot reach it",
     rewrites: [{ file: decide, from: "settings.replaceAfterMs - health.forMs", to: "0" }],
-    killer: scripted(decisions, "removes no voter that may be rebooting"),
+    killer: byTest(decisions, "removes no voter that may be rebooting"),
   },
   {
     name: "autopilot-credits-across-restart",
     rule: "G6",
     breaks: "the time that a voter has been unreachable is counted across the observer's restart",
     rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
-    killer: scripted(`${folder}/observations.test.ts`, "after the observer's restart"),
+    killer: byTest(`${folder}/observations.test.ts`, "after the observer's restart"),
   },
   {
     name: "autopilot-moves-without-gain",
     rule: "G7",
     breaks: "a healthy voter is moved although the spread over zones stays the same",
     rewrites: [{ file: placement, from: "add.zone) < countIn(", to: "add.zone) <= countIn(" }],
-    killer: scripted(decisions, "comes to rest without oscillating"),
+    killer: byTest(decisions, "comes to rest without oscillating"),
   },
   {
     name: "autopilot-strands-the-sole-voter",
     rule: "G6",
     breaks: "a leaving sole voter waits for replace-after, and stops with the only copy",
     rewrites: [{ file: decide, from: "isLeaving || blocksHandover", to: "isLeaving" }],
-    killer: scripted("packages/services/src/autopilot/autopilot.long.test.ts", "if the sole voter is leaving"),
+    killer: byTest("packages/services/src/autopilot/autopilot.long.test.ts", "if the sole voter is leaving"),
   },
   {
     name: "autopilot-ignores-zones",
     rule: "G7",
     breaks: "a standby is chosen regardless of its zone",
     rewrites: [{ file: placement, from: "crowding(a) - crowding(b) || ", to: "" }],
-    killer: scripted(decisions, "comes to rest without oscillating"),
+    killer: byTest(decisions, "comes to rest without oscillating"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of ballots, acceptors and quorums. */
 export const ballots: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const ballots: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: explored(
+    killer: byExplorer(
       "S3 copies, after c alone accepted a high ballot and the others adopted the joint configuration",
       200000,
     ),
@@ -29,7 +29,7 @@ export const ballots: readonly Mutant[] = [
         to: "  return 0;",
       },
     ],
-    killer: scripted("packages/synod/src/acceptor-rules.test.ts", "by epoch, then counter, then proposer"),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "by epoch, then counter, then proposer"),
   },
   {
     name: "constant-process-id",
@@ -47,7 +47,7 @@ export const ballots: readonly Mutant[] = [
         to: "new Ballots(startHistory.process, 0, observe)",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "ballot-epoch-unchecked",
@@ -66,7 +66,7 @@ export const ballots: readonly Mutant[] = [
         to: "rounds.accept(this.#options.inForce.dataElectorate(), queue.key, proposal)",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/rounds/rounds.test.ts",
       "a ballot of epoch 2 in a message of epoch 3 is refused",
     ),
@@ -82,7 +82,7 @@ export const ballots: readonly Mutant[] = [
         to: "if (compareBallots(ballot, highest) < 0) return refuse(slot, highest);",
       },
     ],
-    killer: scripted("packages/synod/src/acceptor-rules.test.ts", "at the promise: a ballot has one owner"),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "at the promise: a ballot has one owner"),
   },
   {
     name: "prepare-at-any-ballot",
@@ -95,7 +95,7 @@ export const ballots: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "accept-below-the-promise",
@@ -108,7 +108,7 @@ export const ballots: readonly Mutant[] = [
         to: "compareBallots(ballot, register.accepted) > 0",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "accept-over-an-equal-ballot",
@@ -121,7 +121,7 @@ export const ballots: readonly Mutant[] = [
         to: "compareBallots(ballot, register.promised) >= 0 && compareBallots(ballot, register.accepted) >= 0",
       },
     ],
-    killer: scripted("packages/synod/src/acceptor-rules.test.ts", "refuses another value at a ballot that carries one"),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "refuses another value at a ballot that carries one"),
   },
   {
     name: "repetition-lowers-the-promise",
@@ -134,7 +134,7 @@ export const ballots: readonly Mutant[] = [
         to: "const nextPromised = next !== undefined && (repetition || compareBallots(next, promised) >= 0);",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "accepted-taken-for-promised",
@@ -147,7 +147,7 @@ export const ballots: readonly Mutant[] = [
         to: 'reply: { kind: "accepted", nextPromised: next !== undefined } };',
       },
     ],
-    killer: scripted("packages/synod/src/acceptor-rules.test.ts", "says that a later promise stands"),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "says that a later promise stands"),
   },
   {
     name: "unconfirmed-promise-cached",
@@ -160,7 +160,7 @@ export const ballots: readonly Mutant[] = [
         to: '      if (verdict.kind === "won") {',
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/proposer/proposer.test.ts",
       "prepares again when a quorum accepted but did not promise",
     ),
@@ -181,6 +181,6 @@ export const ballots: readonly Mutant[] = [
         to: "assert(needed <= size,",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
 ];

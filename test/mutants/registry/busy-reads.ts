@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const transactions = "packages/client/src/transactions";
 const test = "apps/node/src/grpc/busy-reads.test.ts";
@@ -10,7 +10,7 @@ export const busyReads: readonly Mutant[] = [
     rule: "R23",
     breaks: "a transaction function is not validated although only some of its reads belong to the snapshot",
     rewrites: [{ file: `${transactions}/run.ts`, from: "return this.read.every(", to: "return this.read.some(" }],
-    killer: scripted(test, "is validated again if it reads a key that the previous run did not read"),
+    killer: byTest(test, "is validated again if it reads a key that the previous run did not read"),
   },
   {
     name: "rejection-after-snapshot-trusted",
@@ -23,6 +23,6 @@ export const busyReads: readonly Mutant[] = [
         to: "if (run.isSnapshot)",
       },
     ],
-    killer: scripted(test, "does not report a rejection by a state that is newer"),
+    killer: byTest(test, "does not report a rejection by a state that is newer"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants that act on a value that may never be chosen. */
 export const chosenValues: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const chosenValues: readonly Mutant[] = [
         to: '{ output: { kind: "decided", note, proposer, clock } };',
       },
     ],
-    killer: simulated(200),
+    killer: bySimulator(200),
   },
   {
     name: "commit-adopted-after-read",
@@ -26,6 +26,6 @@ export const chosenValues: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/membership/watcher.test.ts", "does not adopt the commit"),
+    killer: byTest("packages/replica/src/membership/watcher.test.ts", "does not adopt the commit"),
   },
 ];

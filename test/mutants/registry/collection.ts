@@ -1,4 +1,4 @@
-import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of the garbage collection of deleted keys. */
 export const collection: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const collection: readonly Mutant[] = [
         to: "  return quorumOf(stores);",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "collection-past-a-promise",
@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "collection-of-any-tombstone",
@@ -44,7 +44,7 @@ export const collection: readonly Mutant[] = [
         to: "floor: maxBallot(floor, register.accepted), removed: true",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "collection-of-a-value",
@@ -62,7 +62,7 @@ export const collection: readonly Mutant[] = [
         to: "if (isReserved(key)) return",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "floor-not-raised",
@@ -75,7 +75,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "floor-replaced",
@@ -88,7 +88,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor: ballot, removed: true",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "floor-in-memory",
@@ -101,7 +101,7 @@ export const collection: readonly Mutant[] = [
         to: "meta: floor.length < 0 ? [] : [...this.#meta], ...level };",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "promise-dropped-without-floor",
@@ -114,7 +114,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true };",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "collection-while-joint",
@@ -132,7 +132,7 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "collection-with-a-promise",
@@ -145,7 +145,7 @@ export const collection: readonly Mutant[] = [
         to: "{ ballot, value, next: ballots.draw(electorate.context.epoch) }, acceptances",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "created-without-memory",
@@ -158,7 +158,7 @@ export const collection: readonly Mutant[] = [
         to: "  return floor.epoch > epochBefore.epoch + 1 ? { ...emptyEnvelope, forgotten: floor } : emptyEnvelope;",
       },
     ],
-    killer: explored("S7 retried, after the append was deleted and is being collected", 100000),
+    killer: byExplorer("S7 retried, after the append was deleted and is being collected", 100000),
   },
   {
     name: "created-without-floor",
@@ -171,7 +171,7 @@ export const collection: readonly Mutant[] = [
         to: "  return { ...emptyEnvelope, forgotten: floor.epoch < 0 ? floor : epochBefore };",
       },
     ],
-    killer: explored("S6 retried, after the append was deleted and is being collected", 10000),
+    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 10000),
   },
   {
     name: "created-without-epoch",
@@ -184,7 +184,7 @@ export const collection: readonly Mutant[] = [
         to: "  return { ...emptyEnvelope, forgotten: epochBefore.epoch < 0 ? epochBefore : floor };",
       },
     ],
-    killer: scripted("packages/replica/src/content/envelope.test.ts", "for an absent register with a later epoch"),
+    killer: byTest("packages/replica/src/content/envelope.test.ts", "for an absent register with a later epoch"),
   },
   {
     name: "tombstone-not-copied",
@@ -202,7 +202,7 @@ export const collection: readonly Mutant[] = [
         to: 'import { digestOf } from "../content/digest.ts";\nimport { isTombstone } from "../content/envelope.ts";',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "tombstone-not-written-again",
@@ -215,7 +215,7 @@ export const collection: readonly Mutant[] = [
         to: "    if (ground.envelope?.payload === undefined && !chain.changed &&",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "collection-keeps-the-key",
@@ -228,13 +228,13 @@ export const collection: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/collection/collector-rivals.test.ts", "one that arrives in the"),
+    killer: byTest("packages/replica/src/collection/collector-rivals.test.ts", "one that arrives in the"),
   },
   {
     name: "collectors-in-step",
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/collection/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of configurations and their changes. */
 export const configurations: readonly Mutant[] = [
@@ -33,7 +33,7 @@ export const configurations: readonly Mutant[] = [
         to: "    if (ballot.epoch > epoch) {",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "reads-not-fenced",
@@ -46,7 +46,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "listing-not-fenced",
@@ -59,7 +59,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if (body.kind === "list" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "listing-of-one-store",
@@ -72,7 +72,7 @@ export const configurations: readonly Mutant[] = [
         to: "const listed = task.pages.size > 0;",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "page-bound-ignored",
@@ -85,7 +85,7 @@ export const configurations: readonly Mutant[] = [
         to: "  const bound = ends.toSorted(compareByCodePoint).at(-1);",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/membership/src/coordinator/steps.test.ts",
       "copies only as far as every page of the majority reaches",
     ),
@@ -101,7 +101,7 @@ export const configurations: readonly Mutant[] = [
         to: 'if (task.kind !== "copy" || (task.waiting.length > 0 && task.copying.size > 0)) return stage;',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "resume-without-catch-up",
@@ -114,7 +114,7 @@ export const configurations: readonly Mutant[] = [
         to: '  return { ...stage, task: abort === undefined ? { kind: "commit" } : { kind: "abort", reason: abort } };',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "no-catch-up",
@@ -127,7 +127,7 @@ export const configurations: readonly Mutant[] = [
         to: '    return { ...beginCatchUp(stage), task: { kind: "commit" } };',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "unchosen-configuration-adopted",
@@ -140,7 +140,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "configuration-register-not-written",
@@ -153,7 +153,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "configuration-compared-by-epoch",
@@ -166,7 +166,7 @@ export const configurations: readonly Mutant[] = [
         to: "(found) => (found.epoch <= to.epoch ? to : found)",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/membership/register.test.ts",
       "keeps one of the same epoch that another coordinator may have got chosen",
     ),
@@ -183,7 +183,7 @@ export const configurations: readonly Mutant[] = [
         to: "  return dataQuorum(configuration);",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "joint-data-by-old-set",
@@ -196,7 +196,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.old));",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "joint-data-by-new-set",
@@ -209,7 +209,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.new));",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "commit-not-installed",
@@ -222,7 +222,7 @@ export const configurations: readonly Mutant[] = [
         to: '    step: "adopt",',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "leavers-told-first",
@@ -236,7 +236,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/leaving.test.ts", "waits for a majority"),
+    killer: byTest("packages/membership/src/coordinator/leaving.test.ts", "waits for a majority"),
   },
   {
     name: "current-members-reported-early",
@@ -249,7 +249,7 @@ export const configurations: readonly Mutant[] = [
         to: "  if (isInForce ||",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/membership/src/coordinator/coordinator.test.ts",
       "succeeds once a majority adopted it, whichever node made the change",
     ),
@@ -265,7 +265,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if (header.to === "" && !toAnyone) {',
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/fence.test.ts", "for another store is refused"),
+    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "for another store is refused"),
   },
   {
     name: "retired-store-votes",
@@ -278,7 +278,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if (stage === "blank") return refused',
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/fence.test.ts", "a retired store refuses"),
+    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "a retired store refuses"),
   },
   {
     name: "old-disk-joins-again",
@@ -291,7 +291,7 @@ export const configurations: readonly Mutant[] = [
         to: '      const kept = await store.list(undefined, 1e6, 1e9);\n      await store.erase();\n      await store.write({ registers: kept.entries.filter(([key]) => !key.startsWith("\\0")), meta: [], counter: 0, registersTotal: kept.entries.length });\n',
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "aborted-change-retires",
@@ -304,7 +304,7 @@ export const configurations: readonly Mutant[] = [
         to: "extended;",
       },
     ],
-    killer: scripted("packages/replica/src/membership/aborted-newcomer.test.ts", "joins at the next try as it is"),
+    killer: byTest("packages/replica/src/membership/aborted-newcomer.test.ts", "joins at the next try as it is"),
   },
   {
     name: "install-unchecked",
@@ -317,6 +317,6 @@ export const configurations: readonly Mutant[] = [
         to: "configuration.epoch < 0",
       },
     ],
-    killer: scripted("packages/replica/src/membership/unfit-links.test.ts", "is not installed, and is reported"),
+    killer: byTest("packages/replica/src/membership/unfit-links.test.ts", "is not installed, and is reported"),
   },
 ];

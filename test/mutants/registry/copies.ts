@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of the catch-up that copies pages of keys to new members. */
 export const copies: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "copy-lowers-the-promise",
@@ -26,7 +26,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch < epoch) return { register: { promised: ballot, accepted: ballot, value }, changed: true, filled: true };",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "refused-copy-counted",
@@ -39,7 +39,7 @@ export const copies: readonly Mutant[] = [
         to: "  return { ...task, batches };",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/membership/src/coordinator/filling.test.ts",
       "gives what a store refused a round of its own",
     ),
@@ -55,7 +55,7 @@ export const copies: readonly Mutant[] = [
         to: "    else if (lacks.keys.length >= 0) holders.add(store);",
       },
     ],
-    killer: simulated(3000),
+    killer: bySimulator(3000),
   },
   {
     name: "digests-ignored",
@@ -73,7 +73,7 @@ export const copies: readonly Mutant[] = [
         to: "    value ??= page.values?.[at];",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "tombstone-not-shown",
@@ -91,7 +91,7 @@ export const copies: readonly Mutant[] = [
         to: 'import { isTombstone } from "./envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "scan-not-fenced",
@@ -104,7 +104,7 @@ export const copies: readonly Mutant[] = [
         to: '    if (body.kind === "scan" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
       },
     ],
-    killer: simulated(2000),
+    killer: bySimulator(2000),
   },
   {
     name: "scan-of-one-store",
@@ -117,7 +117,7 @@ export const copies: readonly Mutant[] = [
         to: "  return hasValues;",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "scan-bound-ignored",
@@ -130,7 +130,7 @@ export const copies: readonly Mutant[] = [
         to: "compareByCodePoint(end, bound) > 0)) bound = end;",
       },
     ],
-    killer: simulated(3000),
+    killer: bySimulator(3000),
   },
   {
     name: "batch-not-awaited",
@@ -143,7 +143,7 @@ export const copies: readonly Mutant[] = [
         to: "    return task.rounds.size === 0 ?",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "batch-numbers-restart",
@@ -156,7 +156,7 @@ export const copies: readonly Mutant[] = [
         to: "  return { ...stage, keysDone: 0, bytesDone: 0, batchesTotal: 0, task };",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/membership/src/coordinator/filling.test.ts",
       "takes no acknowledgement of the first one's copies for one of its own",
     ),
@@ -172,7 +172,7 @@ export const copies: readonly Mutant[] = [
         to: "  return configuration.new.length > 0;",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "rounds-in-any-epoch",
@@ -185,7 +185,7 @@ export const copies: readonly Mutant[] = [
         to: 'effect.kind !== "consult" && effect.kind !== "copy" && inForce',
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/membership/running-reconfiguration.test.ts",
       "begin only while this node has adopted the joint configuration",
     ),
@@ -201,7 +201,7 @@ export const copies: readonly Mutant[] = [
         to: '        entry.kind !== "asked" ? entry.step(transaction) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.answer(vote) : vote)(this.#step(transaction, entry)),',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "copy-outside-of-a-change",
@@ -214,6 +214,6 @@ export const copies: readonly Mutant[] = [
         to: "  if (epoch < 1) {",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/acceptor-filling.test.ts", "is refused in a stable configuration"),
+    killer: byTest("packages/replica/src/acceptor/acceptor-filling.test.ts", "is refused in a stable configuration"),
   },
 ];

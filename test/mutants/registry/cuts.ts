@@ -1,11 +1,11 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const rules = "packages/membership/src/cut.ts";
-const explored = "packages/simulator/src/explorer/cuts.test.ts";
-const taken = "packages/replica/src/cuts/cuts.test.ts";
+const modelTest = "packages/simulator/src/explorer/cuts.test.ts";
+const replicaTest = "packages/replica/src/cuts/cuts.test.ts";
 
 /** Mutants of the snapshot that a backup is read from. */
-export const cuts: readonly Mutant[] = [
+export const snapshots: readonly Mutant[] = [
   {
     name: "rounds-before-all-are-there",
     rule: "R25",
@@ -13,7 +13,7 @@ export const cuts: readonly Mutant[] = [
     rewrites: [
       { file: rules, from: "return cutOf(configuration).every((store) => adopted.has(store));", to: "return true;" },
     ],
-    killer: scripted(explored, "has the cause of every effect"),
+    killer: byTest(modelTest, "has the cause of every effect"),
   },
   {
     name: "rounds-begin-by-hearsay",
@@ -26,7 +26,7 @@ export const cuts: readonly Mutant[] = [
         to: "mayBegin: mayBegin()",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/kept-cuts.test.ts", "is told of the epoch that was asked for"),
+    killer: byTest("packages/replica/src/acceptor/kept-cuts.test.ts", "is told of the epoch that was asked for"),
   },
   {
     name: "cut-not-confirmed",
@@ -36,7 +36,7 @@ export const cuts: readonly Mutant[] = [
     rewrites: [
       { file: rules, from: 'return configuration.kind === "stable" && isQuorum(', to: "return true || isQuorum(" },
     ],
-    killer: scripted(explored, "does not count if members may have gone on"),
+    killer: byTest(modelTest, "does not count if members may have gone on"),
   },
   {
     name: "snapshot-of-another-moment",
@@ -49,7 +49,7 @@ export const cuts: readonly Mutant[] = [
         to: "snapshot: { list: (...range) => (store as never)['list'](...range), close: async () => {} },",
       },
     ],
-    killer: scripted(taken, "nothing that is written later"),
+    killer: byTest(replicaTest, "nothing that is written later"),
   },
   {
     name: "cut-of-one-store",
@@ -62,7 +62,7 @@ export const cuts: readonly Mutant[] = [
         to: "merged([partOf(page)])",
       },
     ],
-    killer: scripted(taken, "has what the member that takes it has missed"),
+    killer: byTest(replicaTest, "has what the member that takes it has missed"),
   },
   {
     name: "silent-member-waited-for",
@@ -75,7 +75,7 @@ export const cuts: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(taken, "is given up if a member is silent"),
+    killer: byTest(replicaTest, "is given up if a member is silent"),
   },
   {
     name: "change-lost-to-a-cut",
@@ -88,7 +88,7 @@ export const cuts: readonly Mutant[] = [
         to: 'if (result.kind !== "done" ||',
       },
     ],
-    killer: scripted(taken, "does not keep a change of members from going on"),
+    killer: byTest(replicaTest, "does not keep a change of members from going on"),
   },
   {
     name: "cut-shared-with-later-request",
@@ -101,10 +101,7 @@ export const cuts: readonly Mutant[] = [
         to: "this.#share(await this.#options.attempt(), [...this.#waiting]);",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/cuts/concurrent-cuts.test.ts",
-      "never shares a cut that was proposed before",
-    ),
+    killer: byTest("packages/replica/src/cuts/concurrent-cuts.test.ts", "never shares a cut that was proposed before"),
   },
   {
     name: "cut-confirmed-by-later-cut",
@@ -117,10 +114,7 @@ export const cuts: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/cuts/concurrent-cuts.test.ts",
-      "is not confirmed by the snapshots of a later",
-    ),
+    killer: byTest("packages/replica/src/cuts/concurrent-cuts.test.ts", "is not confirmed by the snapshots of a later"),
   },
   {
     name: "chosen-by-other-members",
@@ -133,6 +127,6 @@ export const cuts: readonly Mutant[] = [
         to: "at = 0;",
       },
     ],
-    killer: scripted("packages/membership/src/cut.test.ts", "since the members last changed"),
+    killer: byTest("packages/membership/src/cut.test.ts", "since the members last changed"),
   },
 ];

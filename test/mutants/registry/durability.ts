@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of durability and identity. */
 export const durability: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const durability: readonly Mutant[] = [
         to: "      const committed = this.#commit(transaction, batch.length);\n      answerAll(batch, votes);\n      await committed;\n      if (this.#stopped) return;\n      this.#batch = [];",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "promise-not-written",
@@ -26,7 +26,7 @@ export const durability: readonly Mutant[] = [
         to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta: [...this.#meta, ...floor], ...level };",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "packed-register-comes-back",
@@ -39,7 +39,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "storage-error-survived",
@@ -52,7 +52,7 @@ export const durability: readonly Mutant[] = [
         to: "    this.#durable = await store.write(batch).catch(() => this.#durable);",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "older-disk-votes",
@@ -65,7 +65,7 @@ export const durability: readonly Mutant[] = [
         to: "durable > startHistory.limitOf(process) + 1e9",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "lost-tail-written-over",
@@ -79,7 +79,7 @@ export const durability: readonly Mutant[] = [
         to: "process !== ballots.proposer && durable > host.durable",
       },
     ],
-    killer: scripted("packages/replica/src/lifecycle.test.ts", "however much was written since"),
+    killer: byTest("packages/replica/src/lifecycle.test.ts", "however much was written since"),
   },
   {
     name: "vote-before-witnesses",
@@ -92,10 +92,7 @@ export const durability: readonly Mutant[] = [
         to: "every(({ store }) => this.#isWaitedOut(store, now))) return true;",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/membership/restart-check.test.ts",
-      "hears every other member before it votes",
-    ),
+    killer: byTest("packages/replica/src/membership/restart-check.test.ts", "hears every other member before it votes"),
   },
   {
     name: "seen-not-remembered",
@@ -108,7 +105,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/lifecycle.test.ts", "tells every peer how far its present process was seen"),
+    killer: byTest("packages/replica/src/lifecycle.test.ts", "tells every peer how far its present process was seen"),
   },
   {
     name: "poisoned-counter",
@@ -121,7 +118,7 @@ export const durability: readonly Mutant[] = [
         to: "    if (isAbsurdCounter(highest, -ballot.counter)) {",
       },
     ],
-    killer: scripted("packages/replica/src/rounds/rounds.test.ts", "in a question is refused and not followed"),
+    killer: byTest("packages/replica/src/rounds/rounds.test.ts", "in a question is refused and not followed"),
   },
   {
     name: "opening-forgotten",
@@ -135,7 +132,7 @@ export const durability: readonly Mutant[] = [
         to: "    const before: readonly Start[] = [];",
       },
     ],
-    killer: scripted("packages/replica/src/lost-tail.test.ts", "is found out after it was started again"),
+    killer: byTest("packages/replica/src/lost-tail.test.ts", "is found out after it was started again"),
   },
   {
     name: "shown-bytes-shared",
@@ -148,7 +145,7 @@ export const durability: readonly Mutant[] = [
         to: "current",
       },
     ],
-    killer: scripted("packages/replica/src/operations/bounded-change.test.ts", "copies what it is shown"),
+    killer: byTest("packages/replica/src/operations/bounded-change.test.ts", "copies what it is shown"),
   },
   {
     name: "displaced-store-acknowledges",
@@ -161,7 +158,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/directory-monitor.long.test.ts", "was renamed acknowledges no more"),
+    killer: byTest("packages/store-level/src/directory-monitor.long.test.ts", "was renamed acknowledges no more"),
   },
   {
     name: "page-with-gaps",
@@ -174,7 +171,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/records/page.long.test.ts", "by their size"),
+    killer: byTest("packages/store-level/src/records/page.long.test.ts", "by their size"),
   },
   {
     name: "damage-unread",
@@ -187,7 +184,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/files/scrubber.test.ts", "is found damaged"),
+    killer: byTest("packages/store-level/src/files/scrubber.test.ts", "is found damaged"),
   },
   {
     name: "full-disk-copies",
@@ -200,7 +197,7 @@ export const durability: readonly Mutant[] = [
         to: "rest.length > 0;",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "copy what they missed"),
+    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "copy what they missed"),
   },
   {
     name: "full-disk-grows",
@@ -213,7 +210,7 @@ export const durability: readonly Mutant[] = [
         to: "return false;",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "are no burden"),
+    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "are no burden"),
   },
   {
     name: "no-space-unsettled",
@@ -226,7 +223,7 @@ export const durability: readonly Mutant[] = [
         to: "if (false as boolean) return",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "end a change that was under way"),
+    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "end a change that was under way"),
   },
   {
     name: "uncounted-failure",
@@ -239,7 +236,7 @@ export const durability: readonly Mutant[] = [
         to: "expected <= manifest.lastSequence",
       },
     ],
-    killer: scripted("packages/store-level/src/files/check.test.ts", "before what the manifest knows"),
+    killer: byTest("packages/store-level/src/files/check.test.ts", "before what the manifest knows"),
   },
   {
     name: "damage-survived",
@@ -252,7 +249,7 @@ export const durability: readonly Mutant[] = [
         to: "  if (damage !== undefined) return damage;",
       },
     ],
-    killer: scripted("apps/node/src/start/recovery/recovery.test.ts", "is put aside whole"),
+    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "is put aside whole"),
   },
   {
     name: "endless-replacements",
@@ -265,6 +262,6 @@ export const durability: readonly Mutant[] = [
         to: "if (kept.length >= Number.POSITIVE_INFINITY)",
       },
     ],
-    killer: scripted("apps/node/src/start/recovery/recovery.test.ts", "it is the fourth"),
+    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "it is the fourth"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/services/src/effects";
 const xstate = "packages/xstate/src";
@@ -18,7 +18,7 @@ export const effects: readonly Mutant[] = [
         to: "remaining.length <= effects.length",
       },
     ],
-    killer: scripted(resultTests, "is applied once"),
+    killer: byTest(resultTests, "is applied once"),
   },
   {
     name: "effect-result-before-alarm",
@@ -27,56 +27,56 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       { file: results, from: "unlessAlarmDue(change, dueBy(register))", to: "unlessAlarmDue(change, undefined)" },
     ],
-    killer: scripted(resultTests, "comes after a due alarm"),
+    killer: byTest(resultTests, "comes after a due alarm"),
   },
   {
     name: "waiting-result-not-stored",
     rule: "R34",
     breaks: "a result that cannot be applied yet is not stored, so its handler runs again",
     rewrites: [{ file: results, from: "await finishOrStore(node,", to: "await finish(node," }],
-    killer: scripted(`${folder}/stored-result.long.test.ts`, "does not repeat the handler"),
+    killer: byTest(`${folder}/stored-result.long.test.ts`, "does not repeat the handler"),
   },
   {
     name: "stale-attempt-fails-effect",
     rule: "R34",
     breaks: "the error of an attempt that has timed out ends the next attempt",
     rewrites: [{ file: results, from: "each.claim === claim", to: "each.claim !== undefined" }],
-    killer: scripted(resultTests, "cannot end a later attempt"),
+    killer: byTest(resultTests, "cannot end a later attempt"),
   },
   {
     name: "effect-queue-overtaken",
     rule: "R34",
     breaks: "an effect is claimed while an earlier one in its queue is pending",
     rewrites: [{ file: `${folder}/attempts.ts`, from: "isFirst && claim === undefined", to: "claim === undefined" }],
-    killer: scripted(pollTests, "one at a time and in order"),
+    killer: byTest(pollTests, "one at a time and in order"),
   },
   {
     name: "effect-cancelled-by-unchosen-value",
     rule: "R34",
     breaks: "a poll reports a cancellation that only the local store shows",
     rewrites: [{ file: poll, from: "all.some((each) => each.claim === claim)", to: "all.length < 0" }],
-    killer: scripted(pollTests, "a value that was not chosen"),
+    killer: byTest(pollTests, "a value that was not chosen"),
   },
   {
     name: "missed-effect-not-announced",
     rule: "R34",
     breaks: "a worker never gets an effect whose write its node has missed",
     rewrites: [{ file: `${folder}/effect-index.ts`, from: "if (waiting.length > 0)", to: "if (waiting.length < 0)" }],
-    killer: scripted(pollTests, "its node has missed"),
+    killer: byTest(pollTests, "its node has missed"),
   },
   {
     name: "lost-claim-uses-attempt",
     rule: "R34",
     breaks: "a claim whose response was lost counts as an attempt",
     rewrites: [{ file: `${folder}/attempts.ts`, from: "attempt: effect.attempt - 1", to: "attempt: effect.attempt" }],
-    killer: scripted(pollTests, "whose response was lost"),
+    killer: byTest(pollTests, "whose response was lost"),
   },
   {
     name: "dead-worker-keeps-claim",
     rule: "R34",
     breaks: "the claim of a worker whose lease has expired lasts until its timeout",
     rewrites: [{ file: results, from: "(await isWorkerAlive(node, worker, deadline))", to: "deadline > 0" }],
-    killer: scripted(pollTests, "ends it within seconds"),
+    killer: byTest(pollTests, "ends it within seconds"),
   },
   {
     name: "caller-forges-effect-result",
@@ -89,14 +89,14 @@ export const effects: readonly Mutant[] = [
         to: 'machinePermission("execute", machine, id),\n  async run(context, { machine, id, effectId',
       },
     ],
-    killer: scripted(pollTests, "cannot report the result"),
+    killer: byTest(pollTests, "cannot report the result"),
   },
   {
     name: "suspect-effects-share-worker",
     rule: "R34",
     breaks: "an effect that crashes workers shares its last attempt with the effects that were claimed with it",
     rewrites: [{ file: `${folder}/poll.ts`, from: "hasSuspect ? [] : queuesOf", to: "queuesOf" }],
-    killer: scripted(pollTests, "one last attempt at a time"),
+    killer: byTest(pollTests, "one last attempt at a time"),
   },
   {
     name: "unstorable-output-calls-on-error",
@@ -105,35 +105,35 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       { file: results, from: "isPermanent && code === invalidOutputCode", to: "false && code === invalidOutputCode" },
     ],
-    killer: scripted(resultTests, "does not reach onError"),
+    killer: byTest(resultTests, "does not reach onError"),
   },
   {
     name: "unstorable-output-rejected",
     rule: "R34",
     breaks: "an output that cannot be stored is rejected, so its attempt times out and the handler runs again",
     rewrites: [{ file: `${folder}/output.ts`, from: "value = unstorableOutput(error);", to: "throw error;" }],
-    killer: scripted(resultTests, "if its output cannot be stored"),
+    killer: byTest(resultTests, "if its output cannot be stored"),
   },
   {
     name: "edited-delay-loses-timer",
     rule: "R30",
     breaks: "the timer of an XState delay that was edited fires an event that no state handles",
     rewrites: [{ file: `${xstate}/delays.ts`, from: "{ type: entry.current.type }", to: "{ type: alarm }" }],
-    killer: scripted(`${xstate}/edits.test.ts`, "a timer survives"),
+    killer: byTest(`${xstate}/edits.test.ts`, "a timer survives"),
   },
   {
     name: "removed-invoke-drops-result",
     rule: "R30",
     breaks: "the result of an XState promise whose invoke was removed is dropped without a failure",
     rewrites: [{ file: `${xstate}/system.ts`, from: '    this.#awaited(sessionId, "the result");\n', to: "" }],
-    killer: scripted(`${xstate}/edits.test.ts`, "the result of a removed invoke"),
+    killer: byTest(`${xstate}/edits.test.ts`, "the result of a removed invoke"),
   },
   {
     name: "inline-code-found-by-position",
     rule: "R30",
     breaks: "a pending inline action runs the function that now has its position",
     rewrites: [{ file: `${xstate}/handlers.ts`, from: "inline.find(code) ??", to: "code.type ??" }],
-    killer: scripted(`${xstate}/inline.test.ts`, "runs its own function"),
+    killer: byTest(`${xstate}/inline.test.ts`, "runs its own function"),
   },
   {
     name: "worker-sees-forbidden-effect",
@@ -142,6 +142,6 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       { file: `${folder}/ready-queues.ts`, from: '  if (!rights.allows("write", offer.register)) return;\n', to: "" },
     ],
-    killer: scripted(pollTests, "sees only the instances"),
+    killer: byTest(pollTests, "sees only the instances"),
   },
 ];

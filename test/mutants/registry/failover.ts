@@ -1,9 +1,9 @@
-import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 
 const configuration = "packages/membership/src/configuration.ts";
 const policy = "packages/membership/src/failover.ts";
 const fence = "packages/replica/src/acceptor/fence.ts";
-const inForce = "packages/replica/src/membership/configuration-in-force.ts";
+const currentConfiguration = "packages/replica/src/membership/configuration-in-force.ts";
 const monitor = "packages/replica/src/membership/failover-monitor.ts";
 const nonVoters = "packages/replica/src/non-voters.test.ts";
 
@@ -25,7 +25,7 @@ export const failover: readonly Mutant[] = [
         to: 'role !== "suspended" || !isAboutData(body)',
       },
     ],
-    killer: explored("W failover", 200_000),
+    killer: byExplorer("W failover", 200_000),
   },
   {
     name: "data-sent-to-witness",
@@ -33,12 +33,12 @@ export const failover: readonly Mutant[] = [
     breaks: "data rounds are sent to all members",
     rewrites: [
       {
-        file: inForce,
+        file: currentConfiguration,
         from: "      members: votersOf(configuration),",
         to: '      members: configuration.kind === "stable" ? configuration.members : votersOf(configuration),',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "one-of-two-reads-locally",
@@ -62,7 +62,7 @@ export const failover: readonly Mutant[] = [
         to: 'import * as envelope from "./content/envelope.ts";\nimport { Bootstrap }',
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "failover-not-chosen",
@@ -75,7 +75,7 @@ export const failover: readonly Mutant[] = [
         to: '{ kind: "chosen", link: { configuration: next, ballot: { ...current.ballot, epoch: configuration.epoch } } }',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "suspended-voter-takes-over",
@@ -104,7 +104,7 @@ export const failover: readonly Mutant[] = [
         to: 'if (parent.kind === "stable" && child.kind === "stable") return true;',
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "failover-does-not-fence",
@@ -124,7 +124,7 @@ export const failover: readonly Mutant[] = [
         to: "this.#fenced(state, { ...header, isAboutData: isAboutData(body) }) ??",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "failover-resets-since",
@@ -137,16 +137,20 @@ export const failover: readonly Mutant[] = [
         to: "since: keepsMembers && sameMembers(parent.members, child.members) ?",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "collects-while-suspended",
     rule: "W6",
     breaks: "the sole voter garbage-collects tombstones that the suspended voter has not seen",
     rewrites: [
-      { file: inForce, from: "    if (suspendedIn(configuration) !== undefined) return undefined;\n", to: "" },
+      {
+        file: currentConfiguration,
+        from: "    if (suspendedIn(configuration) !== undefined) return undefined;\n",
+        to: "",
+      },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "returning-voter-not-in-quorum",
@@ -161,7 +165,7 @@ export const failover: readonly Mutant[] = [
       : majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));`,
       },
     ],
-    killer: explored("W return", 300_000),
+    killer: byExplorer("W return", 300_000),
   },
   {
     name: "return-without-copy",
@@ -176,7 +180,7 @@ export const failover: readonly Mutant[] = [
   if (!isQuorum(majorityOfVoters(`,
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "failover-to-silent-peer",
@@ -185,7 +189,7 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       { file: monitor, from: "failOver(configuration, self,", to: "failOver(configuration, action.peer.store," },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "list-continues-on-suspended-voter",
@@ -198,7 +202,7 @@ export const failover: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(nonVoters, "fail when it learns that it is suspended"),
+    killer: byTest(nonVoters, "fail when it learns that it is suspended"),
   },
   {
     name: "snapshot-on-removed-node",
@@ -211,7 +215,7 @@ export const failover: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/listing/snapshots.test.ts", "fails on a node that was removed"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "fails on a node that was removed"),
   },
   {
     name: "cut-names-witness",
@@ -224,7 +228,7 @@ export const failover: readonly Mutant[] = [
         to: "members.toReversed().filter(",
       },
     ],
-    killer: scripted(nonVoters, "reads both voters and not the witness"),
+    killer: byTest(nonVoters, "reads both voters and not the witness"),
   },
   {
     name: "rescue-counts-deciders",
@@ -237,6 +241,6 @@ export const failover: readonly Mutant[] = [
         to: "isQuorum({ groups: [membersOf(configuration).map(({ store }) => store)] }, [...there])",
       },
     ],
-    killer: scripted(nonVoters, "reports loss without it"),
+    killer: byTest(nonVoters, "reports loss without it"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const test = `${services}/failures/failures.test.ts`;
@@ -16,48 +16,48 @@ export const failures: readonly Mutant[] = [
     rule: "R35",
     breaks: "a failed alarm is cleared before its failure is stored",
     rewrites: [{ file: fire, from: "!keepsFailures && causeIn(output)", to: "causeIn(output)" }],
-    killer: scripted(test, "stays set until its failure is stored"),
+    killer: byTest(test, "stays set until its failure is stored"),
   },
   {
     name: "failed-alarm-overtaken",
     rule: "R35",
     breaks: "a later alarm fires while a failed one is still set",
     rewrites: [{ file: fire, from: "if (index > batch.failedIndex)", to: "if (index < 0)" }],
-    killer: scripted(test, "does not run again after a later alarm"),
+    killer: byTest(test, "does not run again after a later alarm"),
   },
   {
     name: "failure-stored-twice",
     rule: "R35",
     breaks: "a failure is stored for a message that is no longer pending",
     rewrites: [{ file: consume, from: "remaining.length < keys.size", to: "remaining.length < 0" }],
-    killer: scripted(test, "is not undone by a late report"),
+    killer: byTest(test, "is not undone by a late report"),
   },
   {
     name: "retry-ignores-concurrent-retry",
     rule: "R35",
     breaks: "a retry relies on a failure that it read before its transaction",
     rewrites: [{ file: resolve, from: "failureIn(contents.get(register), nonce)", to: "{ work }" }],
-    killer: scripted(test, "takes effect once"),
+    killer: byTest(test, "takes effect once"),
   },
   {
     name: "retry-takes-next-failure",
     rule: "R35",
     breaks: "a repeated retry or discard applies to a later failure of the same alarm",
     rewrites: [{ file: resolve, from: "failure?.nonce === nonce ?", to: "nonce !== undefined ?" }],
-    killer: scripted(test, "does not affect the next failure"),
+    killer: byTest(test, "does not affect the next failure"),
   },
   {
     name: "retry-without-user",
     rule: "R35",
     breaks: "retried work is not limited to the permissions of the user who retried it",
     rewrites: [{ file: resolve, from: "actor !== undefined && { by: actor }", to: "actor === null && { by: actor }" }],
-    killer: scripted(test, "has the permissions of the user who retries it"),
+    killer: byTest(test, "has the permissions of the user who retries it"),
   },
   {
     name: "failures-of-unreadable-instances",
     rule: "R35",
     breaks: "the list of failures includes instances that the user may not read",
     rewrites: [{ file: list, from: ' || !rights.allows("read", place.instance)', to: "" }],
-    killer: scripted(test, "neither a page nor its cursor"),
+    killer: byTest(test, "neither a page nor its cursor"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of forwarding and takeovers. */
 export const forwarding: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const forwarding: readonly Mutant[] = [
         to: "    if (doubt !== undefined && !doubt.hasTravelled) {\n",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "takeover-leaves-no-trace",
@@ -26,7 +26,7 @@ export const forwarding: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/forwarding/forwarding-takeover.test.ts",
       "records the number of what changes nothing now, so that a late copy finds itself covered",
     ),
@@ -42,7 +42,7 @@ export const forwarding: readonly Mutant[] = [
         to: "  if (last === undefined || envelope === before) return",
       },
     ],
-    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are recorded though they change nothing"),
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are recorded though they change nothing"),
   },
   {
     name: "owner-ignores-birth",
@@ -55,10 +55,7 @@ export const forwarding: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/forward-receiver.test.ts",
-      "are carried by no ballot at or below their birth",
-    ),
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are carried by no ballot at or below their birth"),
   },
   {
     name: "covered-batch-applied",
@@ -76,7 +73,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "batch-in-part",
@@ -89,7 +86,7 @@ export const forwarding: readonly Mutant[] = [
         to: "operations: made.slice(0, Math.ceil(made.length / 2)), configuration",
       },
     ],
-    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are applied in one round under their origin"),
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are applied in one round under their origin"),
   },
   {
     name: "batch-partly-covered",
@@ -102,7 +99,7 @@ export const forwarding: readonly Mutant[] = [
         to: "  return ofLast;",
       },
     ],
-    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are declined where some are in already"),
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are declined where some are in already"),
   },
   {
     name: "batch-recorded-under-the-owner",
@@ -115,7 +112,7 @@ export const forwarding: readonly Mutant[] = [
         to: "recorded(envelope, { origin: ballot.proposer, number: last.number, ballot })",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "newer-before-forwarded",
@@ -128,7 +125,7 @@ export const forwarding: readonly Mutant[] = [
         to: "    if (queue !== undefined && !queue.isForwarding) {\n      queue.operations.push(operation);",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/forwarding/forwarding.test.ts",
       "lets nothing newer run before it is answered",
     ),
@@ -144,7 +141,7 @@ export const forwarding: readonly Mutant[] = [
         to: '        this.#attempted(forwarded, reply);\n        return forwarded.end({ kind: "chosen", answers: answersAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "forwarded-called-not-applied",
@@ -157,7 +154,7 @@ export const forwarding: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || doubt.attempts.length === 0 ?',
       },
     ],
-    killer: simulated(200),
+    killer: bySimulator(200),
   },
   {
     name: "answer-of-another-attempt-told",
@@ -170,7 +167,7 @@ export const forwarding: readonly Mutant[] = [
         to: "  const told = attempts.at(-1)?.answers;\n",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/forwarding/forwarding.test.ts",
       "is answered with the attempt of the ballot that is chosen",
     ),
@@ -191,6 +188,6 @@ export const forwarding: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/forward-receiver.test.ts", "in a frame of another configuration"),
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "in a frame of another configuration"),
   },
 ];

@@ -1,8 +1,8 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 const folder = "packages/replica/src/transactions/";
 const tests = `${folder}group.test.ts`;
-const modelChecked = scripted("packages/simulator/src/explorer/groups.test.ts", "in every state of a small group");
+const modelChecked = byTest("packages/simulator/src/explorer/groups.test.ts", "in every state of a small group");
 
 /** Mutants of group commit. */
 export const groups: readonly Mutant[] = [
@@ -27,21 +27,21 @@ export const groups: readonly Mutant[] = [
     rule: "R15, R23",
     breaks: "a commit record loses the revisions and versions that were reported for the group's transactions",
     rewrites: [{ file: "packages/replica/src/content/marks.ts", from: "{ ...write, assigned }", to: "write" }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "group-applies-withdrawn-member",
     rule: "R16, R23",
     breaks: "a group commits the writes of a transaction that has timed out as not applied",
     rewrites: [{ file: `${folder}group.ts`, from: "isWriting && member.isDone()", to: "isWriting && !member" }],
-    killer: scripted(tests, "does not apply a member that timed out"),
+    killer: byTest(tests, "does not apply a member that timed out"),
   },
   {
     name: "group-withdraws-sent-member",
     rule: "R16, R23",
     breaks: "a transaction times out as not applied after its group has sent the commit",
     rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "group-answers-reader-early",
@@ -54,14 +54,14 @@ export const groups: readonly Mutant[] = [
         to: "    const { draft, results } = evaluation;\n    for (const result of results) if (!result.isWriting) answer(result, true);\n",
       },
     ],
-    killer: scripted(tests, "returns no result or error that depends on an aborted write"),
+    killer: byTest(tests, "returns no result or error that depends on an aborted write"),
   },
   {
     name: "group-keeps-unlocked-member",
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
     rewrites: [{ file: `${folder}group.ts`, from: "    this.#keep(isLocked);\n", to: "" }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "secondary-lock-proposed-first",
@@ -70,14 +70,14 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       { file: `${folder}attempt.ts`, from: "gate.guard(holdFor(this.#hold, false))", to: "holdFor(this.#hold, false)" },
     ],
-    killer: scripted(tests, "while the primary key's prepare is lost"),
+    killer: byTest(tests, "while the primary key's prepare is lost"),
   },
   {
     name: "retried-primary-lock-trusted",
     rule: "R23",
     breaks: "a transaction relies on its secondary locks although the first proposal of its primary lock failed",
     rewrites: [{ file: `${folder}lock-gate.ts`, from: "this.#proposals === 1", to: "this.#proposals >= 1" }],
-    killer: scripted(tests, "while the primary key's accept is lost"),
+    killer: byTest(tests, "while the primary key's accept is lost"),
   },
   {
     name: "group-admits-lower-key",
@@ -87,41 +87,41 @@ export const groups: readonly Mutant[] = [
       { file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], home) >= 0", to: "" },
       { file: `${folder}group.ts`, from: ".slice(1)", to: ".filter((key) => !attempt.locked.has(key))" },
     ],
-    killer: scripted(tests, "keeps its commit record on its lowest key"),
+    killer: byTest(tests, "keeps its commit record on its lowest key"),
   },
   {
     name: "group-record-unbounded",
     rule: "R23",
     breaks: "a group's commit record may exceed the size limit",
     rewrites: [{ file: `${folder}evaluation.ts`, from: "if (isShared && ", to: "if (!draft && " }],
-    killer: scripted(tests, "leaves the writes that do not fit"),
+    killer: byTest(tests, "leaves the writes that do not fit"),
   },
   {
     name: "group-record-before-level",
     rule: "R26",
     breaks: "a commit record assigns revisions at a format level at which members cannot read them",
     rewrites: [{ file: `${folder}transactions.ts`, from: ">= assignedLevel", to: ">= transactionsLevel" }],
-    killer: scripted(tests, "below format level 4"),
+    killer: byTest(tests, "below format level 4"),
   },
   {
     name: "group-reuses-stale-run",
     rule: "R15, R23",
     breaks: "the result of a slow transform is committed although its keys have changed since it read them",
     rewrites: [{ file: `${folder}member.ts`, from: "this.keys.every(", to: "[].every(" }],
-    killer: scripted(tests, "gives a slow transform the time it needs"),
+    killer: byTest(tests, "gives a slow transform the time it needs"),
   },
   {
     name: "group-restored-as-one-write",
     rule: "R23, R25",
     breaks: "a backup counts a committed group's writes to a locked key as one",
     rewrites: [{ file: "packages/replica/src/archive/settling.ts", from: "write.assigned?.version ?? ", to: "" }],
-    killer: scripted("packages/replica/src/archive/settling.test.ts", "version that a group assigned"),
+    killer: byTest("packages/replica/src/archive/settling.test.ts", "version that a group assigned"),
   },
   {
     name: "turns-not-taken",
     rule: "R23",
     breaks: "a node immediately locks a hot key again, although other nodes wait for it",
     rewrites: [{ file: `${folder}turns.ts`, from: "return slots * this.#slotMs();", to: "return 0;" }],
-    killer: scripted(`${folder}turns.long.test.ts`, "are shared fairly"),
+    killer: byTest(`${folder}turns.long.test.ts`, "are shared fairly"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const file = "packages/client/src/operations/owner-route.ts";
 const routeTest = "packages/client/src/operations/owner-route.test.ts";
@@ -16,6 +16,6 @@ export const hints: readonly Mutant[] = [
         to: "    owner.familiar = true;\n",
       },
     ],
-    killer: scripted(routeTest, "sends no write to a node of another cluster"),
+    killer: byTest(routeTest, "sends no write to a node of another cluster"),
   },
 ];

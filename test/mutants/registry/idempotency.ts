@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const record = "packages/services/src/idempotency/record.ts";
 const recordTest = "apps/node/src/integration/idempotency.test.ts";
@@ -11,59 +11,56 @@ export const idempotency: readonly Mutant[] = [
     rule: "R16",
     breaks: "a rejected request leaves its idempotency key unused",
     rewrites: [{ file: record, from: "writes: recording(contents, { rejection })", to: "writes: new Map()" }],
-    killer: scripted(recordTest, "that was rejected stays rejected"),
+    killer: byTest(recordTest, "that was rejected stays rejected"),
   },
   {
     name: "canonical-digest-written-early",
     rule: "R26",
     breaks: "a record has the canonical digest while a member may be unable to match it",
     rewrites: [{ file: record, from: "level >= canonicalLevel", to: "true" }],
-    killer: scripted("apps/node/src/integration/idempotent-inputs.test.ts", "matches a record of level 4"),
+    killer: byTest("apps/node/src/integration/idempotent-inputs.test.ts", "matches a record of level 4"),
   },
   {
     name: "rejection-recorded-early",
     rule: "R26",
     breaks: "a rejection is recorded while a member may be unable to read it",
     rewrites: [{ file: record, from: " || level < recordsLevel)", to: ")" }],
-    killer: scripted(recordTest, "records no rejection while a member may run release 0.2.0"),
+    killer: byTest(recordTest, "records no rejection while a member may run release 0.2.0"),
   },
   {
     name: "record-of-any-user",
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
     rewrites: [{ file: record, from: "(record.user ?? user) === user", to: "true" }],
-    killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
+    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
   },
   {
     name: "collision-not-noted",
     rule: "R16",
     breaks: "a user's own record is missed once the first user's record has expired",
     rewrites: [{ file: record, from: "{ ...first, successor: marker }", to: "first" }],
-    killer: scripted(retentionTest, "a retention period of their own"),
+    killer: byTest(retentionTest, "a retention period of their own"),
   },
   {
     name: "collision-marker-overwritten",
     rule: "R16",
     breaks: "a record that replaces the collision marker hides the records of other users",
     rewrites: [{ file: record, from: "{ ...record, successor: marker }", to: "record" }],
-    killer: scripted(
-      "apps/node/src/grpc/idempotency-client.test.ts",
-      "after a request without a user has taken the key",
-    ),
+    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "after a request without a user has taken the key"),
   },
   {
     name: "collision-extends-retention",
     rule: "R27",
     breaks: "a user keeps another user's idempotency key in use by reusing it",
     rewrites: [{ file: record, from: "if (level < recordsLevel) writes", to: "if (true) writes" }],
-    killer: scripted(retentionTest, "a retention period of their own"),
+    killer: byTest(retentionTest, "a retention period of their own"),
   },
   {
     name: "embedded-key-unscoped",
     rule: "R27",
     breaks: "the idempotency keys of a program that embeds a node count for every user",
     rewrites: [{ file: "packages/services/src/idempotency/idempotency.ts", from: "caller === system || ", to: "" }],
-    killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "a scope of their own in programs that embed"),
+    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "a scope of their own in programs that embed"),
   },
   {
     name: "embedded-attach-unchecked",
@@ -76,14 +73,14 @@ export const idempotency: readonly Mutant[] = [
         to: "ownerFor(node) === undefined ||",
       },
     ],
-    killer: scripted("packages/services/src/leases/permissions.test.ts", "only the keys that the user may write"),
+    killer: byTest("packages/services/src/leases/permissions.test.ts", "only the keys that the user may write"),
   },
   {
     name: "records-unbounded",
     rule: "R24",
     breaks: "idempotency records ignore the memory limit of countdowns",
     rewrites: [{ file: record, from: "      checkLimit();\n", to: "" }],
-    killer: scripted("packages/services/src/leases/countdown-limit.test.ts", "a new idempotency key is rejected"),
+    killer: byTest("packages/services/src/leases/countdown-limit.test.ts", "a new idempotency key is rejected"),
   },
   {
     name: "expiry-drops-condition",
@@ -96,14 +93,14 @@ export const idempotency: readonly Mutant[] = [
         to: "condition === null",
       },
     ],
-    killer: scripted("packages/services/src/writes/write.test.ts", "fails alone in a batch"),
+    killer: byTest("packages/services/src/writes/write.test.ts", "fails alone in a batch"),
   },
   {
     name: "transaction-drops-lease",
     rule: "R24",
     breaks: "a transaction writes a key without recording it in its lease, so the key never expires",
     rewrites: [{ file: "packages/services/src/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
-    killer: scripted("packages/services/src/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),
+    killer: byTest("packages/services/src/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),
   },
   {
     name: "last-attempt-decides",
@@ -112,6 +109,6 @@ export const idempotency: readonly Mutant[] = [
     rewrites: [
       { file: "packages/client/src/operations/sent-attempts.ts", from: "this.isInDoubt ||=", to: "this.isInDoubt =" },
     ],
-    killer: scripted("packages/client/src/operations/idempotency.test.ts", "then an unrecorded rejection"),
+    killer: byTest("packages/client/src/operations/idempotency.test.ts", "then an unrecorded rejection"),
   },
 ];

@@ -10,7 +10,7 @@ import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
-import { cuts } from "./cuts.ts";
+import { snapshots } from "./cuts.ts";
 import { deployments } from "./deployments.ts";
 import { durability } from "./durability.ts";
 import { effects } from "./effects.ts";
@@ -42,7 +42,7 @@ import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
-import { wholeTransactions } from "./whole-transactions.ts";
+import { atomicVisibility } from "./whole-transactions.ts";
 
 /** Every mutant, in the order of the table. */
 export const mutants: readonly Mutant[] = [
@@ -66,7 +66,7 @@ export const mutants: readonly Mutant[] = [
   ...repair,
   ...listing,
   ...learning,
-  ...wholeTransactions,
+  ...atomicVisibility,
   ...machines,
   ...lifecycle,
   ...messages,
@@ -80,7 +80,7 @@ export const mutants: readonly Mutant[] = [
   ...locks,
   ...ttl,
   ...archive,
-  ...cuts,
+  ...snapshots,
   ...access,
   ...tls,
   ...roleServices,

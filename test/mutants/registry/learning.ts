@@ -1,9 +1,9 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
-const room = "packages/replica/src/learning";
-const file = `${room}/follower.ts`;
-const finder = `${room}/finder.ts`;
-const watcher = `${room}/watcher.ts`;
+const folder = "packages/replica/src/learning";
+const file = `${folder}/follower.ts`;
+const finder = `${folder}/finder.ts`;
+const watcher = `${folder}/watcher.ts`;
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 
 /** Mutants of watches and of the learner that serves them. */
@@ -13,35 +13,35 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",
     rewrites: [{ file: finder, from: " || !isQuorum(quorum, open.stores)", to: "" }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "told-by-earlier-members",
     rule: "R22",
     breaks: "acceptances reported by a minority before the cluster shrank count as chosen",
     rewrites: [{ file: finder, from: "open.ballot.epoch < since || ", to: "" }],
-    killer: scripted(`${room}/finder.test.ts`, "is not chosen by the members of a later epoch"),
+    killer: byTest(`${folder}/finder.test.ts`, "is not chosen by the members of a later epoch"),
   },
   {
     name: "looked-before-it-is-told",
     rule: "R22",
     breaks: "a pass scans members that are not yet reporting their acceptances",
     rewrites: [{ file, from: "runs && ((store: StoreId) => runs.has(store))", to: "undefined" }],
-    killer: scripted(`${room}/follower.test.ts`, "at those members that tell already"),
+    killer: byTest(`${folder}/follower.test.ts`, "at those members that tell already"),
   },
   {
     name: "untold-ballot-forgotten",
     rule: "R22",
     breaks: "a ballot that no quorum has reported is never read",
     rewrites: [{ file: finder, from: "if (dueMs <= now && !isReading)", to: "if (dueMs < 0 && !isReading)" }],
-    killer: scripted(`${room}/finder.test.ts`, "read after a moment"),
+    killer: byTest(`${folder}/finder.test.ts`, "read after a moment"),
   },
   {
     name: "doubt-forgotten",
     rule: "R22",
     breaks: "a ballot missing from one read is assumed never to be chosen",
     rewrites: [{ file: finder, from: "|| (isInDoubt && isSame));", to: "|| isSame);" }],
-    killer: scripted(`${room}/finder.test.ts`, "settled by a round if a read does not show it"),
+    killer: byTest(`${folder}/finder.test.ts`, "settled by a round if a read does not show it"),
   },
   {
     name: "hole-overlooked",
@@ -49,12 +49,12 @@ export const learning: readonly Mutant[] = [
     breaks: "a lost notification from a member goes undetected",
     rewrites: [
       {
-        file: `${room}/gap-detector.ts`,
+        file: `${folder}/gap-detector.ts`,
         from: "    this.restart();\n    this.#extend(last);",
         to: "    this.#extend(last);",
       },
     ],
-    killer: scripted(`${room}/gap-detector.test.ts`, "if a hole stays open"),
+    killer: byTest(`${folder}/gap-detector.test.ts`, "if a hole stays open"),
   },
   {
     name: "batch-told-in-part",
@@ -69,28 +69,30 @@ export const learning: readonly Mutant[] = [
       },
       { file: host, from: "(R22).\n    transaction.tell();\n", to: "(R22).\n" },
     ],
-    killer: scripted(`${room}/accept-publisher.test.ts`, "whatever is lost leaves a hole"),
+    killer: byTest(`${folder}/accept-publisher.test.ts`, "whatever is lost leaves a hole"),
   },
   {
     name: "late-question-obeyed",
     rule: "R22",
     breaks: "a late subscription request for a smaller range narrows a member's notifications",
-    rewrites: [{ file: `${room}/accept-publisher.ts`, from: "number < known.number", to: "number < 0" }],
-    killer: scripted(`${room}/accept-publisher.test.ts`, "though an earlier question for less arrives late"),
+    rewrites: [{ file: `${folder}/accept-publisher.ts`, from: "number < known.number", to: "number < 0" }],
+    killer: byTest(`${folder}/accept-publisher.test.ts`, "though an earlier question for less arrives late"),
   },
   {
     name: "silence-overlooked",
     rule: "R22",
     breaks: "an unresponsive member is assumed to accept nothing",
-    rewrites: [{ file: `${room}/streams.ts`, from: "now - stream.heardAtMs > silentMs", to: "now < stream.heardAtMs" }],
-    killer: scripted(`${room}/streams.test.ts`, "is missed when it falls silent"),
+    rewrites: [
+      { file: `${folder}/streams.ts`, from: "now - stream.heardAtMs > silentMs", to: "now < stream.heardAtMs" },
+    ],
+    killer: byTest(`${folder}/streams.test.ts`, "is missed when it falls silent"),
   },
   {
     name: "progress-without-an-echo",
     rule: "R22",
     breaks: "a watcher is reported as up to date before the members were asked",
     rewrites: [{ file, from: "? await this.#echo() :", to: "? true :" }],
-    killer: scripted(`${room}/follower.test.ts`, "once its members have answered"),
+    killer: byTest(`${folder}/follower.test.ts`, "once its members have answered"),
   },
   {
     name: "progress-before-the-reads",
@@ -99,28 +101,30 @@ export const learning: readonly Mutant[] = [
     rewrites: [
       { file, from: "        await finder.settled((key) => isInRange(key, this.range), !isCovered);\n", to: "" },
     ],
-    killer: scripted(`${room}/follower.test.ts`, "once its members have answered"),
+    killer: byTest(`${folder}/follower.test.ts`, "once its members have answered"),
   },
   {
     name: "shown-before-it-is-known",
     rule: "R22",
     breaks: "a resumed watch immediately receives its node's state, which may be older than that of the previous node",
     rewrites: [{ file: watcher, from: "    if (!this.#isOpen) return [];\n", to: "    this.#isOpen = true;\n" }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "created-again-meanwhile",
     rule: "R22",
     breaks: "a key that a pass did not find counts as deleted, though it was created since",
-    rewrites: [{ file: `${room}/view.ts`, from: "known.isPresent && learnedAt(known) > askedAt", to: "known.at < 0" }],
-    killer: scripted(`${room}/view.test.ts`, "wants to know again where nothing was found"),
+    rewrites: [
+      { file: `${folder}/view.ts`, from: "known.isPresent && learnedAt(known) > askedAt", to: "known.at < 0" },
+    ],
+    killer: byTest(`${folder}/view.test.ts`, "wants to know again where nothing was found"),
   },
   {
     name: "told-in-a-later-epoch",
     rule: "R22, R2",
     breaks: "a member keeps sending notifications for a configuration that it has left",
     rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.forget();\n", to: "" }],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "hold-shown-to-watchers",
@@ -133,6 +137,6 @@ export const learning: readonly Mutant[] = [
         to: "if (true) this.#close(key, open);",
       },
     ],
-    killer: scripted(`${room}/finder.test.ts`, "is not settled while a transaction has locked it"),
+    killer: byTest(`${folder}/finder.test.ts`, "is not settled while a transaction has locked it"),
   },
 ];

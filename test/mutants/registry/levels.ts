@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 /** Mutants of format level upgrades. */
 export const levels: readonly Mutant[] = [
@@ -18,7 +18,7 @@ export const levels: readonly Mutant[] = [
         to: "const isNoted = members.length > 0 || before.task.kind",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/upgrading.test.ts", "before the last member has noted it"),
+    killer: byTest("packages/membership/src/coordinator/upgrading.test.ts", "before the last member has noted it"),
   },
   {
     name: "level-not-stored",
@@ -31,7 +31,7 @@ export const levels: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/membership/upgrade.test.ts", "start again as before"),
+    killer: byTest("packages/replica/src/membership/upgrade.test.ts", "start again as before"),
   },
   {
     name: "outdated-newcomer",
@@ -44,6 +44,6 @@ export const levels: readonly Mutant[] = [
         to: "if (known < 1) {",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/upgrading.test.ts", "keeps a newcomer out"),
+    killer: byTest("packages/membership/src/coordinator/upgrading.test.ts", "keeps a newcomer out"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const commit = `${services}/transitions/commit.ts`;
@@ -12,21 +12,21 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R33",
     breaks: "a replayed transition context produces the same message keys and effect ids",
     rewrites: [{ file: commit, from: "randomId(hostOf(writer).random, 16)", to: "nameOf(writer.step)" }],
-    killer: scripted(commitTest, "when a client replays a moment"),
+    killer: byTest(commitTest, "when a client replays a moment"),
   },
   {
     name: "work-below-level-4",
     rule: "R26",
     breaks: "messages and effects are stored while an older member could drop them",
     rewrites: [{ file: commit, from: "levelOf(configuration) < workLevel", to: "levelOf(configuration) < 2" }],
-    killer: scripted(commitTest, "needs format level 4"),
+    killer: byTest(commitTest, "needs format level 4"),
   },
   {
     name: "unbounded-outbox",
     rule: "R33",
     breaks: "only the messages of one transition count towards the limit of the outbox",
     rewrites: [{ file: commit, from: "workExcess(tag, valueBytesMax", to: "workExcess(added, valueBytesMax" }],
-    killer: scripted(commitTest, "fits 1,000 messages"),
+    killer: byTest(commitTest, "fits 1,000 messages"),
   },
   {
     name: "client-calls-internal",
@@ -35,7 +35,7 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/machines/execute.ts`, from: "machine.internal?.includes(transition) === true", to: "false" },
     ],
-    killer: scripted(lifecycleTest, "refuses an internal transition"),
+    killer: byTest(lifecycleTest, "refuses an internal transition"),
   },
   {
     name: "delete-drops-outbox",
@@ -44,21 +44,21 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/machines/delete-state.ts`, from: "deleted(parseTag(current.tag))", to: "deleted({})" },
     ],
-    killer: scripted(lifecycleTest, "keeps messages until they are delivered"),
+    killer: byTest(lifecycleTest, "keeps messages until they are delivered"),
   },
   {
     name: "transaction-drops-outbox",
     rule: "R33",
     breaks: "a delete in a transaction discards the undelivered messages of the instance",
     rewrites: [{ file: `${services}/txn/plan.ts`, from: "deleted(parseTag(current.tag))", to: "deleted({})" }],
-    killer: scripted(lifecycleTest, "keeps messages until they are delivered"),
+    killer: byTest(lifecycleTest, "keeps messages until they are delivered"),
   },
   {
     name: "deleted-instance-compares",
     rule: "R23",
     breaks: "a comparison finds a deleted instance while its messages are undelivered",
     rewrites: [{ file: `${services}/txn/plan.ts`, from: "holds(withState(current))", to: "holds(current)" }],
-    killer: scripted(lifecycleTest, "is absent for comparisons"),
+    killer: byTest(lifecycleTest, "is absent for comparisons"),
   },
   {
     name: "deleted-instance-watched",
@@ -67,14 +67,14 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/watch/instance-filter.ts`, from: "isAbsent: isStateless", to: "isAbsent: () => false" },
     ],
-    killer: scripted(lifecycleTest, "reports a deletion once"),
+    killer: byTest(lifecycleTest, "reports a deletion once"),
   },
   {
     name: "repeat-overtaken-by-absence",
     rule: "R22",
     breaks: "a late response that reports a key as absent overrides a later write that caused no event",
     rewrites: [{ file: "packages/replica/src/learning/view.ts", from: "Math.max(at, repeatedAt)", to: "at" }],
-    killer: scripted("packages/replica/src/learning/view.test.ts", "reports no repeated content"),
+    killer: byTest("packages/replica/src/learning/view.test.ts", "reports no repeated content"),
   },
   {
     name: "restore-drops-outbox",
@@ -83,13 +83,13 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/machines/put-state.ts`, from: "merged(parseTag(stored?.tag), restored)", to: "restored" },
     ],
-    killer: scripted(`${services}/machines/put-state.test.ts`, "keeps the undelivered messages"),
+    killer: byTest(`${services}/machines/put-state.test.ts`, "keeps the undelivered messages"),
   },
   {
     name: "restore-forges-message",
     rule: "R27",
     breaks: "a user restores a message to an instance that the user does not administer",
     rewrites: [{ file: `${services}/machines/put-state.ts`, from: "if (wanted.length > 0)", to: "if (false)" }],
-    killer: scripted("apps/node/src/integration/access.test.ts", "only to an instance that the user administers"),
+    killer: byTest("apps/node/src/integration/access.test.ts", "only to an instance that the user administers"),
   },
 ];

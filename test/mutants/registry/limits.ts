@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const transactions = "packages/replica/src/transactions";
 const leases = "packages/services/src/leases";
@@ -17,7 +17,7 @@ export const limits: readonly Mutant[] = [
         to: "3 * recordBytes > bounds.payloadBytesMax",
       },
     ],
-    killer: scripted(endingTest, "loses 1000 keys"),
+    killer: byTest(endingTest, "loses 1000 keys"),
   },
   {
     name: "large-transaction-unstamped",
@@ -30,20 +30,20 @@ export const limits: readonly Mutant[] = [
         to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
       },
     ],
-    killer: scripted(endingTest, "loses 600 keys"),
+    killer: byTest(endingTest, "loses 600 keys"),
   },
   {
     name: "ending-lease-renewed",
     rule: "R24",
     breaks: "a lease is renewed after some of its keys have been deleted",
     rewrites: [{ file: `${leases}/lease.ts`, from: "if (lease.isEnding === true || (", to: "if ((" }],
-    killer: scripted(endingTest, "keeps its lock until its last key is gone"),
+    killer: byTest(endingTest, "keeps its lock until its last key is gone"),
   },
   {
     name: "lease-ends-before-its-keys",
     rule: "R24",
     breaks: "a lease with large values frees its locks with its first transaction",
     rewrites: [{ file: `${leases}/ending.ts`, from: "if (left.length === 0) {", to: "if (left.length >= 0) {" }],
-    killer: scripted(endingTest, "is revoked while the disks are full"),
+    killer: byTest(endingTest, "is revoked while the disks are full"),
   },
 ];

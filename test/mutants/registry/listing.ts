@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 const file = "packages/replica/src/listing/pass.ts";
 const snapshots = "packages/replica/src/listing/snapshots.ts";
@@ -17,7 +17,7 @@ export const listing: readonly Mutant[] = [
         to: "  return own.page.values?.[own.at];",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "list-past-a-page",
@@ -30,7 +30,7 @@ export const listing: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/listing/pass.test.ts", "look no further than the shortest of them"),
+    killer: byTest("packages/replica/src/listing/pass.test.ts", "look no further than the shortest of them"),
   },
   {
     name: "any-sum-will-do",
@@ -43,7 +43,7 @@ export const listing: readonly Mutant[] = [
         to: "sum !== undefined && page.keys.length === 0",
       },
     ],
-    killer: scripted("packages/replica/src/listing/page-requests.test.ts", "are not taken for the same by another sum"),
+    killer: byTest("packages/replica/src/listing/page-requests.test.ts", "are not taken for the same by another sum"),
   },
   {
     name: "range-read-before-a-write",
@@ -56,14 +56,14 @@ export const listing: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/ranges/range-cache.test.ts", "is always what the store holds"),
+    killer: byTest("packages/replica/src/ranges/range-cache.test.ts", "is always what the store holds"),
   },
   {
     name: "snapshot-of-one-pass",
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: scripted("packages/replica/src/listing/snapshots.test.ts", "is what two passes show alike"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "is what two passes show alike"),
   },
   {
     name: "tombstones-not-compared",
@@ -76,14 +76,14 @@ export const listing: readonly Mutant[] = [
         to: 'current?.revision ?? ""',
       },
     ],
-    killer: scripted("packages/replica/src/listing/snapshots.test.ts", "compares the tombstones of deleted keys"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "compares the tombstones of deleted keys"),
   },
   {
     name: "collected-key-unseen",
     rule: "R21",
     breaks: "a key that was created, deleted and collected between two passes goes undetected",
     rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/listing/snapshots.test.ts",
       "is not trusted where the own store accepted a tombstone",
     ),
@@ -93,6 +93,6 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
-    killer: scripted("packages/replica/src/listing/snapshots.test.ts", "is of one epoch"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "is of one epoch"),
   },
 ];

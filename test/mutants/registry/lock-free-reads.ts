@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/transactions/";
 const file = `${folder}lock-free-reader.ts`;
@@ -13,48 +13,48 @@ export const lockFreeReads: readonly Mutant[] = [
     rule: "R23",
     breaks: "a group serves a read that arrived after its commit was sent",
     rewrites: [{ file, from: ".filter((group) => !group.isCommitSent)", to: "" }],
-    killer: scripted(tests, "sees a write that overtook a group"),
+    killer: byTest(tests, "sees a write that overtook a group"),
   },
   {
     name: "read-behind-sent-commit",
     rule: "R23",
     breaks: "a read returns the value behind a lock although the lock's group has committed",
     rewrites: [{ file, from: "if (!group.isCommitSent) return", to: "return" }],
-    killer: scripted(tests, "does not read the old values behind the locks"),
+    killer: byTest(tests, "does not read the old values behind the locks"),
   },
   {
     name: "keys-read-once",
     rule: "R23",
     breaks: "a single read of each key is treated as an atomic read of all keys",
     rewrites: [{ file, from: "keys.every(isConfirmed)", to: "keys.some(isConfirmed)" }],
-    killer: scripted(tests, "reads again if a transaction commits between"),
+    killer: byTest(tests, "reads again if a transaction commits between"),
   },
   {
     name: "draft-revision-read-before-level",
     rule: "R23, R26",
     breaks: "a read gets the revisions of a group's draft at a format level at which they are not stored",
     rewrites: [{ file: `${folder}group.ts`, from: "if (this.#isChaining) {", to: "{" }],
-    killer: scripted(tests, "returns the stored revisions below format level 4"),
+    killer: byTest(tests, "returns the stored revisions below format level 4"),
   },
   {
     name: "passed-comparison-not-applied",
     rule: "R23",
     breaks: "a comparison that fails only on a lagging local store is acknowledged without its writes",
     rewrites: [{ file, from: " && isWanted?.(contents) !== false", to: "" }],
-    killer: scripted(comparisons, "is not reported because the local store lags"),
+    killer: byTest(comparisons, "is not reported because the local store lags"),
   },
   {
     name: "failure-branch-not-applied",
     rule: "R23",
     breaks: "a failed comparison skips the locks although its failure branch writes",
     rewrites: [{ file: txn, from: " || failure.some(({ mayChange }) => mayChange)", to: "" }],
-    killer: scripted(comparisons, "applies the writes of its failure branch"),
+    killer: byTest(comparisons, "applies the writes of its failure branch"),
   },
   {
     name: "failed-comparison-not-recorded",
     rule: "R16",
     breaks: "a failed comparison is not stored under its idempotency key, so a duplicate can succeed",
     rewrites: [{ file: txn, from: " || recordsFailure", to: "" }],
-    killer: scripted(comparisons, "is stored under its idempotency key"),
+    killer: byTest(comparisons, "is stored under its idempotency key"),
   },
 ];

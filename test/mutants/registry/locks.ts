@@ -1,9 +1,9 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/services/src/leases";
 const queueTest = `${folder}/lock-queue.test.ts`;
 
-function mutant(
+function lockQueueMutant(
   name: string,
   breaks: string,
   [file, from, to]: readonly [string, string, string],
@@ -14,7 +14,7 @@ function mutant(
     rule: "R24",
     breaks,
     rewrites: [{ file: `${folder}/${file}`, from, to }],
-    killer: scripted(queueTest, test),
+    killer: byTest(queueTest, test),
   };
 }
 
@@ -27,49 +27,49 @@ export const locks: readonly Mutant[] = [
     rewrites: [{ file: `${folder}/lock-maintenance.ts`, from: "if (fence > this.#floor) {", to: "if (fence < 0) {" }],
     killer: { by: "client-simulation", seeds: 2_000 },
   },
-  mutant(
+  lockQueueMutant(
     "stale-token-floor",
     "a new lock accepts a token floor that was read before an earlier lock of its name was deleted",
     ["queue.ts", "floor?.creation !== creation", "floor === undefined"],
     "read the floor before the deletion",
   ),
-  mutant(
+  lockQueueMutant(
     "lock-deleted-above-floor",
     "a lock is deleted although it has issued a token above the floor",
     ["queue.ts", " && stored.fence <= step[1]", ""],
     "has issued another token",
   ),
-  mutant(
+  lockQueueMutant(
     "lock-deleted-below-level",
     "free locks are deleted while a member may run release 0.2.0",
     ["lock-maintenance.ts", "if (doAllMembersRecord(node)) {", "if (node !== undefined) {"],
     "only from format level 4",
   ),
-  mutant(
+  lockQueueMutant(
     "paged-waiter-overtaken",
     "a waiter in the lock's register becomes the holder before earlier waiters in a page",
     ["queue-pages.ts", "base < first)", "base < first && places.length === 0)"],
     "is served in order",
   ),
-  mutant(
+  lockQueueMutant(
     "stale-page-stored",
     "a page is added although one of its waiters has left since it was written",
     ["queue-pages.ts", "places.every(isCurrent)", "places.some(isCurrent)"],
     "does not revive a waiter",
   ),
-  mutant(
+  lockQueueMutant(
     "deleted-page-stored",
     "a page is added after it was deleted as unused",
     ["queue-pages.ts", "generation !== (lock.generation ?? 0) || ", ""],
     "before a slow node adds it",
   ),
-  mutant(
+  lockQueueMutant(
     "restored-pages-not-shifted",
     "the paged waiters of a restored lock keep their old fencing tokens",
     ["fencing-tokens.ts", "base: page.base + shift", "base: page.base"],
     "keeps its order in a restored cluster",
   ),
-  mutant(
+  lockQueueMutant(
     "resumed-wait-takes-any-lock",
     "a resumed wait is granted the lock of the entry whose token it names",
     ["lock.ts", "holder.lease === lease && holder.by === by && ", ""],

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const runnerTest = "apps/node/src/sandbox/runner.long.test.ts";
 const suspects = "apps/node/src/sandbox/quarantine.ts";
@@ -16,24 +16,21 @@ export const machines: readonly Mutant[] = [
         to: "machine !== undefined && fingerprint !== undefined ?",
       },
     ],
-    killer: scripted(
-      "packages/services/src/assembly/commands.test.ts",
-      "where the machine of that name has other code",
-    ),
+    killer: byTest("packages/services/src/assembly/commands.test.ts", "where the machine of that name has other code"),
   },
   {
     name: "first-one-is-guilty",
     rule: "R30",
     breaks: "when a machine process is killed, the first job sent to it is blamed",
     rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
-    killer: scripted(runnerTest, "finds what never ends among others"),
+    killer: byTest(runnerTest, "finds what never ends among others"),
   },
   {
     name: "unproven-code-travels",
     rule: "R30",
     breaks: "a transition that has never finished locally is forwarded to other nodes",
     rewrites: [{ file: suspects, from: "return this.#proven.has(`${machine}/${transition}`) &&", to: "return" }],
-    killer: scripted(runnerTest, "asks other nodes only for what has ended here"),
+    killer: byTest(runnerTest, "asks other nodes only for what has ended here"),
   },
   {
     name: "endless-again-and-again",
@@ -46,7 +43,7 @@ export const machines: readonly Mutant[] = [
         to: "if (this.#barred.size >= 0) return false;",
       },
     ],
-    killer: scripted(runnerTest, "tries no more of its kind"),
+    killer: byTest(runnerTest, "tries no more of its kind"),
   },
   {
     name: "one-bad-input-bars-all",
@@ -55,7 +52,7 @@ export const machines: readonly Mutant[] = [
     rewrites: [
       { file: suspects, from: "if (!this.#proven.has(name)) return name;", to: 'if (name !== "") return name;' },
     ],
-    killer: scripted("apps/node/src/sandbox/quarantine.test.ts", "is refused to nobody else"),
+    killer: byTest("apps/node/src/sandbox/quarantine.test.ts", "is refused to nobody else"),
   },
   {
     name: "made-for-another-state",
@@ -68,7 +65,7 @@ export const machines: readonly Mutant[] = [
         to: "(this.#made.isFinal || content !== undefined)",
       },
     ],
-    killer: scripted("packages/services/src/transitions/evaluation.test.ts", "is recomputed for any other"),
+    killer: byTest("packages/services/src/transitions/evaluation.test.ts", "is recomputed for any other"),
   },
   {
     name: "held-up-round-goes-on",
@@ -81,7 +78,7 @@ export const machines: readonly Mutant[] = [
         to: "resolve(true);",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/operations/unready.test.ts",
       "what promised its round was collected meanwhile",
     ),
@@ -97,7 +94,7 @@ export const machines: readonly Mutant[] = [
         to: "if (length >= 0) return run;",
       },
     ],
-    killer: scripted(runnerTest, "keeps a text to itself"),
+    killer: byTest(runnerTest, "keeps a text to itself"),
   },
   {
     name: "mistake-taken-for-a-refusal",
@@ -110,7 +107,7 @@ export const machines: readonly Mutant[] = [
         to: "return rejection;",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/machine/src/transition.test.ts",
       "tells a refusal, which the machine means, from a mistake",
     ),

@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of the conditions, beyond a majority, that a membership change waits for. */
 export const newcomers: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const newcomers: readonly Mutant[] = [
         to: "const { allowDegraded = true } =",
       },
     ],
-    killer: scripted("packages/replica/src/membership/newcomer-lost.long.test.ts", "a newcomer that dies"),
+    killer: byTest("packages/replica/src/membership/newcomer-lost.long.test.ts", "a newcomer that dies"),
   },
   {
     name: "newcomer-left-behind",
@@ -26,7 +26,7 @@ export const newcomers: readonly Mutant[] = [
         to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(newcomersIn(link.configuration));",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "commit-on-old-news",
@@ -39,7 +39,7 @@ export const newcomers: readonly Mutant[] = [
         to: 'if (task.kind !== "commit" || phase === jointPhases.consult) return stage;',
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/steps.test.ts", "waits until the newcomer answers"),
+    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "waits until the newcomer answers"),
   },
   {
     name: "silent-newcomer-kept",
@@ -52,7 +52,7 @@ export const newcomers: readonly Mutant[] = [
         to: "if (lost.length > members.length) return",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/filling.test.ts", "until it is given up with the change"),
+    killer: byTest("packages/membership/src/coordinator/filling.test.ts", "until it is given up with the change"),
   },
   {
     name: "last-spare-taken",
@@ -65,7 +65,7 @@ export const newcomers: readonly Mutant[] = [
         to: "return spare < 0 && leaving.length > 0 ? silent : [];",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/coordinator.test.ts", "no other is to spare"),
+    killer: byTest("packages/membership/src/coordinator/coordinator.test.ts", "no other is to spare"),
   },
   {
     name: "round-passes-newcomers-by",
@@ -78,6 +78,6 @@ export const newcomers: readonly Mutant[] = [
         to: "return holders.length >= 0 ||",
       },
     ],
-    killer: scripted("packages/replica/src/membership/copy-rounds.test.ts", "is asked for again where the newcomer"),
+    killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "is asked for again where the newcomer"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of operation outcomes and retries. */
 export const outcomes: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const outcomes: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt, rounds }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || rounds > 0 ?',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "conflict-proves-not-applied",
@@ -26,7 +26,7 @@ export const outcomes: readonly Mutant[] = [
         to: '    if (verdict.kind === "lost") for (const operation of chain.operations) operation.doubt = undefined;\n    putDoubtedFirst(queue);\n',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "retry-without-test",
@@ -39,7 +39,7 @@ export const outcomes: readonly Mutant[] = [
         to: '      if (presence.kind === "in" && doubt.attempts.length === 0) {',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "unknown-presence-is-not-in",
@@ -52,7 +52,7 @@ export const outcomes: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: explored("S6 retried, after the append was deleted and is being collected", 10000),
+    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 10000),
   },
   {
     name: "eviction-forgotten",
@@ -65,7 +65,7 @@ export const outcomes: readonly Mutant[] = [
         to: "    forgotten: envelope.forgotten,",
       },
     ],
-    killer: scripted("packages/replica/src/content/envelope.test.ts", "the highest ballot it forgot"),
+    killer: byTest("packages/replica/src/content/envelope.test.ts", "the highest ballot it forgot"),
   },
   {
     name: "result-of-another-attempt",
@@ -78,10 +78,7 @@ export const outcomes: readonly Mutant[] = [
         to: "doubt.attempts.at(-1)",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/operations/operation.test.ts",
-      "the first attempt where that one was applied",
-    ),
+    killer: byTest("packages/replica/src/operations/operation.test.ts", "the first attempt where that one was applied"),
   },
   {
     name: "doubt-overtaken",
@@ -94,7 +91,7 @@ export const outcomes: readonly Mutant[] = [
         to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...doubted];",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "birth-not-kept",
@@ -107,6 +104,6 @@ export const outcomes: readonly Mutant[] = [
         to: "const before = { attempts: [], hasTravelled: false, ...doubt, number, birth: ballotBefore(ballot) };",
       },
     ],
-    killer: scripted("packages/replica/src/operations/operation.test.ts", "keeps its birth through every attempt"),
+    killer: byTest("packages/replica/src/operations/operation.test.ts", "keeps its birth through every attempt"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
@@ -12,7 +12,7 @@ export const recovery: readonly Mutant[] = [
     rule: "R19",
     breaks: "a process on an old disk copy reports its batches before it may vote, so the intact disk is rejected",
     rewrites: [{ file: host, from: "return this.#hasVoted && this.#checkedBy", to: "return this.#checkedBy" }],
-    killer: scripted(wrongDisk, "could not detect it"),
+    killer: byTest(wrongDisk, "could not detect it"),
   },
   {
     name: "batch-reported-before-check",
@@ -20,14 +20,14 @@ export const recovery: readonly Mutant[] = [
     breaks:
       "a process on an old disk copy reports its batches to the peer that rejects it, so the intact disk is rejected",
     rewrites: [{ file: host, from: " && this.#checkedBy.has(peer as StoreId)", to: "" }],
-    killer: scripted(wrongDisk, "outwaited an unreachable witness"),
+    killer: byTest(wrongDisk, "outwaited an unreachable witness"),
   },
   {
     name: "batch-never-reported",
     rule: "R19",
     breaks: "a process votes without reporting its batches, so an old copy of its disk serves",
     rewrites: [{ file: host, from: "      this.#hasVoted ||= isAllowed;\n", to: "" }],
-    killer: scripted(wrongDisk, "once a clone of it"),
+    killer: byTest(wrongDisk, "once a clone of it"),
   },
   {
     name: "copy-silence-counts-after-return",
@@ -36,14 +36,14 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/failover.ts", from: " || isCaughtUp(store) || isCaughtUp(self)", to: "" },
     ],
-    killer: scripted("packages/membership/src/failover.test.ts", "a whole timeout after a return"),
+    killer: byTest("packages/membership/src/failover.test.ts", "a whole timeout after a return"),
   },
   {
     name: "full-member-counts-as-spare",
     rule: "R31",
     breaks: "a member with a full disk counts toward the failures tolerated",
     rewrites: [{ file: "packages/services/src/cluster/tolerance.ts", from: ", ...full]", to: "]" }],
-    killer: scripted(fullDisks, "counts as failed in every report"),
+    killer: byTest(fullDisks, "counts as failed in every report"),
   },
   {
     name: "full-member-ignored-by-change",
@@ -56,7 +56,7 @@ export const recovery: readonly Mutant[] = [
         to: "return undefined;",
       },
     ],
-    killer: scripted(fullDisks, "prevents the removal"),
+    killer: byTest(fullDisks, "prevents the removal"),
   },
   {
     name: "full-standby-promoted",
@@ -69,7 +69,7 @@ export const recovery: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(fullDisks, "is passed over"),
+    killer: byTest(fullDisks, "is passed over"),
   },
   {
     name: "leaving-mark-outlives-process",
@@ -82,7 +82,7 @@ export const recovery: readonly Mutant[] = [
         to: "true",
       },
     ],
-    killer: scripted("packages/services/src/autopilot/autopilot.long.test.ts", "the mark of its previous process"),
+    killer: byTest("packages/services/src/autopilot/autopilot.long.test.ts", "the mark of its previous process"),
   },
   {
     name: "directory-expires-by-own-clock",
@@ -95,14 +95,14 @@ export const recovery: readonly Mutant[] = [
         to: "const nowMs = clock.wall?.();",
       },
     ],
-    killer: scripted(expiry, "one clock is ahead"),
+    killer: byTest(expiry, "one clock is ahead"),
   },
   {
     name: "directory-stamped-by-own-clock",
     rule: "R24",
     breaks: "one slow clock shortens the invitation of a replaced voter",
     rewrites: [{ file: "packages/services/src/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" }],
-    killer: scripted(expiry, "one clock is behind"),
+    killer: byTest(expiry, "one clock is behind"),
   },
   {
     name: "copied-standby-registers",
@@ -115,7 +115,7 @@ export const recovery: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/services/src/directory/reuse.long.test.ts", "rejects a copy"),
+    killer: byTest("packages/services/src/directory/reuse.long.test.ts", "rejects a copy"),
   },
   {
     name: "upgrade-refused-while-suspended",
@@ -128,6 +128,6 @@ export const recovery: readonly Mutant[] = [
         to: "    if (isInForce) {",
       },
     ],
-    killer: scripted("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),
+    killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),
   },
 ];

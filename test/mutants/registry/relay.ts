@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const session = `${services}/txn/relay-session.ts`;
@@ -14,7 +14,7 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       { file: session, from: "if (result === undefined) return resolution;", to: "if (true) return resolution;" },
     ],
-    killer: scripted(routerTest, "returns its result if the response is lost"),
+    killer: byTest(routerTest, "returns its result if the response is lost"),
   },
   {
     name: "relay-slot-left-open",
@@ -23,14 +23,14 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       { file: session, from: 'kind: "write", payload: filled(session, slot, null), tag,', to: 'kind: "keep",' },
     ],
-    killer: scripted(routerTest, "is not applied again when its request arrives after the takeover"),
+    killer: byTest(routerTest, "is not applied again when its request arrives after the takeover"),
   },
   {
     name: "relay-floor-ignored",
     rule: "R17",
     breaks: "a slot that was dropped from the session counts as open",
     rewrites: [{ file: session, from: "slot.number >= session[0] && ", to: "" }],
-    killer: scripted(routerTest, "is not applied again after its slot was dropped from the session"),
+    killer: byTest(routerTest, "is not applied again after its slot was dropped from the session"),
   },
   {
     name: "expired-session-accepts",
@@ -43,7 +43,7 @@ export const relay: readonly Mutant[] = [
         to: "sessionIn(contents.get(slot.register)) ?? [0];",
       },
     ],
-    killer: scripted(routerTest, "is not applied again after its session has expired"),
+    killer: byTest(routerTest, "is not applied again after its session has expired"),
   },
   {
     name: "relayed-duplicate-served",
@@ -56,7 +56,7 @@ export const relay: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(routerTest, "does not succeed through a duplicate frame"),
+    killer: byTest(routerTest, "does not succeed through a duplicate frame"),
   },
   {
     name: "failed-takeover-called-not-applied",
@@ -69,14 +69,14 @@ export const relay: readonly Mutant[] = [
         to: '.catch(() => "not-applied" as const)',
       },
     ],
-    killer: scripted(routerTest, "has an unknown outcome if its sender is cut off"),
+    killer: byTest(routerTest, "has an unknown outcome if its sender is cut off"),
   },
   {
     name: "relayed-without-user",
     rule: "R27",
     breaks: "a forwarded transition schedules its alarms without a user",
     rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor, ", to: "" }],
-    killer: scripted(authTest, "records the user in an alarm"),
+    killer: byTest(authTest, "records the user in an alarm"),
   },
   {
     name: "retry-never-reserves",
@@ -89,13 +89,13 @@ export const relay: readonly Mutant[] = [
         to: "if (runs++ === -1)",
       },
     ],
-    killer: scripted("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),
+    killer: byTest("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),
   },
   {
     name: "one-key-transaction-never-relayed",
     rule: "R23",
     breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
     rewrites: [{ file: `${services}/txn/txn.ts`, from: " && !node.router.meetsLocks(node, registers)", to: "" }],
-    killer: scripted("test/simulation/contention.long.test.ts", "while transactions on one key each"),
+    killer: byTest("test/simulation/contention.long.test.ts", "while transactions on one key each"),
   },
 ];

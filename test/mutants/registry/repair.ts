@@ -1,7 +1,7 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
-const mending = "packages/replica/src/acceptor/copies.ts";
-const accepting = "const { register, reply } = accept(slot, { ballot, value, next: undefined });";
+const copiesFile = "packages/replica/src/acceptor/copies.ts";
+const acceptStatement = "const { register, reply } = accept(slot, { ballot, value, next: undefined });";
 
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
@@ -11,36 +11,42 @@ export const repair: readonly Mutant[] = [
     breaks: "repair copies a value to a store that has promised a higher ballot",
     rewrites: [
       {
-        file: mending,
-        from: accepting,
+        file: copiesFile,
+        from: acceptStatement,
         to: `const promised = slot.register?.promised ?? zeroBallot;
     const before = slot.register && { ...slot.register, promised: zeroBallot };
     const { register: after, reply } = accept({ ...slot, register: before }, { ballot, value, next: undefined });
     const register = after && { ...after, promised: compareBallots(promised, ballot) > 0 ? promised : ballot };`,
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "repair-past-the-floor",
     rule: "R29",
     breaks: "repair copies a value whose key has since been deleted and collected",
-    rewrites: [{ file: mending, from: accepting, to: accepting.replace("(slot,", "({ ...slot, floor: zeroBallot },") }],
-    killer: simulated(1000),
+    rewrites: [
+      {
+        file: copiesFile,
+        from: acceptStatement,
+        to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
+      },
+    ],
+    killer: bySimulator(1000),
   },
   {
     name: "repair-of-what-is-to-come",
     rule: "R29, R1",
     breaks: "repair copies a value from an epoch that this store has not adopted",
-    rewrites: [{ file: mending, from: "ballot.epoch > epoch || ", to: "" }],
-    killer: scripted("packages/replica/src/acceptor/copies.test.ts", "of an epoch to come"),
+    rewrites: [{ file: copiesFile, from: "ballot.epoch > epoch || ", to: "" }],
+    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "of an epoch to come"),
   },
   {
     name: "repair-of-the-configuration",
     rule: "R29, R3",
     breaks: "repair copies the configuration register like a data register",
-    rewrites: [{ file: mending, from: "isReserved(key) || ", to: "" }],
-    killer: scripted("packages/replica/src/acceptor/copies.test.ts", "of the cluster's own keys"),
+    rewrites: [{ file: copiesFile, from: "isReserved(key) || ", to: "" }],
+    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "of the cluster's own keys"),
   },
   {
     name: "younger-question-repeated",
@@ -53,7 +59,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/repair/requests.test.ts", "runs an earlier release"),
+    killer: byTest("packages/replica/src/repair/requests.test.ts", "runs an earlier release"),
   },
   {
     name: "refused-repair-forgotten",
@@ -66,7 +72,7 @@ export const repair: readonly Mutant[] = [
         to: "done(mended.refused.length);",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "repair-by-a-majority",
@@ -80,7 +86,7 @@ export const repair: readonly Mutant[] = [
         to: "clock.now() + roundMs)",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "nobody but the slowest one holds"),
+    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "nobody but the slowest one holds"),
   },
   {
     name: "repair-after-starts-only",
@@ -93,7 +99,7 @@ export const repair: readonly Mutant[] = [
         to: "const pass = this.#urgent;\n    if (pass === undefined) return tempo.everyMs;",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "digest-of-keys-alone",
@@ -106,7 +112,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "whole-by-itself",
@@ -119,7 +125,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "until it has compared itself with a majority"),
+    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "until it has compared itself with a majority"),
   },
   {
     name: "slow-is-silent",
@@ -132,6 +138,6 @@ export const repair: readonly Mutant[] = [
         to: "questions.length > 0 || ",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "everybody takes 4000 ms"),
+    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "everybody takes 4000 ms"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const roles = "packages/services/src/cluster/roles.test.ts";
 
@@ -15,7 +15,7 @@ export const roleServices: readonly Mutant[] = [
         to: 'configuration.kind === "stable" ? configuration.members : configuration.old',
       },
     ],
-    killer: scripted(roles, "ranks only voters"),
+    killer: byTest(roles, "ranks only voters"),
   },
   {
     name: "healthy-while-degraded",
@@ -28,7 +28,7 @@ export const roleServices: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: scripted(roles, "is ready but not healthy"),
+    killer: byTest(roles, "is ready but not healthy"),
   },
   {
     name: "sole-voter-set-aside",
@@ -41,7 +41,7 @@ export const roleServices: readonly Mutant[] = [
         to: "others.length >= 2",
       },
     ],
-    killer: scripted("apps/node/src/start/recovery/roles.test.ts", "leaves the damaged store of the only voter"),
+    killer: byTest("apps/node/src/start/recovery/roles.test.ts", "leaves the damaged store of the only voter"),
   },
   {
     name: "witness-role-in-old-rpc",
@@ -54,6 +54,6 @@ export const roleServices: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: scripted("packages/client/src/cluster.test.ts", "requests a witness with an RPC"),
+    killer: byTest("packages/client/src/cluster.test.ts", "requests a witness with an RPC"),
   },
 ];

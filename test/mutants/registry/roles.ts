@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const configuration = "packages/membership/src/configuration.ts";
 const policy = "packages/membership/src/failover.ts";
@@ -14,28 +14,28 @@ export const roles: readonly Mutant[] = [
     rule: "R12",
     breaks: "member lists are compared without roles, so the abort of a voter's return is mistaken for its commit",
     rewrites: [{ file: configuration, from: " && other.role === role", to: "" }],
-    killer: scripted(rolesTest, "tells its abort from its commit"),
+    killer: byTest(rolesTest, "tells its abort from its commit"),
   },
   {
     name: "role-changes-in-place",
     rule: "R12",
     breaks: "a store changes between voter and witness",
     rewrites: [{ file: configuration, from: " ?? roleChangeProblem(configuration)", to: "" }],
-    killer: scripted(rolesTest, "cannot change from"),
+    killer: byTest(rolesTest, "cannot change from"),
   },
   {
     name: "roles-below-level",
     rule: "R26",
     breaks: "a configuration has roles at a level whose members would count a witness as a voter",
     rewrites: [{ file: configuration, from: "if (level < rolesLevel)", to: "if (level < 0)" }],
-    killer: scripted(rolesTest, "is invalid below format level 4"),
+    killer: byTest(rolesTest, "is invalid below format level 4"),
   },
   {
     name: "success-awaits-both-voters",
     rule: "R11",
     breaks: "a change waits for both voters to adopt its result, although one of them may have been suspended",
     rewrites: [{ file: "packages/membership/src/coordinator/leaving.ts", from: "canFailOver(members) || ", to: "" }],
-    killer: scripted(changesTest, "completes if a voter dies between the commit and its adoption"),
+    killer: byTest(changesTest, "completes if a voter dies between the commit and its adoption"),
   },
   {
     name: "witness-forgets-batches",
@@ -48,7 +48,7 @@ export const roles: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(changesTest, "is detected by a restarted witness"),
+    killer: byTest(changesTest, "is detected by a restarted witness"),
   },
   {
     name: "sole-voter-restarts-alone",
@@ -61,7 +61,7 @@ export const roles: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(failoverTest, "keeps a sole voter from serving"),
+    killer: byTest(failoverTest, "keeps a sole voter from serving"),
   },
   {
     name: "witness-clock-ignored",
@@ -74,14 +74,14 @@ export const roles: readonly Mutant[] = [
         to: "membersOf(configuration).filter(({ role }) => role === undefined).filter(",
       },
     ],
-    killer: scripted("packages/replica/src/rounds/witness-clock.test.ts", "outvotes"),
+    killer: byTest("packages/replica/src/rounds/witness-clock.test.ts", "outvotes"),
   },
   {
     name: "sole-voter-replaceable",
     rule: "R29",
     breaks: "a damaged sole voter may be set aside",
     rewrites: [{ file: configuration, from: "return canFailOver(deciders) || ", to: "return true || " }],
-    killer: scripted(rolesTest, "can replace any store but the sole voter"),
+    killer: byTest(rolesTest, "can replace any store but the sole voter"),
   },
   {
     name: "returning-voter-not-a-newcomer",
@@ -90,7 +90,7 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/commit-rule.ts", from: '.filter(({ role }) => role !== "suspended")', to: "" },
     ],
-    killer: scripted(changesTest, "is rejected if it keeps a suspended voter"),
+    killer: byTest(changesTest, "is rejected if it keeps a suspended voter"),
   },
   {
     name: "non-voter-serves-data",
@@ -103,7 +103,7 @@ export const roles: readonly Mutant[] = [
         to: "if (role !== null || !isAboutData(body))",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/fence-roles.test.ts", "refuses every request for data"),
+    killer: byTest("packages/replica/src/acceptor/fence-roles.test.ts", "refuses every request for data"),
   },
   {
     name: "witness-coordinates",
@@ -112,28 +112,28 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/membership/watcher.ts", from: 'else if (inForce.role === "voter")', to: "else" },
     ],
-    killer: scripted(changesTest, "is never taken over by the witness"),
+    killer: byTest(changesTest, "is never taken over by the witness"),
   },
   {
     name: "leaving-voter-takes-over",
     rule: "W8",
     breaks: "a voter that is shutting down makes itself the only voter",
     rewrites: [{ file: policy, from: ' || own === "leaving"', to: "" }],
-    killer: scripted(failoverTest, "does not fail over when both voters drain"),
+    killer: byTest(failoverTest, "does not fail over when both voters drain"),
   },
   {
     name: "own-pause-counts-as-silence",
     rule: "W8",
     breaks: "a voter that was paused suspends its healthy peer",
     rewrites: [{ file: policy, from: "2 * heartbeatMs(limits))", to: "Number.POSITIVE_INFINITY)" }],
-    killer: scripted(policyTest, "does not count its own pause"),
+    killer: byTest(policyTest, "does not count its own pause"),
   },
   {
     name: "return-without-backoff",
     rule: "W9",
     breaks: "the delay before a return never grows, so a flapping voter stalls writes repeatedly",
     rewrites: [{ file: policy, from: "returns: returns + 1", to: "returns" }],
-    killer: scripted(failoverTest, "backs off until a flapping voter no longer qualifies"),
+    killer: byTest(failoverTest, "backs off until a flapping voter no longer qualifies"),
   },
   {
     name: "return-not-aborted",
@@ -146,23 +146,20 @@ export const roles: readonly Mutant[] = [
         to: '  if (configuration.kind === "joint") return undefined;\n  // An isolated node proposes nothing',
       },
     ],
-    killer: scripted(failoverTest, "is aborted within the failover timeout"),
+    killer: byTest(failoverTest, "is aborted within the failover timeout"),
   },
   {
     name: "copies-count-as-silence",
     rule: "W9",
     breaks: "heartbeats that wait behind copies abort every return over a slow link",
     rewrites: [{ file: policy, from: "const copyTimeouts = 5;", to: "const copyTimeouts = 1;" }],
-    killer: scripted(
-      "packages/replica/src/membership/slow-return.long.test.ts",
-      "although a single value takes longer",
-    ),
+    killer: byTest("packages/replica/src/membership/slow-return.long.test.ts", "although a single value takes longer"),
   },
   {
     name: "outage-counts-after-return",
     rule: "W9",
     breaks: "a restored voter is suspended again because of the heartbeats that it missed before its return",
     rewrites: [{ file: policy, from: " || (store === before.suspended && store !== suspended)", to: "" }],
-    killer: scripted(changesTest, "without suspending it again"),
+    killer: byTest(changesTest, "without suspending it again"),
   },
 ];

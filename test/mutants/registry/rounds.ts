@@ -1,4 +1,4 @@
-import { type Mutant, explored, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 
 /** Mutants of rounds and reads. */
 export const rounds: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const rounds: readonly Mutant[] = [
         to: "isZeroBallot(found.accepted) ? reply : found",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "lowest-promise-wins",
@@ -26,7 +26,7 @@ export const rounds: readonly Mutant[] = [
         to: "compareBallots(reply.accepted, found.accepted) < 0 || isZeroBallot(found.accepted) ? reply : found",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "ballot-used-again",
@@ -39,7 +39,7 @@ export const rounds: readonly Mutant[] = [
         to: '    if (verdict.kind === "late") {\n      const configuration = electorate.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: ground.ballot, value: proposal.value }, true);\n      for (const operation of chain.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "failed-round-remembered",
@@ -52,7 +52,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const configuration = electorate.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "unsettled-key-recalled",
@@ -65,7 +65,7 @@ export const rounds: readonly Mutant[] = [
         to: "    return true;\n",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "any-promise-settles-a-key",
@@ -78,7 +78,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (awaited !== undefined || ballot.epoch < 0) this.#unsettled.delete(key);",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/proposer/recall.test.ts",
       "is recalled where the own store promised it later than the others",
     ),
@@ -99,7 +99,7 @@ export const rounds: readonly Mutant[] = [
         to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, leapAfter(queue.losses));\n",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "recall-forgets-the-epoch",
@@ -112,7 +112,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(1000),
+    killer: bySimulator(1000),
   },
   {
     name: "promise-survives-its-configuration",
@@ -125,7 +125,7 @@ export const rounds: readonly Mutant[] = [
         to: "return promise;",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "answers-of-earlier-attempts",
@@ -138,7 +138,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const latest = [...this.#asked.keys()].findLast((each) => this.#asked.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const asked = this.#asked.get(attempt);\n    if (asked === undefined) return;\n    const { context, waiting } = asked;\n",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "unconfirmed-answers",
@@ -151,7 +151,7 @@ export const rounds: readonly Mutant[] = [
         to: "    if (!chain.changed &&",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "late-arrivals-answered",
@@ -164,7 +164,7 @@ export const rounds: readonly Mutant[] = [
         to: "arrived?.has(waiting) === true || !batches.includes(waiting as Batch);",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/replica/src/proposer/proposer.test.ts",
       "what arrives after the promises were asked for is not answered by them",
     ),
@@ -180,7 +180,7 @@ export const rounds: readonly Mutant[] = [
         to: "isAgreed",
       },
     ],
-    killer: explored("S8, after two writes that one store each accepted, of which one was copied", 500000),
+    killer: byExplorer("S8, after two writes that one store each accepted, of which one was copied", 500000),
   },
   {
     name: "read-without-agreement",
@@ -193,7 +193,7 @@ export const rounds: readonly Mutant[] = [
         to: "  return (settled || isPresent) && value !== undefined ?",
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "read-confirmed-by-others",
@@ -206,7 +206,7 @@ export const rounds: readonly Mutant[] = [
         to: '  if (body.kind === "confirm" && accepted.epoch === body.ballot.epoch) return',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
   {
     name: "read-of-the-majority",
@@ -219,6 +219,6 @@ export const rounds: readonly Mutant[] = [
         to: 'if (answers.some(({ reply }) => reply.kind === "observed" && isZeroBallot(reply.accepted))) return',
       },
     ],
-    killer: simulated(100),
+    killer: bySimulator(100),
   },
 ];

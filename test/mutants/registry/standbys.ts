@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/services/src";
 const [content, directory] = [`${folder}/directory/content.ts`, `${folder}/directory/directory.ts`];
@@ -15,7 +15,7 @@ export const standbys: readonly Mutant[] = [
     rule: "G1",
     breaks: "a restored cluster lists the standbys of the original one, and accepts their tokens",
     rewrites: [{ file: content, from: "stored.cluster === cluster ? stored.entries : []", to: "stored.entries" }],
-    killer: scripted(directoryTest, "ignores the entries of a restored backup"),
+    killer: byTest(directoryTest, "ignores the entries of a restored backup"),
   },
   {
     name: "one-voter-drops-a-standby",
@@ -28,7 +28,7 @@ export const standbys: readonly Mutant[] = [
         to: "missed(entry) > missedSweepsMax",
       },
     ],
-    killer: scripted(directoryTest, "keeps one that reaches only some voters"),
+    killer: byTest(directoryTest, "keeps one that reaches only some voters"),
   },
   {
     name: "anyone-registers-a-standby",
@@ -37,21 +37,21 @@ export const standbys: readonly Mutant[] = [
     rewrites: [
       { file: `${folder}/api/operations/standby.ts`, from: "if (!isKnown(context, request))", to: "if (false)" },
     ],
-    killer: scripted(directoryTest, "admits a new standby only for an administrator"),
+    killer: byTest(directoryTest, "admits a new standby only for an administrator"),
   },
   {
     name: "relay-repeats-an-unknown-outcome",
     rule: "G2",
     breaks: "a proxied write whose outcome is unknown goes to a second voter, and is applied twice",
     rewrites: [{ file: `${folder}/relay/voters.ts`, from: 'outcome === "not-applied" && ', to: "" }],
-    killer: scripted(relayTest, "is not repeated after"),
+    killer: byTest(relayTest, "is not repeated after"),
   },
   {
     name: "relay-treats-a-write-as-a-read",
     rule: "G2",
     breaks: "a proxied write whose response is lost is applied twice",
     rewrites: [{ file: `${folder}/api/rpc/relayed-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
-    killer: scripted(relayTest, "is not repeated after"),
+    killer: byTest(relayTest, "is not repeated after"),
   },
   {
     name: "relay-session-repeats-after-a-failure",
@@ -64,21 +64,21 @@ export const standbys: readonly Mutant[] = [
         to: '{ kind: "unsent" }',
       },
     ],
-    killer: scripted(relayTest, "repeats a read whose response is lost, but not a write"),
+    killer: byTest(relayTest, "repeats a read whose response is lost, but not a write"),
   },
   {
     name: "relay-uses-its-own-token",
     rule: "G2",
     breaks: "every client of a standby has the rights of a node",
     rewrites: [{ file: identity, from: "    caller === system\n", to: "    true\n" }],
-    killer: scripted(relayTest, "has the rights of its client"),
+    killer: byTest(relayTest, "has the rights of its client"),
   },
   {
     name: "anyone-vouches-for-a-client",
     rule: "G2",
     breaks: "a client claims the certificate of another user or of a node",
     rewrites: [{ file: identity, from: "this.hasTrustedRelay ? super.known : undefined", to: "super.known" }],
-    killer: scripted(relayTest, "loses its identity when its relay is no longer a node"),
+    killer: byTest(relayTest, "loses its identity when its relay is no longer a node"),
   },
   {
     name: "store-erased-on-one-confirmation",
@@ -87,28 +87,28 @@ export const standbys: readonly Mutant[] = [
     rewrites: [
       { file: retirement, from: "confirming.length >= majority(members.length)", to: "confirming.length > 0" },
     ],
-    killer: scripted(retirementTest, "is erased only after a majority"),
+    killer: byTest(retirementTest, "is erased only after a majority"),
   },
   {
     name: "store-erased-during-the-joint-epoch",
     rule: "G8",
     breaks: "members that have not adopted a removal count as confirming it",
     rewrites: [{ file: retirement, from: " && view.epoch >= removal.epoch", to: "" }],
-    killer: scripted(retirementTest, "is erased only after a majority"),
+    killer: byTest(retirementTest, "is erased only after a majority"),
   },
   {
     name: "standby-confirms-a-removal",
     rule: "G8",
     breaks: "a promoted standby that has not adopted a removal counts as confirming it",
     rewrites: [{ file: `${folder}/api/operations/standby.ts`, from: 'role.current === "standby" ? "" : ', to: "" }],
-    killer: scripted(retirementTest, "does not count a promoted standby"),
+    killer: byTest(retirementTest, "does not count a promoted standby"),
   },
   {
     name: "removed-member-registers-as-a-standby",
     rule: "G8",
     breaks: "a removed member regains the rights of a node, and loses its invitation to return",
     rewrites: [{ file: content, from: "if (isMember) throw", to: "if (false) throw" }],
-    killer: scripted(registrationTest, "keeps the invitation of a member"),
+    killer: byTest(registrationTest, "keeps the invitation of a member"),
   },
   {
     name: "voter-keeps-a-foreign-token",
@@ -117,6 +117,6 @@ export const standbys: readonly Mutant[] = [
     rewrites: [
       { file: `${folder}/relay/registration.ts`, from: " && entry?.tokenHash === this.#ownTokenHash", to: "" },
     ],
-    killer: scripted(registrationTest, "is revoked by the voter"),
+    killer: byTest(registrationTest, "is revoked by the voter"),
   },
 ];

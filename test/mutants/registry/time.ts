@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const keeperTest = "packages/services/src/leases/expiry.test.ts";
 const handlersTest = "apps/node/src/grpc/leases.long.test.ts";
@@ -16,7 +16,7 @@ export const time: readonly Mutant[] = [
         to: "else if (this.ages.get(register) === undefined) this.#see(register, countdown);",
       },
     ],
-    killer: scripted(keeperTest, "a lease ends once this node has seen one revision"),
+    killer: byTest(keeperTest, "a lease ends once this node has seen one revision"),
   },
   {
     name: "renewal-overlooked",
@@ -29,7 +29,7 @@ export const time: readonly Mutant[] = [
         to: "() => true",
       },
     ],
-    killer: scripted(handlersTest, "is not expired by a node that read it before a renewal"),
+    killer: byTest(handlersTest, "is not expired by a node that read it before a renewal"),
   },
   {
     name: "counted-from-the-answer",
@@ -42,7 +42,7 @@ export const time: readonly Mutant[] = [
         to: "if (!this.isOver) this.sentAt = { ...sentAt, ...moment(this.runner.platform) };",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/client/src/leases/lease.test.ts",
       "from the sending of the last renewal that was answered",
     ),
@@ -58,7 +58,7 @@ export const time: readonly Mutant[] = [
         to: "return Math.max(platform.now() - steadyMs, 0 * wallMs);",
       },
     ],
-    killer: scripted("packages/client/src/leases/lease.test.ts", "by whichever clock ran further"),
+    killer: byTest("packages/client/src/leases/lease.test.ts", "by whichever clock ran further"),
   },
   {
     name: "fencing-tokens-restart",
@@ -71,7 +71,7 @@ export const time: readonly Mutant[] = [
         to: "hadPlace ? { ...lock, fence: places.length === 0 ? 0 : lock.fence, places }",
       },
     ],
-    killer: scripted(handlersTest, "in arrival order, with increasing fencing tokens"),
+    killer: byTest(handlersTest, "in arrival order, with increasing fencing tokens"),
   },
   {
     name: "kept-key-deleted",
@@ -84,7 +84,7 @@ export const time: readonly Mutant[] = [
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
     ],
-    killer: scripted(handlersTest, "deletes its keys, except those overwritten without the lease"),
+    killer: byTest(handlersTest, "deletes its keys, except those overwritten without the lease"),
   },
   {
     name: "one-clock-decides",
@@ -97,10 +97,7 @@ export const time: readonly Mutant[] = [
         to: "return this.#clock.wall?.() ?? this.#agreedOr(passedBy);",
       },
     ],
-    killer: scripted(
-      "packages/replica/src/rounds/wall-clocks.test.ts",
-      "a majority of the members' clocks have passed",
-    ),
+    killer: byTest("packages/replica/src/rounds/wall-clocks.test.ts", "a majority of the members' clocks have passed"),
   },
   {
     name: "newcomer-guesses",
@@ -113,7 +110,7 @@ export const time: readonly Mutant[] = [
         to: "if (!isUnsure && this.#agreed !== undefined)",
       },
     ],
-    killer: scripted("packages/replica/src/rounds/wall-clocks.test.ts", "believes one who knows all clocks"),
+    killer: byTest("packages/replica/src/rounds/wall-clocks.test.ts", "believes one who knows all clocks"),
   },
   {
     name: "set-by-the-earlier-clock",
@@ -126,7 +123,7 @@ export const time: readonly Mutant[] = [
         to: "replica().time?.();",
       },
     ],
-    killer: scripted("packages/services/src/machines/execute.test.ts", "the later of two clocks that differ"),
+    killer: byTest("packages/services/src/machines/execute.test.ts", "the later of two clocks that differ"),
   },
   {
     name: "ended-half-way",
@@ -139,7 +136,7 @@ export const time: readonly Mutant[] = [
         to: "this.#tasks.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: scripted("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -152,7 +149,7 @@ export const time: readonly Mutant[] = [
         to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
-    killer: scripted("packages/services/src/alarms/fire.test.ts", "an alarm rings once"),
+    killer: byTest("packages/services/src/alarms/fire.test.ts", "an alarm rings once"),
   },
   {
     name: "dead-request-releases",
@@ -165,7 +162,7 @@ export const time: readonly Mutant[] = [
         to: "if (left.length >= 0) return",
       },
     ],
-    killer: scripted("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -178,7 +175,7 @@ export const time: readonly Mutant[] = [
         to: "isFinal",
       },
     ],
-    killer: scripted("apps/node/src/integration/lock-waiters.test.ts", "when it timed out just before its turn"),
+    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "when it timed out just before its turn"),
   },
   {
     name: "half-close-unnoticed",
@@ -191,7 +188,7 @@ export const time: readonly Mutant[] = [
         to: "socket.once",
       },
     ],
-    killer: scripted("apps/node/src/integration/lock-waiters.test.ts", "closes its connection leaves the queue"),
+    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "closes its connection leaves the queue"),
   },
   {
     name: "regrant-revives-lock",
@@ -204,7 +201,7 @@ export const time: readonly Mutant[] = [
         to: "grant !== undefined;",
       },
     ],
-    killer: scripted("packages/services/src/leases/faults.long.test.ts", "does not revive its lock"),
+    killer: byTest("packages/services/src/leases/faults.long.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -217,7 +214,7 @@ export const time: readonly Mutant[] = [
         to: "renewal?.version === -1 ?",
       },
     ],
-    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
+    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "renewal-after-attach-missed",
@@ -230,7 +227,7 @@ export const time: readonly Mutant[] = [
         to: "renewal !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
+    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "restart-renews",
@@ -243,7 +240,7 @@ export const time: readonly Mutant[] = [
         to: "atMs: nowMs",
       },
     ],
-    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
+    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
   },
   {
     name: "age-of-earlier-renewal",
@@ -256,7 +253,7 @@ export const time: readonly Mutant[] = [
         to: "known !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
+    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
   },
   {
     name: "transition-overtakes-alarm",
@@ -269,7 +266,7 @@ export const time: readonly Mutant[] = [
         to: "const dueBy = undefined;",
       },
     ],
-    killer: scripted("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -282,7 +279,7 @@ export const time: readonly Mutant[] = [
         to: "unlessAlarmDue(change, undefined)",
       },
     ],
-    killer: scripted("packages/services/src/alarms/catch-up.test.ts", "a forwarded transition"),
+    killer: byTest("packages/services/src/alarms/catch-up.test.ts", "a forwarded transition"),
   },
   {
     name: "transaction-overtakes-alarm",
@@ -295,7 +292,7 @@ export const time: readonly Mutant[] = [
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: scripted("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",
@@ -308,7 +305,7 @@ export const time: readonly Mutant[] = [
         to: '["set"]',
       },
     ],
-    killer: scripted("packages/services/src/alarms/fire.test.ts", "an attempt that was not chosen"),
+    killer: byTest("packages/services/src/alarms/fire.test.ts", "an attempt that was not chosen"),
   },
   {
     name: "lease-of-another-user",
@@ -321,7 +318,7 @@ export const time: readonly Mutant[] = [
         to: 'if (owner !== "" || !isRestricted(node) ||',
       },
     ],
-    killer: scripted("apps/node/src/integration/lease-permissions.test.ts", "only the owner of a lease"),
+    killer: byTest("apps/node/src/integration/lease-permissions.test.ts", "only the owner of a lease"),
   },
   {
     name: "lock-outlives-right",
@@ -334,7 +331,7 @@ export const time: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "apps/node/src/integration/lease-permissions.test.ts",
       "cannot renew a lease that holds such a lock",
     ),
@@ -350,7 +347,7 @@ export const time: readonly Mutant[] = [
         to: "if (written > version + 1_000) return",
       },
     ],
-    killer: scripted(
+    killer: byTest(
       "packages/services/src/transitions/inline.test.ts",
       "leaves a state alone that a newer version wrote",
     ),

@@ -1,16 +1,16 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
-const nodesOnly = scripted(
+const nodesOnly = byTest(
   "apps/node/src/grpc/peer-only.test.ts",
   "a client's certificate does not speak as a node, whatever its connection is called",
 );
 
 const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
-const toggled = scripted(
+const toggled = byTest(
   "apps/node/src/start/security/peer-authentication.long.test.ts",
   "requires the peer key while authentication is enabled, of open streams too, and fails no write",
 );
-const userCertificates = scripted(
+const userCertificates = byTest(
   "apps/node/src/net/tls/user-certificates.long.test.ts",
   "does not take the certificate of a restricted or deleted user for a node's",
 );
@@ -61,7 +61,7 @@ export const tls: readonly Mutant[] = [
         to: "current: previous[0] ?? freshKey, previous",
       },
     ],
-    killer: scripted(peerRules, "creates a key only at level 4, and never reuses one"),
+    killer: byTest(peerRules, "creates a key only at level 4, and never reuses one"),
   },
   {
     name: "unchosen-peer-key-required",
@@ -74,7 +74,7 @@ export const tls: readonly Mutant[] = [
         to: "this.#adopt(",
       },
     ],
-    killer: scripted(peerRules, "requires a key only once a quorum has confirmed it"),
+    killer: byTest(peerRules, "requires a key only once a quorum has confirmed it"),
   },
   {
     name: "user-certificate-joins",

@@ -1,7 +1,7 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 import { groups } from "./groups.ts";
 
-const room = "packages/replica/src/transactions/";
+const folder = "packages/replica/src/transactions/";
 
 /** Mutants of multi-key transactions. */
 export const transactions: readonly Mutant[] = [
@@ -21,7 +21,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "held-key-taken",
@@ -29,7 +29,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction locks a key that another transaction has locked",
     rewrites: [
       {
-        file: `${room}interventions.ts`,
+        file: `${folder}interventions.ts`,
         from: 'if (marks?.hold !== undefined) return { kind: "keep", output: { kind: "refused", hold: marks.hold } };',
         to: "",
       },
@@ -39,7 +39,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "noted-home-taken",
@@ -47,12 +47,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction uses a primary key that still has another transaction's commit record",
     rewrites: [
       {
-        file: `${room}interventions.ts`,
+        file: `${folder}interventions.ts`,
         from: "if (isHome && note !== undefined)",
         to: "if (isHome && note?.transaction === hold.transaction)",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "decided-unheld",
@@ -60,12 +60,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction commits although the lock on its primary key was released",
     rewrites: [
       {
-        file: `${room}interventions.ts`,
+        file: `${folder}interventions.ts`,
         from: '    if (!isHeldBy(envelope, transaction)) return { kind: "keep", output: "lost" };\n',
         to: "    void envelope;\n",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "note-dropped-early",
@@ -73,17 +73,17 @@ export const transactions: readonly Mutant[] = [
     breaks: "a commit record is removed before the transaction's other keys are updated",
     rewrites: [
       {
-        file: `${room}settler.ts`,
+        file: `${folder}settler.ts`,
         from: "    await Promise.all(rest.map(finishOne));\n",
         to: "",
       },
       {
-        file: `${room}settler.ts`,
+        file: `${folder}settler.ts`,
         from: "    await dropped;\n",
         to: "    await dropped;\n    await Promise.all(rest.map(finishOne));\n",
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "released-without-asking",
@@ -91,12 +91,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "an operation that finds a lock releases it without applying the committed write",
     rewrites: [
       {
-        file: `${room}settler.ts`,
+        file: `${folder}settler.ts`,
         from: 'fate.kind === "decided" ?',
         to: 'fate.kind === "decided" && fate.note.rest.length === 0 ?',
       },
     ],
-    killer: simulated(400),
+    killer: bySimulator(400),
   },
   {
     name: "unknown-decision-repeated",
@@ -104,12 +104,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction with an unknown outcome is run again",
     rewrites: [
       {
-        file: `${room}attempt.ts`,
+        file: `${folder}attempt.ts`,
         from: 'if (fate === undefined || fate.output.kind === "over") throw unanswered;',
         to: "if (fate === undefined) throw unanswered;",
       },
     ],
-    killer: simulated(2_000),
+    killer: bySimulator(2_000),
   },
   {
     name: "marked-register-collected",
@@ -122,7 +122,7 @@ export const transactions: readonly Mutant[] = [
         to: "if (hasFlag(format, taggedFlag)) return false;",
       },
     ],
-    killer: simulated(2_000),
+    killer: bySimulator(2_000),
   },
   {
     name: "marked-deletion-left-out",
@@ -135,7 +135,7 @@ export const transactions: readonly Mutant[] = [
         to: "payload === undefined || marks === null",
       },
     ],
-    killer: scripted("packages/replica/src/membership/copy-rounds.test.ts", "asks for the note"),
+    killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "asks for the note"),
   },
   {
     name: "decision-cached-by-revision",
@@ -148,7 +148,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/transactions/one-key.test.ts", "keeps every acknowledged write"),
+    killer: byTest("packages/replica/src/transactions/one-key.test.ts", "keeps every acknowledged write"),
   },
   {
     name: "list-shows-held",
@@ -166,7 +166,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: simulated(2_000),
+    killer: bySimulator(2_000),
   },
   ...groups,
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 const chain = "packages/membership/src/chain.ts";
 const configuration = "packages/membership/src/configuration.ts";
@@ -15,7 +15,7 @@ export const truncation: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/cut.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
     ],
-    killer: scripted(absence, "reads a key without rewriting it"),
+    killer: byTest(absence, "reads a key without rewriting it"),
   },
   {
     name: "since-survives-a-change",
@@ -28,14 +28,14 @@ export const truncation: readonly Mutant[] = [
         to: "const keepsMembers = true;",
       },
     ],
-    killer: simulated(20),
+    killer: bySimulator(20),
   },
   {
     name: "retirement-not-stored",
     rule: "T2",
     breaks: "retirement is derived from the retained configuration entries only",
     rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
-    killer: simulated(50),
+    killer: bySimulator(50),
   },
   {
     name: "retirement-not-read",
@@ -48,21 +48,21 @@ export const truncation: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted(steps, "outlasts the link that caused it"),
+    killer: byTest(steps, "outlasts the link that caused it"),
   },
   {
     name: "jump-ignores-joined",
     rule: "T3",
     breaks: "a store that was removed and added again votes after skipping those epochs",
     rewrites: [{ file: adoption, from: " || rejoinedAfter(first, identity.store, adopted.epoch)", to: "" }],
-    killer: scripted(steps, "retires a store after a jump exactly if"),
+    killer: byTest(steps, "retires a store after a jump exactly if"),
   },
   {
     name: "no-jump",
     rule: "T3",
     breaks: "a member that missed more configuration entries than are retained never catches up",
     rewrites: [{ file: chain, from: "ahead > 1 && !allowsJump(link)", to: "ahead > 1" }],
-    killer: scripted(absence, "forms a majority with a newcomer after 300 backups"),
+    killer: byTest(absence, "forms a majority with a newcomer after 300 backups"),
   },
   {
     name: "rescue-ignores-joined",
@@ -71,14 +71,14 @@ export const truncation: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/archive/survey.ts", from: " || wasLeftOut(state, configuration)", to: "" },
     ],
-    killer: scripted(steps, "is anticipated by a rescue"),
+    killer: byTest(steps, "is anticipated by a rescue"),
   },
   {
     name: "old-links-not-deleted",
     rule: "T4",
     breaks: "old configuration entries stay on disk, so that the history grows and skipping epochs leaves a gap",
     rewrites: [{ file: adoption, from: "link.configuration.epoch < retainedFrom", to: "false" }],
-    killer: simulated(20),
+    killer: bySimulator(20),
   },
   {
     name: "skipped-change-reported-as-lost",
@@ -91,21 +91,21 @@ export const truncation: readonly Mutant[] = [
         to: ";",
       },
     ],
-    killer: scripted("packages/membership/src/coordinator/steps.test.ts", "is a lost race after any number of epochs"),
+    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "is a lost race after any number of epochs"),
   },
   {
     name: "truncation-at-any-level",
     rule: "T5",
     breaks: "configuration entries are deleted while a member may run a release that cannot skip epochs",
     rewrites: [{ file: chain, from: "last !== undefined && allowsJump(last) ?", to: "last !== undefined ?" }],
-    killer: simulated(50),
+    killer: bySimulator(50),
   },
   {
     name: "joined-at-the-upgrade",
     rule: "T5",
     breaks: "members count as joined in the epoch of the upgrade, so that one that only recorded the level retires",
     rewrites: [{ file: configuration, from: "store) ?? parent.epoch)", to: "store) ?? child.epoch)" }],
-    killer: scripted(absence, "keeps a member that noted the level"),
+    killer: byTest(absence, "keeps a member that noted the level"),
   },
   {
     name: "short-history-for-newcomers",
@@ -118,6 +118,6 @@ export const truncation: readonly Mutant[] = [
         to: "before.slice(-256)",
       },
     ],
-    killer: scripted(absence, "does so at level 3 too"),
+    killer: byTest(absence, "does so at level 3 too"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, scripted } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
@@ -16,7 +16,7 @@ export const ttl: readonly Mutant[] = [
         to: "current !== undefined",
       },
     ],
-    killer: scripted(keyTtlTest, "spares a value that the expiring member has missed"),
+    killer: byTest(keyTtlTest, "spares a value that the expiring member has missed"),
   },
   {
     name: "ttl-halved",
@@ -43,28 +43,28 @@ export const ttl: readonly Mutant[] = [
     rule: "R26",
     breaks: "a TTL is stored in a tag while a member may not expire it",
     rewrites: [{ file: `${services}/kv/ttl.ts`, from: "ttlTagLevel = 4", to: "ttlTagLevel = 3" }],
-    killer: scripted(keyTtlTest, "below format level 4 a TTL is a lease"),
+    killer: byTest(keyTtlTest, "below format level 4 a TTL is a lease"),
   },
   {
     name: "ttl-waits-for-scan",
     rule: "R24",
     breaks: "the ages that a node saved before a restart are not scheduled",
     rewrites: [{ file: `${services}/leases/expiry.ts`, from: "of this.ages.entries())", to: "of [])" }],
-    killer: scripted(keyTtlTest, "is not postponed by restarts"),
+    killer: byTest(keyTtlTest, "is not postponed by restarts"),
   },
   {
     name: "expiry-forgets-next-write",
     rule: "R24",
     breaks: "the response to an expiry cancels the TTL of a later write",
     rewrites: [{ file: `${services}/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" }],
-    killer: scripted(`${services}/leases/expiry.test.ts`, "written again before its deletion is acknowledged"),
+    killer: byTest(`${services}/leases/expiry.test.ts`, "written again before its deletion is acknowledged"),
   },
   {
     name: "scan-reports-overwritten-register",
     rule: "R24",
     breaks: "the store scan reports a value after the write that replaced it",
     rewrites: [{ file: "packages/replica/src/collection/store-scan.ts", from: "if (!overwritten.has(key)) ", to: "" }],
-    killer: scripted("packages/replica/src/collection/store-scan.test.ts", "is written while its page is being read"),
+    killer: byTest("packages/replica/src/collection/store-scan.test.ts", "is written while its page is being read"),
   },
   {
     name: "pruning-rejects-written-put",
@@ -73,6 +73,6 @@ export const ttl: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/leases/put.ts`, from: "of unsettled) reject(error)", to: "of puts) reject(error)" },
     ],
-    killer: scripted(`${services}/leases/put.test.ts`, "when pruning its lease fails"),
+    killer: byTest(`${services}/leases/put.test.ts`, "when pruning its lease fails"),
   },
 ];

@@ -1,18 +1,18 @@
-import { type Killer, type Mutant, scripted } from "../mutant.ts";
+import { type Killer, type Mutant, byTest } from "../mutant.ts";
 
-const room = "packages/replica/src/learning";
-const staging = `${room}/staging.ts`;
-const closure = `${room}/closure.ts`;
-const watcher = `${room}/watcher.ts`;
+const folder = "packages/replica/src/learning";
+const staging = `${folder}/staging.ts`;
+const closure = `${folder}/closure.ts`;
+const watcher = `${folder}/watcher.ts`;
 const client = "packages/client/src/watching";
 const snapshots = "packages/replica/src/listing/snapshots.ts";
 
-const byStaging = (test: string): Killer => scripted(`${room}/staging.test.ts`, test);
-const byClient = (test: string): Killer => scripted(`${client}/groups.test.ts`, test);
-const bySnapshots = (test: string): Killer => scripted("packages/replica/src/listing/snapshots.test.ts", test);
+const byStaging = (test: string): Killer => byTest(`${folder}/staging.test.ts`, test);
+const byClient = (test: string): Killer => byTest(`${client}/groups.test.ts`, test);
+const bySnapshots = (test: string): Killer => byTest("packages/replica/src/listing/snapshots.test.ts", test);
 
 /** Mutants of the atomic visibility of transactions to watches and snapshots. */
-export const wholeTransactions: readonly Mutant[] = [
+export const atomicVisibility: readonly Mutant[] = [
   {
     name: "write-not-stamped",
     rule: "R32",
@@ -75,7 +75,7 @@ export const wholeTransactions: readonly Mutant[] = [
         to: "withheld",
       },
     ],
-    killer: scripted("apps/node/src/integration/watch-groups.test.ts", "the last key that the user may read"),
+    killer: byTest("apps/node/src/integration/watch-groups.test.ts", "the last key that the user may read"),
   },
   {
     name: "failover-ends-group",
@@ -103,7 +103,7 @@ export const wholeTransactions: readonly Mutant[] = [
     rule: "R22",
     breaks: "a watch never reports a deletion if a batch ends between two deletions of the key",
     rewrites: [{ file: watcher, from: " || hasTurnedIn(known, this.#prunedAt, before)", to: "" }],
-    killer: scripted(`${room}/skipped-deletion.test.ts`, "if a batch ended after the first deletion"),
+    killer: byTest(`${folder}/skipped-deletion.test.ts`, "if a batch ended after the first deletion"),
   },
   {
     name: "locked-snapshot-misses-new-key",

@@ -4,7 +4,7 @@ import { Audit, type Observed } from "../../actors/audit.ts";
 import { type EffectRun, handlersOf } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
 import { drawPlacement, retryFailures } from "../../actors/operations.ts";
-import { type ClientProcess, type Context, backupOf, drawOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, takeBackup, randomCallOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
 
@@ -58,18 +58,18 @@ export class ActorWorkload implements Workload {
     const [first, last] = [processes.at(0)!, processes.at(-1)!];
     await Promise.all([
       ...[first, last].flatMap((process) => [
-        process.spawn(() => this.#place(process)),
-        process.spawn(() => this.#operate(process)),
+        process.spawn(() => this.#placeOrders(process)),
+        process.spawn(() => this.#runOperator(process)),
       ]),
       last.spawn(() => this.#backUp(last)),
-      this.#work(),
+      this.#runWorkers(),
     ]);
   }
 
   /** Retries the failures and audits the shop. Describes the work that is left, or returns undefined if there is none. */
-  async unfinished(process: ClientProcess): Promise<string | undefined> {
-    await this.#retry(process);
-    const entries = await backupOf(this.#context, process);
+  async findUnfinishedWork(process: ClientProcess): Promise<string | undefined> {
+    await this.#retryFailedWork(process);
+    const entries = await takeBackup(this.#context, process);
     if (entries === undefined) return "no backup succeeds";
     const runs = this.#runs && { runs: this.#runs };
     const audit = this.#audit(entries, {
@@ -89,7 +89,7 @@ export class ActorWorkload implements Workload {
   }
 
   /** Places orders until the workload ends. An order without an idempotency key is never repeated. */
-  async #place(process: ClientProcess): Promise<void> {
+  async #placeOrders(process: ClientProcess): Promise<void> {
     const [context, stream] = [this.#context, this.#stream];
     while (!context.isOver() && this.#orders < ordersMax) {
       const id = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
@@ -97,7 +97,7 @@ export class ActorWorkload implements Workload {
       const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
       for (let left = key === undefined ? 1 : 3; left > 0; left--) {
         try {
-          const options = { ...drawOptions(context, stream, process), ...key };
+          const options = { ...randomCallOptions(context, stream, process), ...key };
           await process.client.machine(order, id).execute("place", placement, options);
           this.#placed.push(id);
           break;
@@ -110,7 +110,7 @@ export class ActorWorkload implements Workload {
   }
 
   /** Keeps two workers running, and crashes, freezes or closes one at a time until the workload ends. */
-  async #work(): Promise<void> {
+  async #runWorkers(): Promise<void> {
     const { simulation, isOver, count } = this.#context;
     const stream = this.#stream;
     const meanMs = stream.pick([150, 500, 2_000]);
@@ -135,10 +135,10 @@ export class ActorWorkload implements Workload {
   }
 
   /** Retries failures until the workload ends. Several operators race for the same ones. */
-  async #operate(process: ClientProcess): Promise<void> {
+  async #runOperator(process: ClientProcess): Promise<void> {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(50, 600));
-      await this.#retry(process);
+      await this.#retryFailedWork(process);
     }
   }
 
@@ -147,7 +147,7 @@ export class ActorWorkload implements Workload {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(100, 900));
       const placed = [...this.#placed];
-      const entries = await backupOf(this.#context, process);
+      const entries = await takeBackup(this.#context, process);
       if (entries === undefined) continue;
       // A discard may have happened before or after the snapshot.
       const discards: Discards = new Map([...this.#discards.keys()].map((id) => [id, "unknown"]));
@@ -184,11 +184,12 @@ export class ActorWorkload implements Workload {
     return process.spawn(() => worker.close().finally(() => process.client.close()));
   }
 
-  async #retry({ client }: ClientProcess): Promise<void> {
+  async #retryFailedWork({ client }: ClientProcess): Promise<void> {
     const { simulation, count } = this.#context;
     await retryFailures(client, {
       onRetry: (kind) => count(`retried ${kind}`),
-      onUnexpected: (problem) => simulation.watch.accuse("only rejected work is listed as a failure", "R35", problem),
+      onUnexpected: (problem) =>
+        simulation.watch.reportViolation("only rejected work is listed as a failure", "R35", problem),
       onReview: async (id, failureId) => {
         if (!this.#stream.chance(0.3)) return;
         // The outcome stays unknown if this call finds nothing, because it may have been sent twice.
@@ -203,7 +204,7 @@ export class ActorWorkload implements Workload {
   #audit(entries: readonly BackupEntry[], observed: Observed): Audit {
     const audit = new Audit(entries);
     for (const { invariant, rule, detail } of audit.findings(observed)) {
-      this.#context.simulation.watch.accuse(invariant, rule, detail);
+      this.#context.simulation.watch.reportViolation(invariant, rule, detail);
     }
     return audit;
   }

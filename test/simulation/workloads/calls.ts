@@ -54,7 +54,7 @@ export function textOf(entry: { readonly value?: Uint8Array | undefined } | unde
 export const sendStep: Send = async (client, { id, conditions: [condition], success }, options, observe) => {
   const step = success.at(0)!;
   const { subject } = step;
-  const seen = (value: string, revision: string | undefined): string => {
+  const recordSeen = (value: string, revision: string | undefined): string => {
     if (revision || value === absent) observe({ subject, value, revision });
     return value;
   };
@@ -62,7 +62,7 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
   switch (step.kind) {
     case "get": {
       const entry = await client.get(subject, options);
-      return ["ok", seen(textOf(entry), entry?.revision)];
+      return ["ok", recordSeen(textOf(entry), entry?.revision)];
     }
     case "put": {
       const expected =
@@ -70,7 +70,7 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
       const { revision } = await (condition === undefined
         ? client.put(subject, String(id), { ...options, ...expiryOf(step) })
         : client.compareAndSet(subject, expected, String(id), { ...options, ...expiryOf(step) }));
-      seen(String(id), revision);
+      recordSeen(String(id), revision);
       break;
     }
     case "delete":
@@ -78,13 +78,13 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
       break;
     case "read": {
       const { state, revision } = await instance.get(options);
-      return ["ok", seen(accountText(state), revision)];
+      return ["ok", recordSeen(accountText(state), revision)];
     }
     case "deposit":
     case "raise":
     case "take": {
       const { output, revision } = await instance.execute(step.kind, { id, amount: step.amount }, options);
-      return ["ok", seen(accountText(output), revision)];
+      return ["ok", recordSeen(accountText(output), revision)];
     }
     case "reset":
       await instance.delete({ ...options, ifRevision: condition?.revision });
@@ -144,7 +144,7 @@ async function runStep(transaction: Transaction, id: number, step: Step): Promis
     case "get":
       return textOf(await transaction.get(subject));
     case "require":
-      return textOf(required<Entry>(await transaction.get(subject)));
+      return textOf(requirePresent<Entry>(await transaction.get(subject)));
     case "put":
       return transaction.put(subject, String(id), expiryOf(step)).then(() => done);
     case "delete":
@@ -169,7 +169,7 @@ export const sendUpdate: Send = async (client, { id, success }, options) => {
   const { kind, subject } = success.at(0)!;
   let read: number | undefined;
   const replace = (old: number | undefined): number => {
-    read = kind === "require" ? required(old) : old;
+    read = kind === "require" ? requirePresent(old) : old;
     return id;
   };
   await client.update(subject, replace, options);
@@ -186,7 +186,7 @@ function expiryOf({ lease, ttlMs }: Step & { readonly kind: "put" }): { lease?: 
   return { ...(lease !== undefined && { lease }), ...(ttlMs !== undefined && { ttlMs }) };
 }
 
-function required<Value>(value: Value | undefined): Value {
+function requirePresent<Value>(value: Value | undefined): Value {
   if (value === undefined) throw new Missing();
   return value;
 }

@@ -31,7 +31,7 @@ export async function checkContention(
         count("contended transaction");
       } catch (error) {
         const detail = `${name} failed after ${time.nowMs - startedAtMs} ms with ${roundTripMs} ms round trips: ${String(error)}`;
-        return watch.accuse("without faults, no contended transaction fails", "R23, liveness", detail);
+        return watch.reportViolation("without faults, no contended transaction fails", "R23, liveness", detail);
       }
     }
   };

@@ -1,6 +1,6 @@
 import type { BackupEntry } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, backupOf, drawOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, takeBackup, randomCallOptions, outcomeOf } from "../context.ts";
 import { type Deployment, slowdownOf } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Nodes } from "../nodes.ts";
@@ -9,7 +9,7 @@ import {
   type Money,
   type Version,
   labelOf,
-  misreading,
+  describeMisreading,
   paymentCode,
   sumOf,
   workKinds,
@@ -49,22 +49,22 @@ export class DeploymentWorkload implements Workload {
   async run(processes: readonly ClientProcess[]): Promise<void> {
     this.#processes = processes;
     for (const name of workerNames) this.#startWorker(name, 1);
-    const units = this.#units();
+    const units = this.#shuffledUnits();
     const isAborted = this.#stream.chance(this.#deployment.aborts);
     const upgraded = units.slice(0, isAborted ? this.#stream.between(1, units.length) : undefined);
-    await this.#roll(2, upgraded);
-    await this.#roll(1, this.#stream.shuffled(upgraded));
+    await this.#rollOut(2, upgraded);
+    await this.#rollOut(1, this.#stream.shuffled(upgraded));
     const auditor = this.#stream.pick(processes);
-    await auditor.spawn(() => this.unfinished(auditor));
+    await auditor.spawn(() => this.findUnfinishedWork(auditor));
     // A migration cannot be undone, so only version 2 can finish all the work.
     this.#nodes.deploy(undefined, 2);
-    for (const unit of this.#units()) await this.#restart(unit, 2);
+    for (const unit of this.#shuffledUnits()) await this.#restart(unit, 2);
     await Promise.all(this.#calls);
   }
 
-  async unfinished(auditor: ClientProcess): Promise<string | undefined> {
+  async findUnfinishedWork(auditor: ClientProcess): Promise<string | undefined> {
     const acknowledged = [...this.#acknowledged];
-    const entries = await backupOf(this.#context, auditor);
+    const entries = await takeBackup(this.#context, auditor);
     return entries === undefined ? "no backup succeeds" : this.#audit(entries, acknowledged);
   }
 
@@ -72,12 +72,12 @@ export class DeploymentWorkload implements Workload {
     await Promise.all([...this.#workers.values()].map((close) => close()));
   }
 
-  #units(): readonly string[] {
+  #shuffledUnits(): readonly string[] {
     return this.#stream.shuffled([...this.#context.simulation.cluster.nodes.map(({ name }) => name), ...workerNames]);
   }
 
   /** Restarts each unit as soon as one payment of a burst has ended, so that all kinds of work are pending. */
-  async #roll(version: Version, units: readonly string[]): Promise<void> {
+  async #rollOut(version: Version, units: readonly string[]): Promise<void> {
     const { plan, simulation, count } = this.#context;
     for (const unit of units) {
       await simulation.time.sleep(this.#stream.between(0, this.#deployment.stepMs * slowdownOf(plan)));
@@ -109,7 +109,7 @@ export class DeploymentWorkload implements Workload {
     return process.spawn(() =>
       process.client
         .machine("payer", id)
-        .execute("pay", input, drawOptions(context, stream, process))
+        .execute("pay", input, randomCallOptions(context, stream, process))
         .then(
           () => this.#acknowledged.push(number),
           (error: unknown) => outcomeOf(context, error),
@@ -133,8 +133,8 @@ export class DeploymentWorkload implements Workload {
   }
 
   #checkReading(reference: string, sum: string): void {
-    const detail = misreading(reference, sum);
-    if (detail !== undefined) this.#accuse("work is read as the code that created it meant it", detail);
+    const detail = describeMisreading(reference, sum);
+    if (detail !== undefined) this.#reportViolation("work is read as the code that created it meant it", detail);
   }
 
   /** Describes a piece of work that has not been applied yet; undefined if there is none. */
@@ -143,26 +143,27 @@ export class DeploymentWorkload implements Workload {
     const instances = entries.filter(({ key }) => /^machine\/(payer|ledger)\//.test(key));
     const books = instances.map((entry) => JSON.parse(textOf(entry)) as Books);
     const [started, booked] = [books.flatMap((each) => each.started), books.flatMap((each) => each.booked)];
-    const places = [
+    const locations = [
       ...booked.map(({ reference }) => ["applied", reference] as const),
       ...instances.map(({ tag = "" }) => ["pending", tag] as const),
       ...entries.filter(({ key }) => key.startsWith("failure/")).map((entry) => ["failed", textOf(entry)] as const),
     ];
     for (const { reference, sum } of booked) this.#checkReading(reference, sum);
     const lost = acknowledged.find((number) => !started.includes(number));
-    if (lost !== undefined) this.#accuse("no acknowledged payment is lost", `payment ${lost}`);
+    if (lost !== undefined) this.#reportViolation("no acknowledged payment is lost", `payment ${lost}`);
     let unfinished: string | undefined;
     for (const label of started.flatMap((number) => workKinds.map((kind) => labelOf(kind, number)))) {
-      const found = places.filter(([, text]) => text.includes(label));
+      const found = locations.filter(([, text]) => text.includes(label));
       const detail = `${label} is ${found.map(([state]) => state).join(" and ") || "lost"}`;
-      if (found.length !== 1) this.#accuse("work is either applied once, pending or listed as a failure", detail);
+      if (found.length !== 1)
+        this.#reportViolation("work is either applied once, pending or listed as a failure", detail);
       else if (found[0]?.[0] !== "applied") unfinished = `${detail}: ${found[0]?.[1]}`;
     }
     if (unfinished !== undefined) this.#context.count("deployment with pending work");
     return unfinished;
   }
 
-  #accuse(invariant: string, detail: string): void {
-    this.#context.simulation.watch.accuse(invariant, "R30, R33, R34", detail);
+  #reportViolation(invariant: string, detail: string): void {
+    this.#context.simulation.watch.reportViolation(invariant, "R30, R33, R34", detail);
   }
 }

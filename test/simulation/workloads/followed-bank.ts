@@ -62,7 +62,7 @@ export class FollowedBankWorkload {
       await sleep(this.#stream.between(20, 400));
       const bank = process.client.follow({ prefix }, { signal });
       this.#followed = bank;
-      bank.on("change", () => this.#check("follow", bank));
+      bank.on("change", () => this.#checkTotal("follow", bank));
       const error = await bank.closed;
       if (error !== undefined) outcomeOf(this.#context, error);
     }
@@ -73,15 +73,15 @@ export class FollowedBankWorkload {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(20, 200));
       await this.#snapshot(process).then(
-        (accounts) => this.#check("snapshot", accounts),
+        (accounts) => this.#checkTotal("snapshot", accounts),
         (error: unknown) => outcomeOf(this.#context, error),
       );
     }
   }
 
   /** Describes how the followed map differs from the stored accounts, or returns undefined if it does not. */
-  async difference(process: ClientProcess): Promise<string | undefined> {
-    const [stored, followed] = [describe(await this.#snapshot(process)), describe(this.#followed)];
+  async describeDifference(process: ClientProcess): Promise<string | undefined> {
+    const [stored, followed] = [formatAccounts(await this.#snapshot(process)), formatAccounts(this.#followed)];
     return stored === followed ? undefined : `the accounts are ${stored}, but follow shows ${followed}`;
   }
 
@@ -111,13 +111,13 @@ export class FollowedBankWorkload {
     await tx.put(to, String(amountOf(target) + amount));
   }
 
-  #check(reader: "follow" | "snapshot", accounts: Accounts): void {
+  #checkTotal(reader: "follow" | "snapshot", accounts: Accounts): void {
     const { simulation, count } = this.#context;
     count(`bank total by ${reader}`);
     const sum = [...accounts.values()].reduce((all, entry) => all + amountOf(entry), 0);
     if (sum === total || (reader === "snapshot" && accounts.size === 0)) return;
-    const detail = `${reader} shows a total of ${sum} instead of ${total}: ${describe(accounts)}`;
-    simulation.watch.accuse("readers see whole transactions", reader === "follow" ? "R32" : "R21", detail);
+    const detail = `${reader} shows a total of ${sum} instead of ${total}: ${formatAccounts(accounts)}`;
+    simulation.watch.reportViolation("readers see whole transactions", reader === "follow" ? "R32" : "R21", detail);
   }
 }
 
@@ -130,7 +130,7 @@ function amountOf(entry: Pick<Entry, "value"> | undefined): number {
   return entry === undefined ? 0 : Number(new TextDecoder().decode(entry.value));
 }
 
-function describe(accounts: Accounts): string {
+function formatAccounts(accounts: Accounts): string {
   return [...accounts]
     .map(([key, entry]) => `${key}=${amountOf(entry)}`)
     .toSorted()

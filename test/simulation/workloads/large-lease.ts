@@ -1,7 +1,7 @@
 import { type Lease, QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
-import { type Sizes, padded, slowdownOf } from "../dimensions.ts";
+import { type Sizes, padKey, slowdownOf } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import { postLock } from "./rest-lock.ts";
 import type { Workload } from "./workload.ts";
@@ -35,9 +35,9 @@ export class LargeLeaseWorkload implements Workload {
   async run(processes: readonly ClientProcess[]): Promise<void> {
     const [holder, waiter] = [this.#holder, this.#stream.pick(processes)];
     await holder.spawn(async () => {
-      const lease = await this.#retried(() => holder.client.lease({ ttlMs: this.#ttlMs }));
+      const lease = await this.#withRetries(() => holder.client.lease({ ttlMs: this.#ttlMs }));
       if (lease !== undefined) {
-        if (await this.#lock(lease)) void waiter.spawn(() => this.#succeed(waiter));
+        if (await this.#lock(lease)) void waiter.spawn(() => this.#takeOverLock(waiter));
         await this.#attach(lease);
         const ending = this.#stream.pick(["revoked", "abandoned"] as const);
         this.#context.count(`large lease ${ending}`);
@@ -48,8 +48,8 @@ export class LargeLeaseWorkload implements Workload {
     });
   }
 
-  async unfinished(auditor: ClientProcess): Promise<string | undefined> {
-    return this.#isWaiting ? "the lock of the lease is not free" : await this.#leftoverKey(auditor);
+  async findUnfinishedWork(auditor: ClientProcess): Promise<string | undefined> {
+    return this.#isWaiting ? "the lock of the lease is not free" : await this.#findLeftoverKey(auditor);
   }
 
   async stop(): Promise<void> {}
@@ -71,11 +71,13 @@ export class LargeLeaseWorkload implements Workload {
    */
   async #attach(lease: Lease): Promise<void> {
     const { plan, count } = this.#context;
-    const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padded(plan, `${prefix}${index}/`));
+    const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padKey(plan, `${prefix}${index}/`));
     for (let batch = 128; keys.length > 0; ) {
       const then = keys.slice(0, batch).map((key) => ({ put: { key, value: "up", lease: lease.id } }));
       // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
-      const isAttached = await this.#retried(() => this.#holder.client.txn({ then }).then(() => true, unlessTooLarge));
+      const isAttached = await this.#withRetries(() =>
+        this.#holder.client.txn({ then }).then(() => true, rethrowUnlessTooLarge),
+      );
       if (isAttached === undefined || lease.signal.aborted) return;
       if (isAttached) keys.splice(0, batch);
       else if (batch > 1) batch = Math.floor(then.length / 2) || 1;
@@ -85,14 +87,15 @@ export class LargeLeaseWorkload implements Workload {
   }
 
   /** Waits for the lock. The holder never releases it, so its lease has ended by then. */
-  async #succeed(process: ClientProcess): Promise<void> {
+  async #takeOverLock(process: ClientProcess): Promise<void> {
     const { simulation, count } = this.#context;
     for (this.#isWaiting = true; this.#isWaiting; await sleep(50)) {
       try {
         const lock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
         try {
-          const leftover = await this.#leftoverKey(process);
-          if (leftover !== undefined) simulation.watch.accuse("a lock outlasts the keys of its lease", "R24", leftover);
+          const leftover = await this.#findLeftoverKey(process);
+          if (leftover !== undefined)
+            simulation.watch.reportViolation("a lock outlasts the keys of its lease", "R24", leftover);
         } finally {
           await lock.release();
         }
@@ -104,12 +107,12 @@ export class LargeLeaseWorkload implements Workload {
     }
   }
 
-  async #leftoverKey({ client }: ClientProcess): Promise<string | undefined> {
+  async #findLeftoverKey({ client }: ClientProcess): Promise<string | undefined> {
     for await (const { key } of client.list({ prefix, limit: 1 })) return `${key.slice(0, 16)} has outlived its lease`;
     return undefined;
   }
 
-  async #retried<Result>(call: () => Promise<Result>): Promise<Result | undefined> {
+  async #withRetries<Result>(call: () => Promise<Result>): Promise<Result | undefined> {
     for (let left = attemptsMax; left > 0; left--) {
       try {
         return await call();
@@ -122,7 +125,7 @@ export class LargeLeaseWorkload implements Workload {
   }
 }
 
-function unlessTooLarge(error: unknown): false {
+function rethrowUnlessTooLarge(error: unknown): false {
   if (error instanceof QuorateError && error.reason === "VALUE_TOO_LARGE") return false;
   throw error;
 }

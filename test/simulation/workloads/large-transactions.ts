@@ -1,7 +1,7 @@
 import type { Entry, TxnOperation } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
-import { type Sizes, padded } from "../dimensions.ts";
+import { type Sizes, padKey } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
 
@@ -24,7 +24,7 @@ export class LargeTransactionWorkload implements Workload {
   constructor(context: Context, { keysPerTransaction, valueBytes }: Sizes) {
     this.#context = context;
     this.#stream = context.simulation.stream.fork("large transaction workload");
-    this.#keys = Array.from({ length: keysPerTransaction }, (_, index) => padded(context.plan, `${prefix}${index}/`));
+    this.#keys = Array.from({ length: keysPerTransaction }, (_, index) => padKey(context.plan, `${prefix}${index}/`));
     this.#valueBytes = valueBytes;
   }
 
@@ -36,7 +36,7 @@ export class LargeTransactionWorkload implements Workload {
 
   readonly invariant = "follow shows the last state";
 
-  async unfinished({ client }: ClientProcess): Promise<string | undefined> {
+  async findUnfinishedWork({ client }: ClientProcess): Promise<string | undefined> {
     const stored = await client.get(this.#keys.at(-1)!);
     const [expected, shown] = [generationOf(stored), this.#generationsIn(this.#followed).join()];
     return expected === shown ? undefined : `the large keys are at ${expected}, but follow shows ${shown}`;
@@ -80,7 +80,7 @@ export class LargeTransactionWorkload implements Workload {
     count("large change followed");
     if (generations.length === 1) return;
     const detail = `follow shows ${generations.join(" and ")} in ${this.#keys.length} keys that are only written together`;
-    simulation.watch.accuse("readers see whole transactions", "R32", detail);
+    simulation.watch.reportViolation("readers see whole transactions", "R32", detail);
   }
 
   #generationsIn(entries: Entries): readonly string[] {

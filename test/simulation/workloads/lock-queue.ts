@@ -30,7 +30,7 @@ export class LockQueueWorkload {
     const timer = stream.chance(0.1) ? setTimeout(() => cancellation.abort(), stream.between(0, 2_000)) : undefined;
     const timeoutMs = stream.chance(0.1) ? stream.between(0, 2_000) : undefined;
     try {
-      await this.#hold(process, { timeoutMs, signal: cancellation.signal });
+      await this.#acquireAndRelease(process, { timeoutMs, signal: cancellation.signal });
     } catch (error) {
       outcomeOf(this.#context, error);
     } finally {
@@ -40,20 +40,31 @@ export class LockQueueWorkload {
 
   /** Acquires the lock after its register was deleted. */
   async checkReclaimed(process: ClientProcess): Promise<void> {
-    await this.#hold(process, { timeoutMs: 20_000 });
+    await this.#acquireAndRelease(process, { timeoutMs: 20_000 });
   }
 
-  async #hold(process: ClientProcess, options: { timeoutMs: number | undefined; signal?: AbortSignal }): Promise<void> {
+  async #acquireAndRelease(
+    process: ClientProcess,
+    options: { timeoutMs: number | undefined; signal?: AbortSignal },
+  ): Promise<void> {
     const { simulation, count } = this.#context;
     const lock = await process.client.lock(name, { ttlMs, ...options });
     const last = this.#last;
     if (!lock.signal.aborted) {
       count("queued lock acquired");
       if (last?.signal.aborted === false) {
-        simulation.watch.accuse("a lock has one holder", "R24", `${lock.fence} was granted during ${last.fence}`);
+        simulation.watch.reportViolation(
+          "a lock has one holder",
+          "R24",
+          `${lock.fence} was granted during ${last.fence}`,
+        );
       } else if (last !== undefined && lock.fence <= last.fence) {
         // Tokens are assigned on joining, so this also checks the order of service.
-        simulation.watch.accuse("fencing tokens increase", "R24", `${lock.fence} was granted after ${last.fence}`);
+        simulation.watch.reportViolation(
+          "fencing tokens increase",
+          "R24",
+          `${lock.fence} was granted after ${last.fence}`,
+        );
       }
       this.#last = lock;
       // The first holder lets the queue grow.

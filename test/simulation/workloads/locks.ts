@@ -1,6 +1,6 @@
 import type { Lease } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 import { postLock } from "./rest-lock.ts";
 
@@ -32,7 +32,7 @@ export class LockWorkload {
     while (!this.#context.isOver()) {
       await sleep(stream.between(0, 100));
       try {
-        await (stream.chance(0.5) ? this.#useClient(process) : this.#useRest(process));
+        await (stream.chance(0.5) ? this.#lockThroughClient(process) : this.#lockThroughRest(process));
       } catch (error) {
         outcomeOf(this.#context, error);
       }
@@ -45,10 +45,10 @@ export class LockWorkload {
    */
   async checkFree(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
-      this.#context.simulation.watch.accuse("an abandoned lock becomes free", "R24, liveness", String(error));
+      this.#context.simulation.watch.reportViolation("an abandoned lock becomes free", "R24, liveness", String(error));
     });
     if (lock === undefined) return;
-    await this.#hold({
+    await this.#holdAndRelease({
       name: process.name,
       fence: lock.fence,
       isValid: () => !lock.signal.aborted,
@@ -56,9 +56,9 @@ export class LockWorkload {
     });
   }
 
-  async #useClient(process: ClientProcess): Promise<void> {
-    const lock = await process.client.lock(name, { ttlMs, ...drawOptions(this.#context, this.#stream, process) });
-    await this.#hold({
+  async #lockThroughClient(process: ClientProcess): Promise<void> {
+    const lock = await process.client.lock(name, { ttlMs, ...randomCallOptions(this.#context, this.#stream, process) });
+    await this.#holdAndRelease({
       name: process.name,
       fence: lock.fence,
       isValid: () => !lock.signal.aborted,
@@ -67,28 +67,33 @@ export class LockWorkload {
   }
 
   /** A REST caller brings its own lease, waits in a single request, and retries with that lease if the request fails. */
-  async #useRest(process: ClientProcess): Promise<void> {
+  async #lockThroughRest(process: ClientProcess): Promise<void> {
     const lease = await process.client.lease({ ttlMs });
     try {
       for (let attempt = 0; attempt < 4 && !lease.signal.aborted; attempt++) {
-        const fence = await this.#post(process, lease);
+        const fence = await this.#sendRestRequest(process, lease);
         if (fence === undefined) continue;
         const isValid = (): boolean => !lease.signal.aborted;
-        return await this.#hold({ name: `${process.name} (REST)`, fence, isValid, release: () => lease.end() });
+        return await this.#holdAndRelease({
+          name: `${process.name} (REST)`,
+          fence,
+          isValid,
+          release: () => lease.end(),
+        });
       }
     } finally {
       await lease.end();
     }
   }
 
-  #post(process: ClientProcess, lease: Lease): Promise<number | undefined> {
+  #sendRestRequest(process: ClientProcess, lease: Lease): Promise<number | undefined> {
     const stream = this.#stream;
-    const options = drawOptions(this.#context, stream, process);
+    const options = randomCallOptions(this.#context, stream, process);
     const endpoint = stream.pick(process.client.endpoints);
     return postLock(process, endpoint, { name, lease: lease.id, waitMs: stream.pick([0, 100, 1_000, 1_000]) }, options);
   }
 
-  async #hold(holder: Holder): Promise<void> {
+  async #holdAndRelease(holder: Holder): Promise<void> {
     const { simulation, count } = this.#context;
     const { name: who, fence } = holder;
     // A caller that was frozen may read its response after its lease has run out.
@@ -97,9 +102,13 @@ export class LockWorkload {
       simulation.trace.note("locked", who, fence, () => `with fencing token ${fence}`);
       const last = this.#last;
       if (last?.isValid() === true) {
-        simulation.watch.accuse("a lock has one holder", "R24", `${who} acquired the lock while ${last.name} held it`);
+        simulation.watch.reportViolation(
+          "a lock has one holder",
+          "R24",
+          `${who} acquired the lock while ${last.name} held it`,
+        );
       } else if (last !== undefined && fence <= last.fence) {
-        simulation.watch.accuse(
+        simulation.watch.reportViolation(
           "fencing tokens increase",
           "R24",
           `${who} got ${fence} after ${last.name} got ${last.fence}`,

@@ -1,7 +1,7 @@
 import type { Client } from "@quorate/client";
 import { type Log, openLog } from "@quorate/log";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 
 /** Appends unique events to one log, while a consumer reads them and trims what it has read. */
@@ -33,14 +33,17 @@ export class LogWorkload {
       try {
         const { position } = await this.#logOf(process).append(
           [event],
-          drawOptions(this.#context, this.#stream, process),
+          randomCallOptions(this.#context, this.#stream, process),
         );
         count("log append");
         this.#acknowledged.add(event);
         this.#highestAcknowledged = Math.max(this.#highestAcknowledged, position);
-        this.#place(event, position);
+        this.#recordPosition(event, position);
         if (position <= floor)
-          this.#fail("appends are ordered", `event ${event} got position ${position} after ${floor} was acknowledged`);
+          this.#reportViolation(
+            "appends are ordered",
+            `event ${event} got position ${position} after ${floor} was acknowledged`,
+          );
       } catch (error) {
         if (outcomeOf(this.#context, error) === "not-applied") this.#notApplied.add(event);
       }
@@ -52,7 +55,7 @@ export class LogWorkload {
       await sleep(this.#stream.between(0, 40));
       if (!(await this.#read(process)) || !this.#stream.chance(0.7)) continue;
       await this.#logOf(process)
-        .trim(this.#next, drawOptions(this.#context, this.#stream, process))
+        .trim(this.#next, randomCallOptions(this.#context, this.#stream, process))
         .catch((error: unknown) => outcomeOf(this.#context, error));
     }
   }
@@ -61,11 +64,12 @@ export class LogWorkload {
   async check(process: ClientProcess): Promise<void> {
     while (!(await this.#read(process))) await sleep(100);
     for (const event of this.#acknowledged) {
-      if (!this.#consumed.has(event)) this.#fail("no acknowledged append is lost", `event ${event} was never read`);
+      if (!this.#consumed.has(event))
+        this.#reportViolation("no acknowledged append is lost", `event ${event} was never read`);
     }
     for (const event of this.#notApplied) {
       if (this.#consumed.has(event))
-        this.#fail("a call reported as not applied has no effect", `event ${event} is in the log`);
+        this.#reportViolation("a call reported as not applied has no effect", `event ${event} is in the log`);
     }
   }
 
@@ -75,7 +79,7 @@ export class LogWorkload {
       const log = this.#logOf(process);
       const { end } = await log.bounds();
       for await (const { event, position } of log.read({ from: this.#next })) {
-        this.#place(event, position);
+        this.#recordPosition(event, position);
         this.#consumed.add(event);
         this.#next = position + 1;
       }
@@ -88,12 +92,18 @@ export class LogWorkload {
     }
   }
 
-  #place(event: number, position: number): void {
+  #recordPosition(event: number, position: number): void {
     const [knownPosition = position, knownEvent = event] = [this.#positions.get(event), this.#events.get(position)];
     if (knownPosition !== position) {
-      this.#fail("an append happens at most once", `event ${event} is at positions ${knownPosition} and ${position}`);
+      this.#reportViolation(
+        "an append happens at most once",
+        `event ${event} is at positions ${knownPosition} and ${position}`,
+      );
     } else if (knownEvent !== event) {
-      this.#fail("a log position has one event", `position ${position} has events ${knownEvent} and ${event}`);
+      this.#reportViolation(
+        "a log position has one event",
+        `position ${position} has events ${knownEvent} and ${event}`,
+      );
     }
     this.#positions.set(event, position);
     this.#events.set(position, event);
@@ -105,7 +115,7 @@ export class LogWorkload {
     return log;
   }
 
-  #fail(invariant: string, detail: string): void {
-    this.#context.simulation.watch.accuse(invariant, "R16", detail);
+  #reportViolation(invariant: string, detail: string): void {
+    this.#context.simulation.watch.reportViolation(invariant, "R16", detail);
   }
 }

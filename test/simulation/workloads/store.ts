@@ -1,9 +1,9 @@
 import { QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
 import { slowdownOf } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
-import type { Answer } from "../history.ts";
+import type { CallResult } from "../history.ts";
 import { type Condition, type Request, type Step, absent, requestText, ttlLeaseOf } from "../model.ts";
 import { type OperationKind, keyPrefix } from "../plan.ts";
 import {
@@ -27,7 +27,7 @@ const overrunMsMax = 50;
 const keySteps: ReadonlySet<Step["kind"]> = new Set(["get", "require", "put", "delete"]);
 
 /** One call to make. Only some methods accept an idempotency key. */
-interface Draw {
+interface PlannedCall {
   readonly send: Send;
   readonly request: Request;
   readonly acceptsKey?: boolean;
@@ -63,7 +63,7 @@ export class StoreWorkload {
       const length = this.#stream.between(1, plan.burst);
       this.#left -= length;
       await sleep(this.#stream.between(0, plan.thinkMs));
-      await Promise.all(Array.from({ length }, () => this.#operate(process, this.#stream.pick(plan.mix))));
+      await Promise.all(Array.from({ length }, () => this.#runOperation(process, this.#stream.pick(plan.mix))));
     }
   }
 
@@ -76,9 +76,9 @@ export class StoreWorkload {
     ];
     const options = { timeoutMs: 1_000 * slowdownOf(plan) };
     for (;;) {
-      const answer = await this.#call(process, sendTxn(plan.accounts), history.request(steps), options);
-      if (typeof answer !== "string")
-        return new Map(steps.map(({ subject }, index) => [subject, answer.at(index + 1)!]));
+      const result = await this.#call(process, sendTxn(plan.accounts), history.createRequest(steps), options);
+      if (typeof result !== "string")
+        return new Map(steps.map(({ subject }, index) => [subject, result.at(index + 1)!]));
     }
   }
 
@@ -93,13 +93,13 @@ export class StoreWorkload {
         if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT")
           return outcomeOf(this.#context, error);
         const detail = `${requestText(request)} was reported as not applied, but its idempotency key has a result`;
-        simulation.watch.accuse("a call reported as not applied has no effect", "R16", detail);
+        simulation.watch.reportViolation("a call reported as not applied has no effect", "R16", detail);
       });
     }
   }
 
   /** Describes a value that was written with a TTL or a lease and still exists; undefined if there is none. */
-  async unexpired(process: ClientProcess): Promise<string | undefined> {
+  async findUnexpiredValue(process: ClientProcess): Promise<string | undefined> {
     if (this.#expiring.size === 0) return undefined;
     const values = [...(await this.readAll(process))].map(([subject, value]) => `${subject}=${value}`);
     const found = values.find((each) => this.#expiring.has(each));
@@ -111,15 +111,15 @@ export class StoreWorkload {
     for (const [lease, atMs] of this.#renewedAt) this.#context.history.allowExpiry(lease, atMs + guaranteedMs);
   }
 
-  #operate(process: ClientProcess, kind: OperationKind): Promise<void> {
+  #runOperation(process: ClientProcess, kind: OperationKind): Promise<void> {
     this.#context.count(`operation ${kind}`);
     if (kind === "list") return this.#list(process);
     const needsLease = kind === "lease" && (this.#renewedAt.size === 0 || this.#stream.chance(0.15));
-    return needsLease ? this.#grant(process) : this.#perform(process, this.#draw(kind));
+    return needsLease ? this.#grant(process) : this.#callAndMaybeRepeat(process, this.#randomCall(kind));
   }
 
   /** Makes a call. With an idempotency key it is sometimes repeated, whatever its outcome was. */
-  async #perform(process: ClientProcess, { send, request, acceptsKey = false }: Draw): Promise<void> {
+  async #callAndMaybeRepeat(process: ClientProcess, { send, request, acceptsKey = false }: PlannedCall): Promise<void> {
     const { plan, history, simulation, count } = this.#context;
     const stream = this.#stream;
     const key = acceptsKey && stream.chance(plan.idempotent) ? keyOf(request) : undefined;
@@ -135,12 +135,12 @@ export class StoreWorkload {
     }
     for (;;) {
       const sentAt = simulation.time.nowMs;
-      const options = { ...drawOptions(this.#context, stream, process), ...key };
-      const answer = await this.#call(process, send, request, options);
-      if (steps[0]?.kind === "renew" && answer[0] === "ok") {
+      const options = { ...randomCallOptions(this.#context, stream, process), ...key };
+      const result = await this.#call(process, send, request, options);
+      if (steps[0]?.kind === "renew" && result[0] === "ok") {
         this.#renewedAt.set(steps[0].subject, Math.max(sentAt, this.#renewedAt.get(steps[0].subject) ?? 0));
       }
-      if (key === undefined || !stream.chance(answer === "unknown" ? 0.6 : 0.25)) return;
+      if (key === undefined || !stream.chance(result === "unknown" ? 0.6 : 0.25)) return;
       count("idempotent call repeated");
       await sleep(stream.between(0, 4 * plan.thinkMs));
     }
@@ -151,26 +151,26 @@ export class StoreWorkload {
     send: Send,
     request: Request,
     options: Parameters<Send>[2] & { timeoutMs: number },
-  ): Promise<Answer> {
+  ): Promise<CallResult> {
     const { history, simulation } = this.#context;
-    const [call, frozenMs] = [history.stamp(), process.frozenMs];
+    const [call, frozenMs] = [history.nextTimestamp(), process.frozenMs];
     simulation.trace.note("call", process.name, request.id, () => `${requestText(request)} ${JSON.stringify(options)}`);
-    const answer = await send(process.client, request, options, (seen) => this.#seen.set(seen.subject, seen)).catch(
+    const result = await send(process.client, request, options, (seen) => this.#seen.set(seen.subject, seen)).catch(
       (error: unknown) => resultOfError(error) ?? outcomeOf(this.#context, error),
     );
-    history.record(process.name, request, call, answer);
+    history.record(process.name, request, call, result);
     const tookMs = simulation.time.nowMs - call - (process.frozenMs - frozenMs);
     if (tookMs > options.timeoutMs + overrunMsMax) {
       const detail = `${requestText(request)} took ${Math.round(tookMs)} ms with a timeout of ${options.timeoutMs} ms`;
-      simulation.watch.accuse("a call ends within its timeout", "liveness", detail);
+      simulation.watch.reportViolation("a call ends within its timeout", "liveness", detail);
     }
-    return answer;
+    return result;
   }
 
   async #grant(process: ClientProcess): Promise<void> {
     const [sentAt, grants] = [this.#context.simulation.time.nowMs, process.grants];
     try {
-      const { id } = await process.client.leases.grant(ttlMs, drawOptions(this.#context, this.#stream, process));
+      const { id } = await process.client.leases.grant(ttlMs, randomCallOptions(this.#context, this.#stream, process));
       // A delayed attempt may grant the same id again after the lease has ended, which the model does not describe.
       if (process.grants === grants + 1) this.#renewedAt.set(id, sentAt);
     } catch (error) {
@@ -181,30 +181,30 @@ export class StoreWorkload {
   /** A listing is not atomic: it counts as a separate read of each key. */
   async #list(process: ClientProcess): Promise<void> {
     const { plan, history } = this.#context;
-    const call = history.stamp();
+    const call = history.nextTimestamp();
     const found = new Map<string, string>();
     try {
-      const options = { prefix: keyPrefix, ...drawOptions(this.#context, this.#stream, process) };
+      const options = { prefix: keyPrefix, ...randomCallOptions(this.#context, this.#stream, process) };
       for await (const entry of process.client.list(options)) found.set(entry.key, textOf(entry));
     } catch (error) {
       outcomeOf(this.#context, error);
       return;
     }
     for (const subject of plan.keys) {
-      history.record(process.name, history.request([{ kind: "get", subject }]), call, [
+      history.record(process.name, history.createRequest([{ kind: "get", subject }]), call, [
         "ok",
         found.get(subject) ?? absent,
       ]);
     }
   }
 
-  #draw(kind: Exclude<OperationKind, "list">): Draw {
+  #randomCall(kind: Exclude<OperationKind, "list">): PlannedCall {
     const { plan, history } = this.#context;
     const stream = this.#stream;
     const key = plan.keys[stream.below(plan.keys.length)] ?? "";
-    const single = (step: Step, conditions: readonly Condition[] = []): Draw => ({
+    const single = (step: Step, conditions: readonly Condition[] = []): PlannedCall => ({
       send: sendStep,
-      request: history.request([step], { conditions }),
+      request: history.createRequest([step], { conditions }),
       acceptsKey: !["get", "read", "renew", "revoke"].includes(step.kind),
     });
     switch (kind) {
@@ -215,7 +215,7 @@ export class StoreWorkload {
       case "conditional": {
         const condition = this.#conditionOn(key);
         const deletes = condition.revision !== undefined && stream.chance(0.3);
-        return single(deletes ? { kind: "delete", subject: key } : this.#put(key), [condition]);
+        return single(deletes ? { kind: "delete", subject: key } : this.#randomPut(key), [condition]);
       }
       case "expiring":
         return single({ kind: "put", subject: key, ttlMs });
@@ -225,9 +225,9 @@ export class StoreWorkload {
         return single({ kind: stream.pick(["renew", "renew", "revoke"]), subject: lease });
       }
       case "execute":
-        return single(this.#step(plan.transitions));
+        return single(this.#randomStep(plan.transitions));
       case "readState":
-        return single(this.#step(["read"]));
+        return single(this.#randomStep(["read"]));
       case "deleteState": {
         const condition = this.#conditionOn(stream.pick(plan.accounts));
         return single(
@@ -241,25 +241,38 @@ export class StoreWorkload {
           .shuffled([...plan.keys, ...plan.accounts])
           .slice(0, stream.chance(plan.conditions) ? stream.between(1, 2) : 0);
         const conditions = subjects.map((subject) => this.#conditionOn(subject));
-        const failure = conditions.length > 0 && stream.chance(0.5) ? this.#steps(kinds) : [];
-        const request = history.request(this.#steps(kinds), { conditions, failure });
+        const failure = conditions.length > 0 && stream.chance(0.5) ? this.#randomSteps(kinds) : [];
+        const request = history.createRequest(this.#randomSteps(kinds), { conditions, failure });
         return { send: sendTxn(plan.accounts), request, acceptsKey: true };
       }
       case "function": {
-        const steps = this.#steps(["get", "require", "put", "delete", "read", "deposit", "take", "drain", "drain"]);
-        return { send: sendFunction, request: history.request(steps) };
+        const steps = this.#randomSteps([
+          "get",
+          "require",
+          "put",
+          "delete",
+          "read",
+          "deposit",
+          "take",
+          "drain",
+          "drain",
+        ]);
+        return { send: sendFunction, request: history.createRequest(steps) };
       }
       case "update": {
         const read = { kind: stream.pick(["get", "get", "require"] as const), subject: key };
-        return { send: sendUpdate, request: history.request([read, { kind: "put", subject: key }]) };
+        return { send: sendUpdate, request: history.createRequest([read, { kind: "put", subject: key }]) };
       }
       case "snapshot":
-        return { send: sendSnapshot, request: history.request(plan.keys.map((subject) => ({ kind: "get", subject }))) };
+        return {
+          send: sendSnapshot,
+          request: history.createRequest(plan.keys.map((subject) => ({ kind: "get", subject }))),
+        };
     }
   }
 
   /** A put for a conditional write or a transaction. It may have a TTL or a lease if the plan includes those. */
-  #put(subject: string): Step {
+  #randomPut(subject: string): Step {
     const kind = this.#stream.pick(this.#context.plan.mix);
     const lease = kind === "lease" ? [...this.#renewedAt.keys()].at(-1) : undefined;
     return { kind: "put", subject, ...(kind === "expiring" && { ttlMs }), ...(lease !== undefined && { lease }) };
@@ -270,17 +283,17 @@ export class StoreWorkload {
     return seen ?? { subject, value: absent, revision: undefined };
   }
 
-  #steps(kinds: readonly Step["kind"][]): readonly Step[] {
-    return Array.from({ length: this.#stream.pick([1, 1, 2, 3]) }, () => this.#step(kinds));
+  #randomSteps(kinds: readonly Step["kind"][]): readonly Step[] {
+    return Array.from({ length: this.#stream.pick([1, 1, 2, 3]) }, () => this.#randomStep(kinds));
   }
 
-  #step(kinds: readonly Step["kind"][]): Step {
+  #randomStep(kinds: readonly Step["kind"][]): Step {
     const { keys, accounts } = this.#context.plan;
     const stream = this.#stream;
     const subjectsOf = (kind: Step["kind"]): readonly string[] => (keySteps.has(kind) ? keys : accounts);
     const kind = stream.pick(kinds.filter((each) => subjectsOf(each).length > 0));
     const subject = stream.pick(subjectsOf(kind));
-    if (kind === "put") return this.#put(subject);
+    if (kind === "put") return this.#randomPut(subject);
     if (kind === "deposit" || kind === "take") return { kind, subject, amount: stream.between(1, 3) };
     if (kind !== "raise") return { kind, subject };
     // The calls of one burst compete for the same amount.

@@ -29,7 +29,7 @@ export class WatchWorkload {
 
   async #watch(process: ClientProcess): Promise<void> {
     const { history, simulation, count } = this.#context;
-    const startedAt = history.stamp();
+    const startedAt = history.nextTimestamp();
     const delivered = new Map<string, string[]>();
     this.values.clear();
     for await (const event of process.client.watch({ prefix: keyPrefix }, { signal: this.#stop.signal })) {
@@ -37,12 +37,19 @@ export class WatchWorkload {
       count("watch event");
       const value = event.type === "put" ? textOf(event) : absent;
       this.values.set(event.key, value);
-      history.record(process.name, history.request([{ kind: "get", subject: event.key }]), startedAt, ["ok", value]);
+      history.record(process.name, history.createRequest([{ kind: "get", subject: event.key }]), startedAt, [
+        "ok",
+        value,
+      ]);
       if (value === absent) continue;
       const earlier = delivered.get(event.key) ?? [];
       const newer = earlier.find((other) => other === value || history.precedes(value, other));
       if (newer !== undefined) {
-        simulation.watch.accuse("a watch never goes back", "R22", `${event.key} was ${newer} and then ${value}`);
+        simulation.watch.reportViolation(
+          "a watch never goes back",
+          "R22",
+          `${event.key} was ${newer} and then ${value}`,
+        );
       }
       delivered.set(event.key, [...earlier, value]);
     }

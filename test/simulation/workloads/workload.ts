@@ -7,7 +7,7 @@ export interface Workload {
   /** Runs during the faults. The client faults apply to `processes`. */
   run(processes: readonly ClientProcess[]): Promise<void>;
   /** Checks the stored state. Describes the work that is left, or returns undefined if there is none. */
-  unfinished(auditor: ClientProcess): Promise<string | undefined>;
+  findUnfinishedWork(auditor: ClientProcess): Promise<string | undefined>;
   /** Ends whatever `run` has left running. */
   stop(): Promise<void>;
 }

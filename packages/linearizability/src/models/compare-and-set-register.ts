@@ -1,14 +1,14 @@
 import type { Model } from "../model.ts";
-import { textOf } from "../text.ts";
+import { formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 import {
-  primitive,
+  checkInitialValue,
   type RegisterInput,
   registerKey,
   registerModel,
-  registerProblem,
+  validateRegisterOperation,
   type RegisterValue,
-  valueProblem,
+  validateRegisterValue,
 } from "./register.ts";
 
 /**
@@ -25,7 +25,7 @@ export function compareAndSetRegisterModel<Value extends RegisterValue>(
   const register = registerModel<RegisterValue>(initial);
   return {
     name: "compare-and-set register",
-    initial: primitive(initial),
+    initial: checkInitialValue(initial),
     step: (state, input, output) => {
       if (input.kind === "write") return [input.value];
       if (input.kind === "read") return output === undefined || output === state ? [state] : [];
@@ -36,15 +36,16 @@ export function compareAndSetRegisterModel<Value extends RegisterValue>(
     stateKey: registerKey,
     problem: (input, output) => {
       const { kind, value, expected } = fieldsOf(input);
-      if (kind === "read" || kind === "write") return registerProblem(input, output);
-      if (kind === "compare-and-set") return valueProblem("expected value", expected) ?? valueProblem("value", value);
-      return `input.kind must be "read", "write" or "compare-and-set", got the input ${textOf(input)}`;
+      if (kind === "read" || kind === "write") return validateRegisterOperation(input, output);
+      if (kind === "compare-and-set")
+        return validateRegisterValue("expected value", expected) ?? validateRegisterValue("value", value);
+      return `input.kind must be "read", "write" or "compare-and-set", got the input ${formatValue(input)}`;
     },
     isReadOnly: ({ kind }, output) => kind === "read" || (kind === "compare-and-set" && output === false),
     describeOperation: (input, output) => {
       if (input.kind !== "compare-and-set") return register.describeOperation?.(input, output) ?? "";
-      const change = `${textOf(input.expected)} to ${textOf(input.value)}`;
-      return `set ${change} → ${output === undefined ? "?" : textOf(output)}`;
+      const change = `${formatValue(input.expected)} to ${formatValue(input.value)}`;
+      return `set ${change} → ${output === undefined ? "?" : formatValue(output)}`;
     },
   };
 }

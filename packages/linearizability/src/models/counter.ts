@@ -1,5 +1,5 @@
 import type { Model } from "../model.ts";
-import { textOf } from "../text.ts";
+import { formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
 /**
@@ -14,20 +14,20 @@ export function counterModel(initial = 0): Model<number, CounterInput, number | 
     initial,
     step: (state, input, output) => {
       const total = input.kind === "add" ? state + input.amount : state;
-      const isSilent = output === undefined || (output === null && input.kind === "add");
-      return isSilent || output === total ? [total] : [];
+      const hasNoTotal = output === undefined || (output === null && input.kind === "add");
+      return hasNoTotal || output === total ? [total] : [];
     },
     stateKey: (state) => state,
     problem: (input) => {
       const { kind, amount } = fieldsOf(input);
       if (kind === "read") return undefined;
-      if (kind !== "add") return `input.kind must be "read" or "add", got the input ${textOf(input)}`;
-      return Number.isSafeInteger(amount) ? undefined : `amount must be an integer, got ${textOf(amount)}`;
+      if (kind !== "add") return `input.kind must be "read" or "add", got the input ${formatValue(input)}`;
+      return Number.isSafeInteger(amount) ? undefined : `amount must be an integer, got ${formatValue(amount)}`;
     },
     isReadOnly: ({ kind }) => kind === "read",
     describeOperation: (input, output) => {
-      const asked = input.kind === "read" ? "read" : `add ${input.amount}`;
-      return `${asked} → ${output === undefined ? "?" : textOf(output)}`;
+      const request = input.kind === "read" ? "read" : `add ${input.amount}`;
+      return `${request} → ${output === undefined ? "?" : formatValue(output)}`;
     },
   };
 }

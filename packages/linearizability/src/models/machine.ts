@@ -1,6 +1,6 @@
 import type { Model } from "../model.ts";
 import { sameData } from "../search/same-data.ts";
-import { shortened, textOf } from "../text.ts";
+import { truncate, formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
 /** A state machine defined by pure functions over JSON, such as the result of `defineMachine`. */
@@ -52,57 +52,59 @@ export function machineModel(
     name: machine.name,
     initial: JSON.stringify(machine.initial),
     step: (state, input, output) => {
-      const made = run(machine, state, input);
-      if (output !== undefined && !isSameAnswer(made.output, output)) return [];
-      return [made.state];
+      const result = applyTransition(machine, state, input);
+      if (output !== undefined && !isSameOutput(result.output, output)) return [];
+      return [result.state];
     },
     stateKey: (state) => state,
     problem: (input, output) => {
       const { transition } = fieldsOf(input);
       const isKnown = typeof transition === "string" && Object.hasOwn(machine.transitions, transition);
-      if (!isKnown) return unknownTransition(machine, transition);
-      const isAnswer = output === undefined || ["applied", "rejected"].includes(String(fieldsOf(output)["kind"]));
-      return isAnswer ? undefined : `output.kind must be "applied" or "rejected", got the output ${textOf(output)}`;
+      if (!isKnown) return unknownTransitionMessage(machine, transition);
+      const isValidOutput = output === undefined || ["applied", "rejected"].includes(String(fieldsOf(output)["kind"]));
+      return isValidOutput
+        ? undefined
+        : `output.kind must be "applied" or "rejected", got the output ${formatValue(output)}`;
     },
     isReadOnly: ({ transition }, output) => output?.kind === "rejected" || readOnly.includes(transition),
     describeOperation: ({ transition, input }, output) => {
-      const call = `${transition}(${input === undefined ? "" : textOf(input)})`;
+      const call = `${transition}(${input === undefined ? "" : formatValue(input)})`;
       if (output === undefined) return `${call} → ?`;
-      return `${call} → ${output.kind === "applied" ? textOf(output.output) : "rejected"}`;
+      return `${call} → ${output.kind === "applied" ? formatValue(output.output) : "rejected"}`;
     },
-    describeState: shortened,
+    describeState: truncate,
   };
 }
 
-interface Made {
+interface TransitionResult {
   readonly state: string;
   readonly output: MachineOutput;
 }
 
-function run(machine: MachineLike, state: string, { transition, input }: MachineInput): Made {
+function applyTransition(machine: MachineLike, state: string, { transition, input }: MachineInput): TransitionResult {
   const found = Object.hasOwn(machine.transitions, transition) ? machine.transitions[transition] : undefined;
-  if (found === undefined) throw new TypeError(unknownTransition(machine, transition));
+  if (found === undefined) throw new TypeError(unknownTransitionMessage(machine, transition));
   const apply = found.apply as (
     state: unknown,
     input: unknown,
   ) => { readonly state: unknown; readonly output?: unknown };
   try {
-    const made = apply(JSON.parse(state), copyOf(input));
-    return { state: JSON.stringify(made.state), output: { kind: "applied", output: copyOf(made.output ?? null) } };
+    const result = apply(JSON.parse(state), copyOf(input));
+    return { state: JSON.stringify(result.state), output: { kind: "applied", output: copyOf(result.output ?? null) } };
   } catch {
     return { state, output: { kind: "rejected" } };
   }
 }
 
-function unknownTransition({ name, transitions }: MachineLike, transition: unknown): string {
-  return `state machine ${textOf(name)} has no transition ${textOf(transition)}; it has ${Object.keys(transitions).join(", ")}`;
+function unknownTransitionMessage({ name, transitions }: MachineLike, transition: unknown): string {
+  return `state machine ${formatValue(name)} has no transition ${formatValue(transition)}; it has ${Object.keys(transitions).join(", ")}`;
 }
 
 function copyOf(value: unknown): unknown {
   return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
 }
 
-function isSameAnswer(a: MachineOutput, b: MachineOutput): boolean {
+function isSameOutput(a: MachineOutput, b: MachineOutput): boolean {
   if (a.kind === "rejected" || b.kind === "rejected") return a.kind === b.kind;
   return sameData(a.output, b.output);
 }

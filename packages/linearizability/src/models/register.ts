@@ -1,5 +1,5 @@
 import type { Model } from "../model.ts";
-import { textOf } from "../text.ts";
+import { formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
 /**
@@ -19,17 +19,17 @@ export function registerModel<Value extends RegisterValue>(
 ): Model<Value, RegisterInput<Value>, Value | null> {
   return {
     name: "register",
-    initial: primitive(initial),
+    initial: checkInitialValue(initial),
     step: (state, input, output) => {
       if (input.kind === "write") return [input.value];
       return output === undefined || output === state ? [state] : [];
     },
     stateKey: registerKey,
-    problem: registerProblem,
+    problem: validateRegisterOperation,
     isReadOnly: ({ kind }) => kind === "read",
     describeOperation: (input, output) => {
-      if (input.kind === "write") return `write ${textOf(input.value)}${output === undefined ? " → ?" : ""}`;
-      return `read → ${output === undefined ? "?" : textOf(output)}`;
+      if (input.kind === "write") return `write ${formatValue(input.value)}${output === undefined ? " → ?" : ""}`;
+      return `read → ${output === undefined ? "?" : formatValue(output)}`;
     },
   };
 }
@@ -40,22 +40,22 @@ export function registerKey(value: RegisterValue): string {
 }
 
 /** Returns the value. Throws a TypeError if a register cannot hold it. */
-export function primitive<Value extends RegisterValue>(value: Value): Value {
-  const problem = valueProblem("initial value", value);
+export function checkInitialValue<Value extends RegisterValue>(value: Value): Value {
+  const problem = validateRegisterValue("initial value", value);
   if (problem !== undefined) throw new TypeError(problem);
   return value;
 }
 
 /** Returns an error message if `value` is not a register value. `what` names it in the message. */
-export function valueProblem(what: string, value: unknown): string | undefined {
+export function validateRegisterValue(what: string, value: unknown): string | undefined {
   if (value === null || ["string", "number", "boolean"].includes(typeof value)) return undefined;
-  return `${what} must be a string, number, boolean or null, got ${textOf(value)}; encode other data as a JSON string`;
+  return `${what} must be a string, number, boolean or null, got ${formatValue(value)}; encode other data as a JSON string`;
 }
 
 /** Returns an error message if a register operation is malformed. */
-export function registerProblem(input: unknown, output: unknown): string | undefined {
+export function validateRegisterOperation(input: unknown, output: unknown): string | undefined {
   const { kind, value } = fieldsOf(input);
-  if (kind === "write") return valueProblem("value", value);
-  if (kind === "read") return output === undefined ? undefined : valueProblem("output", output);
-  return `input.kind must be "read" or "write", got the input ${textOf(input)}`;
+  if (kind === "write") return validateRegisterValue("value", value);
+  if (kind === "read") return output === undefined ? undefined : validateRegisterValue("output", output);
+  return `input.kind must be "read" or "write", got the input ${formatValue(input)}`;
 }

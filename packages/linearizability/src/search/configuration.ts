@@ -20,11 +20,11 @@ export interface Configuration<State> {
 /** The configuration after one more required operation. */
 export function withRequired<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
   const path = { kind: "required", number, state, before: from.path } as const;
-  return { state, ahead: inserted(from.ahead, number), spent: from.spent, path };
+  return { state, ahead: insertSorted(from.ahead, number), spent: from.spent, path };
 }
 
 /** Returns the configuration after linearizing the given read-only required operations, in order. */
-export function withUnchanging<State>(from: Configuration<State>, numbers: readonly number[]): Configuration<State> {
+export function withReadOnly<State>(from: Configuration<State>, numbers: readonly number[]): Configuration<State> {
   const [only] = numbers;
   if (only === undefined) return from;
   if (numbers.length === 1) return withRequired(from, only, from.state);
@@ -37,11 +37,11 @@ export function withUnchanging<State>(from: Configuration<State>, numbers: reado
 /** The configuration after one more optional operation. */
 export function withOptional<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
   const path = { kind: "optional", number, state, before: from.path } as const;
-  return { state, ahead: from.ahead, spent: inserted(from.spent, number), path };
+  return { state, ahead: from.ahead, spent: insertSorted(from.spent, number), path };
 }
 
 /** Advances a configuration by `count` decisions, whose operations must already be linearized. */
-export function decided<State>(from: Configuration<State>, count: number): Configuration<State> {
+export function advanceDecisions<State>(from: Configuration<State>, count: number): Configuration<State> {
   return { state: from.state, ahead: from.ahead.slice(count), spent: from.spent, path: from.path };
 }
 
@@ -85,7 +85,7 @@ export class Visited {
   }
 }
 
-function inserted(numbers: readonly number[], number: number): readonly number[] {
+function insertSorted(numbers: readonly number[], number: number): readonly number[] {
   const last = numbers.at(-1);
   if (last === undefined || last < number) return [...numbers, number];
   const at = numbers.findIndex((other) => other > number);

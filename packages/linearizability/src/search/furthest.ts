@@ -20,7 +20,7 @@ export class Furthest<State> {
   #states: State[] = [];
 
   /** Records a configuration from which a decision was tried. */
-  note(decision: number, configuration: Configuration<State>): void {
+  record(decision: number, configuration: Configuration<State>): void {
     if (decision < this.#decision) return;
     if (decision > this.#decision) {
       this.#decision = decision;

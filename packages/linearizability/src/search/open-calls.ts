@@ -38,17 +38,17 @@ export class OpenCalls {
   }
 
   /** The first open operation that may change a state, in the order of the calls. */
-  firstChange(): number | undefined {
-    return this.after(this.#end);
+  firstWrite(): number | undefined {
+    return this.nextAfter(this.#end);
   }
 
   /** The first open operation that changes nothing, in the order of the calls. */
   firstRead(): number | undefined {
-    return this.after(this.#end + 1);
+    return this.nextAfter(this.#end + 1);
   }
 
   /** The open operation of the same kind called after this one. */
-  after(number: number): number | undefined {
+  nextAfter(number: number): number | undefined {
     const next = this.#next[number] ?? this.#end;
     if (next >= this.#end) return undefined;
     return (this.#calls[next] ?? 0) <= (this.#returns[this.#decision] ?? 0) ? next : undefined;

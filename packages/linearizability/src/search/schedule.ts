@@ -28,7 +28,7 @@ export interface Schedule<Input, Output> {
   /** How many optional operations were called by decision `d`. */
   readonly optionalCount: readonly number[];
   /** For each optional operation, the previous one with the same input and output, or -1. */
-  readonly twin: readonly number[];
+  readonly previousDuplicate: readonly number[];
 }
 
 /** Converts an applied or unknown operation to a search entry. */
@@ -53,7 +53,7 @@ export function scheduleOf<State, Input, Output>(
     readOnly: required.map(isReadOnly),
     callOrder: required.map((_, number) => number).toSorted((a, b) => callOf(required, a) - callOf(required, b)),
     optionalCount: countCalls(required, optional),
-    twin: twinsOf(optional),
+    previousDuplicate: findPreviousDuplicates(optional),
   };
 }
 
@@ -77,7 +77,7 @@ function countCalls<Input, Output>(
   });
 }
 
-function twinsOf<Input, Output>(optional: readonly Entry<Input, Output>[]): number[] {
+function findPreviousDuplicates<Input, Output>(optional: readonly Entry<Input, Output>[]): number[] {
   const buckets = new Map<string, number[]>();
   return optional.map(({ input, output }, number) => {
     const bucket = bucketOf(input);

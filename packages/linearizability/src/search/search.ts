@@ -1,11 +1,11 @@
 import {
   type Configuration,
   contains,
-  decided,
+  advanceDecisions,
   Visited,
   withOptional,
   withRequired,
-  withUnchanging,
+  withReadOnly,
 } from "./configuration.ts";
 import { type DeadEnd, Furthest } from "./furthest.ts";
 import type { Model } from "../model.ts";
@@ -33,7 +33,7 @@ export function search<State, Input, Output>(
 }
 
 /** The number of elements copied, compared or skipped that count as one model step. */
-const choresPerStep = 64;
+const overheadPerStep = 64;
 
 /** A backtracking point: the configurations to try, those with the fewest optional operations first. */
 interface Frame<State> {
@@ -41,7 +41,7 @@ interface Frame<State> {
   readonly queue: Configuration<State>[];
   head: number;
   /** The untried successors of the configuration at the head, or undefined if not computed yet. */
-  passing: Configuration<State>[] | undefined;
+  successors: Configuration<State>[] | undefined;
   /** Which configuration gets optional operations next, once all orders with fewer of them are tried. */
   optionalHead: number;
 }
@@ -61,9 +61,9 @@ class Search<State, Input, Output> {
   readonly #frames: Frame<State>[] = [];
   #steps = 0;
   /** The number of elements copied, compared or skipped. */
-  #chores = 0;
+  #overhead = 0;
   readonly #charge = (work: number): void => {
-    this.#chores += work;
+    this.#overhead += work;
   };
 
   constructor(model: Model<State, Input, Output>, schedule: Schedule<Input, Output>, stepsMax: number) {
@@ -83,11 +83,11 @@ class Search<State, Input, Output> {
       if (this.#isExhausted) return { kind: "exhausted", steps: this.#steps };
       const count = this.#decidedCount(decision, configuration);
       if (count > 0) {
-        configuration = decided(configuration, count);
+        configuration = advanceDecisions(configuration, count);
         decision += count;
         continue;
       }
-      this.#enter(decision, configuration);
+      this.#pushFrame(decision, configuration);
       const next = this.#next();
       if (this.#isExhausted) return { kind: "exhausted", steps: this.#steps };
       if (next === undefined)
@@ -98,29 +98,29 @@ class Search<State, Input, Output> {
   }
 
   get #isExhausted(): boolean {
-    return this.#steps > this.#stepsMax || this.#chores > choresPerStep * this.#stepsMax;
+    return this.#steps > this.#stepsMax || this.#overhead > overheadPerStep * this.#stepsMax;
   }
 
   /** The number of consecutive operations, starting at `decision`, that are already linearized. */
   #decidedCount(decision: number, { ahead }: Configuration<State>): number {
     let count = 0;
     while (ahead[count] === decision + count) count++;
-    if (count > 0) this.#chores += ahead.length;
+    if (count > 0) this.#overhead += ahead.length;
     return count;
   }
 
   /** Opens a decision, unless this configuration is known to be a dead end. */
-  #enter(decision: number, configuration: Configuration<State>): void {
+  #pushFrame(decision: number, configuration: Configuration<State>): void {
     const visited = this.#visited.get(decision);
     if (visited !== undefined && !visited.add(this.#keyOf(configuration), configuration)) return;
-    this.#frames.push({ decision, queue: [configuration], head: 0, passing: undefined, optionalHead: 0 });
+    this.#frames.push({ decision, queue: [configuration], head: 0, successors: undefined, optionalHead: 0 });
   }
 
   /** Returns the next alternative of the latest decision that has one. */
   #next(): Next<State> | undefined {
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
       this.#openCalls.moveTo(frame.decision);
-      const configuration = this.#nextOf(frame);
+      const configuration = this.#nextAlternative(frame);
       if (configuration !== undefined) return { decision: frame.decision + 1, configuration };
       if (this.#isExhausted) return undefined;
       this.#frames.pop();
@@ -128,7 +128,7 @@ class Search<State, Input, Output> {
     return undefined;
   }
 
-  #nextOf(frame: Frame<State>): Configuration<State> | undefined {
+  #nextAlternative(frame: Frame<State>): Configuration<State> | undefined {
     for (;;) {
       if (this.#isExhausted) return undefined;
       const from = frame.queue[frame.head];
@@ -138,21 +138,21 @@ class Search<State, Input, Output> {
         this.#expandOptional(frame, waiting);
         continue;
       }
-      if (frame.passing === undefined) {
-        this.#furthest.note(frame.decision, from);
-        frame.passing = this.#pass(frame.decision, from);
+      if (frame.successors === undefined) {
+        this.#furthest.record(frame.decision, from);
+        frame.successors = this.#linearizeDecision(frame.decision, from);
       }
-      const next = frame.passing.shift();
+      const next = frame.successors.shift();
       if (next !== undefined) return next;
       this.#expandRequired(frame, from);
-      frame.passing = undefined;
+      frame.successors = undefined;
       frame.head++;
     }
   }
 
   /** Linearizes the decision's operation at this point, if possible. */
-  #pass(decision: number, from: Configuration<State>): Configuration<State>[] {
-    if (from.ahead[0] === decision) return [decided(from, 1)];
+  #linearizeDecision(decision: number, from: Configuration<State>): Configuration<State>[] {
+    if (from.ahead[0] === decision) return [advanceDecisions(from, 1)];
     if (this.#schedule.readOnly[decision]) return [];
     const states = this.#step(from, this.#schedule.required[decision]);
     return states.map((state) => {
@@ -165,8 +165,8 @@ class Search<State, Input, Output> {
   #expandRequired(frame: Frame<State>, from: Configuration<State>): void {
     const { required } = this.#schedule;
     const calls = this.#openCalls;
-    for (let number = calls.firstChange(); number !== undefined; number = calls.after(number)) {
-      this.#chores++;
+    for (let number = calls.firstWrite(); number !== undefined; number = calls.nextAfter(number)) {
+      this.#overhead++;
       if (number === frame.decision || contains(from.ahead, number)) continue;
       for (const state of this.#step(from, required[number])) this.#enqueue(frame, withRequired(from, number, state));
       if (this.#isExhausted) return;
@@ -175,12 +175,12 @@ class Search<State, Input, Output> {
 
   /** Queues the configurations that result from one more optional operation. */
   #expandOptional(frame: Frame<State>, from: Configuration<State>): void {
-    const { optional, optionalCount, twin } = this.#schedule;
+    const { optional, optionalCount, previousDuplicate } = this.#schedule;
     const count = optionalCount[frame.decision] ?? 0;
     for (let number = 0; number < count; number++) {
-      this.#chores++;
+      this.#overhead++;
       // Identical optional operations are interchangeable, so only the earliest unused one is tried.
-      const sameBefore = twin[number] ?? -1;
+      const sameBefore = previousDuplicate[number] ?? -1;
       if (contains(from.spent, number) || (sameBefore >= 0 && !contains(from.spent, sameBefore))) continue;
       for (const state of this.#step(from, optional[number])) this.#enqueue(frame, withOptional(from, number, state));
       if (this.#isExhausted) return;
@@ -188,7 +188,7 @@ class Search<State, Input, Output> {
   }
 
   #enqueue(frame: Frame<State>, configuration: Configuration<State>): void {
-    this.#chores += configuration.ahead.length + configuration.spent.length;
+    this.#overhead += configuration.ahead.length + configuration.spent.length;
     let visited = this.#visited.get(frame.decision);
     if (visited === undefined) {
       visited = new Visited(this.#charge);
@@ -206,14 +206,14 @@ class Search<State, Input, Output> {
     const { required } = this.#schedule;
     const calls = this.#openCalls;
     const fitting: number[] = [];
-    for (let number = calls.firstRead(); number !== undefined; number = calls.after(number)) {
-      this.#chores++;
+    for (let number = calls.firstRead(); number !== undefined; number = calls.nextAfter(number)) {
+      this.#overhead++;
       if (contains(configuration.ahead, number)) continue;
       if (this.#step(configuration, required[number]).length > 0) fitting.push(number);
       // Stopping early is safe, because a search that reached its limit is discarded.
       if (this.#isExhausted) break;
     }
-    return withUnchanging(configuration, fitting);
+    return withReadOnly(configuration, fitting);
   }
 
   #step(from: Configuration<State>, entry: Entry<Input, Output> | undefined): readonly State[] {

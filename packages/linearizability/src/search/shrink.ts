@@ -18,7 +18,7 @@ export interface Contradiction<State, Input, Output> {
 }
 
 /** A small subset of the entries that still cannot be linearized. */
-export interface Shrunken<Input, Output> {
+export interface ShrinkResult<Input, Output> {
   readonly part: readonly Entry<Input, Output>[];
   readonly isMinimal: boolean;
 }
@@ -32,14 +32,14 @@ export function shrink<State, Input, Output>(
   model: Model<State, Input, Output>,
   contradiction: Contradiction<State, Input, Output>,
   bounds: ShrinkBounds,
-): Shrunken<Input, Output> {
-  return new Shrink(model, contradiction, bounds).run();
+): ShrinkResult<Input, Output> {
+  return new Shrinker(model, contradiction, bounds).run();
 }
 
 /** The cost of an attempt per entry, for sorting and scheduling it again. */
 const stepsPerEntry = 4;
 
-class Shrink<State, Input, Output> {
+class Shrinker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #contradiction: Contradiction<State, Input, Output>;
   readonly #bounds: ShrinkBounds;
@@ -64,11 +64,11 @@ class Shrink<State, Input, Output> {
     this.#fixed = new Set(entries.filter(isFixed).toSorted(byCall));
   }
 
-  run(): Shrunken<Input, Output> {
+  run(): ShrinkResult<Input, Output> {
     // Relax reads first: that makes the search cheaper, and a write explains a violation better than another read.
-    this.#setFree([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
-    this.#guess();
-    this.#setFree([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
+    this.#relaxEntries([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
+    this.#tryLikelySubset();
+    this.#relaxEntries([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
     return { part: [...this.#fixed, this.#contradiction.stuck].toSorted(byCall), isMinimal: this.#isMinimal };
   }
 
@@ -76,7 +76,7 @@ class Shrink<State, Input, Output> {
    * Most violations involve only the stuck operation, the writes that could explain its output, and the last write
    * before it. Trying that set first is much faster than bisecting many writes.
    */
-  #guess(): void {
+  #tryLikelySubset(): void {
     const { size } = this.#fixed;
     // The search tries every pair of relaxed writes, so its cost is quadratic.
     if (2 * size ** 2 > this.#bounds.stepsPerAttempt) return;
@@ -85,38 +85,38 @@ class Shrink<State, Input, Output> {
     const others = [...this.#fixed].filter((entry) => !isKept(entry));
     for (let count = 1; count <= 16 && 4 * (certain.length + count) <= size; count *= 4) {
       const kept = new Set([...certain, ...others.slice(-count)]);
-      if (this.#attempt(kept) !== "contradiction") continue;
+      if (this.#checkSubset(kept) !== "contradiction") continue;
       this.#fixed = kept;
       return;
     }
   }
 
-  #setFree(group: readonly Entry<Input, Output>[]): void {
+  #relaxEntries(group: readonly Entry<Input, Output>[]): void {
     if (group.length === 0) return;
-    const freed = new Set(group);
-    const kept = new Set([...this.#fixed].filter((entry) => !freed.has(entry)));
-    const result = this.#attempt(kept);
+    const relaxed = new Set(group);
+    const kept = new Set([...this.#fixed].filter((entry) => !relaxed.has(entry)));
+    const result = this.#checkSubset(kept);
     if (result === "contradiction") {
       this.#fixed = kept;
     } else if (result === "no budget") {
       this.#isMinimal = false;
     } else if (group.length > 1) {
       const half = group.length >>> 1;
-      this.#setFree(group.slice(0, half));
-      this.#setFree(group.slice(half));
+      this.#relaxEntries(group.slice(0, half));
+      this.#relaxEntries(group.slice(half));
     } else if (result === "undecided") {
       this.#isMinimal = false;
     }
   }
 
   /** Checks whether the violation remains if all entries except `kept` and the stuck one are relaxed. */
-  #attempt(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
+  #checkSubset(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
     const { entries, stuck } = this.#contradiction;
     const { stepsPerAttempt, stepsMax } = this.#bounds;
     this.#steps += stepsPerEntry * entries.length;
     const allowed = Math.min(stepsPerAttempt, stepsMax - this.#steps);
     if (allowed <= 0) return "no budget";
-    const weaker = entries.map((entry) => (entry === stuck || kept.has(entry) ? entry : weakened(entry)));
+    const weaker = entries.map((entry) => (entry === stuck || kept.has(entry) ? entry : relaxEntry(entry)));
     const result = search(this.#model, scheduleOf(this.#model, weaker), allowed);
     this.#steps += result.steps;
     if (result.kind === "dead-end") return "contradiction";
@@ -137,6 +137,6 @@ class Shrink<State, Input, Output> {
   }
 }
 
-function weakened<Input, Output>(entry: Entry<Input, Output>): Entry<Input, Output> {
+function relaxEntry<Input, Output>(entry: Entry<Input, Output>): Entry<Input, Output> {
   return { ...entry, output: undefined, return: Number.POSITIVE_INFINITY };
 }

@@ -1,4 +1,4 @@
-import { type Clock, type Guest, type Surroundings, runService, streamOf } from "@quorate/simulator/services";
+import { type Clock, type Guest, type ServiceEnvironment, runService, streamOf } from "@quorate/simulator/services";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import type { NodeChanges } from "../testing/memory-node.test-support.ts";
 import { ServiceError } from "../base/error.ts";
@@ -30,7 +30,7 @@ function drifting(clock: Clock, rate: number, wall: () => number): Clock {
 }
 
 /** The simulation environment of the clients. */
-export interface Clients extends Surroundings {
+export interface Clients extends ServiceEnvironment {
   /**
    * Sends a request to a random serving node. Resolves with undefined if no response arrives, in which case the request
    * may still have been applied. Rejects if the lease that the request names has ended.
@@ -103,7 +103,7 @@ export function runInStorm(
 }
 
 async function askSome<Result>(
-  { serving, ask, sleep, stream }: Surroundings,
+  { serving, ask, sleep, stream }: ServiceEnvironment,
   nodes: ReadonlyMap<string, RequestContext>,
   act: (node: RequestContext, deadline: number) => Promise<Result>,
 ): Promise<Result | undefined> {

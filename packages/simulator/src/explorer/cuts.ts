@@ -13,22 +13,22 @@ import { type StoreId, majority } from "@quorate/synod";
 import type { Emit, System } from "./system.ts";
 
 /** A store's state: the last epoch in which it accepted x (0 for never), and whether it accepted y. */
-interface Held {
+interface StoreData {
   readonly x: number;
   readonly y: boolean;
 }
 
-interface Store extends Held {
+interface Store extends StoreData {
   readonly epoch: number;
   /** The state that the store saved when it adopted the snapshot's configuration. */
-  readonly kept: Held | undefined;
+  readonly kept: StoreData | undefined;
 }
 
 /**
  * A state of the backup model. One client writes x, and another writes y after x was acknowledged or read. Meanwhile
  * the members move from epoch 1 to the epoch of the backup snapshot, and possibly to epoch 3.
  */
-export interface CutState {
+export interface SnapshotModelState {
   readonly stores: readonly Store[];
   /** For each epoch, whether its round on x writes x. Undefined if the epoch has had no round. */
   readonly rounds: readonly (boolean | undefined)[];
@@ -46,7 +46,7 @@ export interface CutState {
   readonly remained: readonly number[];
 }
 
-export interface CutScope {
+export interface SnapshotScope {
   /** The indexes of the stores that the snapshot is read from. */
   readonly named: readonly number[];
   /** Whether members may advance to epoch 3, where rounds start immediately. */
@@ -59,14 +59,14 @@ const first: Stable = { kind: "stable", epoch: 1, id: "1" as ConfigurationId, pa
 const needed = majority(names.length);
 
 /** Builds the model of a backup: three stores, two registers and one snapshot (R25). */
-export function cutSystem({ named, goesOn }: CutScope): System<CutState> {
-  const cut = withCut(
+export function snapshotSystem({ named, goesOn }: SnapshotScope): System<SnapshotModelState> {
+  const snapshot = withCut(
     first,
-    named.map((place) => names[place] as StoreId),
+    named.map((storeIndex) => names[storeIndex] as StoreId),
     "2" as ConfigurationId,
   );
   const store: Store = { epoch: 1, x: 0, y: false, kept: undefined };
-  const initial: CutState = {
+  const initial: SnapshotModelState = {
     stores: names.map(() => store),
     // The first round on x is in flight.
     rounds: [undefined, true, undefined, undefined],
@@ -80,70 +80,78 @@ export function cutSystem({ named, goesOn }: CutScope): System<CutState> {
   return {
     initial: [initial],
     expand: (state, emit) => {
-      for (const place of names.keys()) {
-        adopt(state, place, { cut, goesOn }, emit);
-        accept(state, place, emit);
+      for (const storeIndex of names.keys()) {
+        emitEpochChanges(state, storeIndex, { snapshot, goesOn }, emit);
+        emitAccepts(state, storeIndex, emit);
       }
-      for (const epoch of [2, 3]) begin(state, epoch, cut, emit);
-      tell(state, emit);
+      for (const epoch of [2, 3]) emitNewRounds(state, epoch, snapshot, emit);
+      emitClientResponses(state, emit);
     },
     key: (state) => JSON.stringify(state),
-    invariant: (state) => problemOf(state, cut),
+    invariant: (state) => findViolation(state, snapshot),
   };
 }
 
-function adopt(
-  state: CutState,
-  place: number,
-  { cut, goesOn }: { readonly cut: Configuration; readonly goesOn: boolean },
-  emit: Emit<CutState>,
+function emitEpochChanges(
+  state: SnapshotModelState,
+  storeIndex: number,
+  { snapshot, goesOn }: { readonly snapshot: Configuration; readonly goesOn: boolean },
+  emit: Emit<SnapshotModelState>,
 ): void {
-  const store = state.stores[place] as Store;
-  const name = names[place] as StoreId;
+  const store = state.stores[storeIndex] as Store;
+  const name = names[storeIndex] as StoreId;
   const { x, y } = store;
   if (store.epoch === 1) {
-    const kept = cutOf(cut).includes(name) ? { x, y } : undefined;
-    emit(withStore(state, place, { ...store, epoch: 2, kept }), `${name} adopts the cut`);
+    const kept = cutOf(snapshot).includes(name) ? { x, y } : undefined;
+    emit(withStore(state, storeIndex, { ...store, epoch: 2, kept }), `${name} adopts the cut`);
   }
-  if (store.epoch < 3 && goesOn) emit(withStore(state, place, { ...store, epoch: 3 }), `${name} goes on to epoch 3`);
-  if (store.epoch === 2 && isThere(state, cut) && !state.remained.includes(place)) {
-    emit({ ...state, remained: withPlace(state.remained, place) }, `${name} is still in the epoch of the cut`);
+  if (store.epoch < 3 && goesOn)
+    emit(withStore(state, storeIndex, { ...store, epoch: 3 }), `${name} goes on to epoch 3`);
+  if (store.epoch === 2 && isAdoptedByAll(state, snapshot) && !state.remained.includes(storeIndex)) {
+    emit({ ...state, remained: withIndex(state.remained, storeIndex) }, `${name} is still in the epoch of the cut`);
   }
 }
 
 /** Whether every store that the snapshot is read from has adopted it. */
-function isThere({ stores }: CutState, cut: Configuration): boolean {
-  return cutOf(cut).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
+function isAdoptedByAll({ stores }: SnapshotModelState, snapshot: Configuration): boolean {
+  return cutOf(snapshot).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
 }
 
-function accept(state: CutState, place: number, emit: Emit<CutState>): void {
-  const store = state.stores[place] as Store;
+function emitAccepts(state: SnapshotModelState, storeIndex: number, emit: Emit<SnapshotModelState>): void {
+  const store = state.stores[storeIndex] as Store;
   const { epoch } = store;
   if (state.rounds[epoch] !== undefined && store.x < epoch) {
-    const acceptedX = state.acceptedX.map((places, each) => (each === epoch ? withPlace(places, place) : places));
+    const acceptedX = state.acceptedX.map((storeIndexes, each) =>
+      each === epoch ? withIndex(storeIndexes, storeIndex) : storeIndexes,
+    );
     emit(
-      { ...withStore(state, place, { ...store, x: epoch }), acceptedX },
-      `${names[place]} accepts x in epoch ${epoch}`,
+      { ...withStore(state, storeIndex, { ...store, x: epoch }), acceptedX },
+      `${names[storeIndex]} accepts x in epoch ${epoch}`,
     );
   }
   if (epoch === 1 && state.isKnown && !store.y) {
-    const acceptedY = withPlace(state.acceptedY, place);
+    const acceptedY = withIndex(state.acceptedY, storeIndex);
     emit(
-      { ...withStore(state, place, { ...store, y: true }), acceptedY },
-      `${names[place]} accepts y, which follows x`,
+      { ...withStore(state, storeIndex, { ...store, y: true }), acceptedY },
+      `${names[storeIndex]} accepts y, which follows x`,
     );
   }
 }
 
 /** A client reads x in a new epoch and writes back the majority's value, or writes x again. */
-function begin(state: CutState, epoch: number, cut: Configuration, emit: Emit<CutState>): void {
+function emitNewRounds(
+  state: SnapshotModelState,
+  epoch: number,
+  snapshot: Configuration,
+  emit: Emit<SnapshotModelState>,
+): void {
   const adopted = new Set(
-    names.filter((_, place) => (state.stores[place] as Store).epoch >= 2) as unknown as StoreId[],
+    names.filter((_, storeIndex) => (state.stores[storeIndex] as Store).epoch >= 2) as unknown as StoreId[],
   );
-  if (state.rounds[epoch] !== undefined || (epoch === 2 && !mayBegin(cut, adopted))) return;
-  const there = state.stores.filter((store) => store.epoch === epoch);
-  for (const [at, one] of there.entries()) {
-    for (const other of there.slice(at + 1)) {
+  if (state.rounds[epoch] !== undefined || (epoch === 2 && !mayBegin(snapshot, adopted))) return;
+  const inEpoch = state.stores.filter((store) => store.epoch === epoch);
+  for (const [at, one] of inEpoch.entries()) {
+    for (const other of inEpoch.slice(at + 1)) {
       const found = state.rounds[Math.max(one.x, other.x)] ?? false;
       for (const isWritten of new Set([found, true])) {
         const rounds = state.rounds.map((round, each) => (each === epoch ? isWritten : round));
@@ -153,7 +161,7 @@ function begin(state: CutState, epoch: number, cut: Configuration, emit: Emit<Cu
   }
 }
 
-function tell(state: CutState, emit: Emit<CutState>): void {
+function emitClientResponses(state: SnapshotModelState, emit: Emit<SnapshotModelState>): void {
   const { acceptedX, rounds, isKnown, isFollowed, acceptedY } = state;
   const isChosen = (epoch: number) => rounds[epoch] === true && (acceptedX[epoch]?.length ?? 0) >= needed;
   if (!isKnown && isChosen(1)) emit({ ...state, isKnown: true, isAcknowledged: true }, "x is acknowledged in epoch 1");
@@ -162,18 +170,18 @@ function tell(state: CutState, emit: Emit<CutState>): void {
 }
 
 /** Keeps the list sorted, so that arrival order does not create distinct states. */
-function withPlace(places: readonly number[], place: number): readonly number[] {
-  return [...places, place].toSorted((a, b) => a - b);
+function withIndex(storeIndexes: readonly number[], storeIndex: number): readonly number[] {
+  return [...storeIndexes, storeIndex].toSorted((a, b) => a - b);
 }
 
-function withStore(state: CutState, place: number, store: Store): CutState {
-  return { ...state, stores: state.stores.map((each, index) => (index === place ? store : each)) };
+function withStore(state: SnapshotModelState, storeIndex: number, store: Store): SnapshotModelState {
+  return { ...state, stores: state.stores.map((each, index) => (index === storeIndex ? store : each)) };
 }
 
 /** Describes the violation in a valid snapshot, if any. */
-function problemOf(state: CutState, cut: Configuration): string | undefined {
-  const remained = new Set(state.remained.map((place) => names[place] as StoreId));
-  if (!isThere(state, cut) || !countsAsCut(cut, remained)) return undefined;
+function findViolation(state: SnapshotModelState, snapshot: Configuration): string | undefined {
+  const remained = new Set(state.remained.map((storeIndex) => names[storeIndex] as StoreId));
+  if (!isAdoptedByAll(state, snapshot) || !countsAsCut(snapshot, remained)) return undefined;
   const kept = state.stores.flatMap((store) => store.kept ?? []);
   const hasX = state.rounds[Math.max(...kept.map(({ x }) => x))] === true;
   const hasY = kept.some(({ y }) => y);

@@ -5,7 +5,7 @@ export function checkScope<Slot>({ engine, acceptors, clients }: EngineScope<Slo
   if (!Number.isSafeInteger(acceptors) || acceptors < 1) {
     throw new TypeError(`acceptors must be an integer of at least 1, got ${acceptors}`);
   }
-  plain(engine.blank, "the blank slot");
+  checkPlainData(engine.blank, "the blank slot");
   const owners = new Map<number, string>();
   for (const { name, ballots } of clients) {
     let last = 0;
@@ -25,11 +25,11 @@ export function checkScope<Slot>({ engine, acceptors, clients }: EngineScope<Slo
 }
 
 /** Returns the slot if it is plain data that JSON can represent. Otherwise throws a TypeError naming the value. */
-function plain<Slot>(slot: Slot, what: string): Slot {
-  const odd = oddIn(slot);
-  if (odd === undefined) return slot;
+function checkPlainData<Slot>(slot: Slot, what: string): Slot {
+  const invalid = findNonPlainValue(slot);
+  if (invalid === undefined) return slot;
   throw new TypeError(
-    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${odd.text}`,
+    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${invalid.text}`,
   );
 }
 
@@ -37,7 +37,7 @@ function plain<Slot>(slot: Slot, what: string): Slot {
  * Validates the result of an engine step. `text` is the JSON of `slot` before the step. Throws a TypeError if the
  * result has the wrong shape or the step mutated `slot`.
  */
-export function stepOf<Step extends { readonly slot: unknown }>(
+export function checkStepResult<Step extends { readonly slot: unknown }>(
   returned: Step,
   name: "prepare" | "accept",
   slot: unknown,
@@ -45,17 +45,17 @@ export function stepOf<Step extends { readonly slot: unknown }>(
 ): Step {
   const part = name === "prepare" ? "promise" : "isAccepted";
   if (Object(returned) !== returned || !("slot" in returned && part in returned)) {
-    throw new TypeError(`${name} must return { slot, ${part} }, got ${shown(returned)}`);
+    throw new TypeError(`${name} must return { slot, ${part} }, got ${formatValue(returned)}`);
   }
   if (JSON.stringify(slot) !== text) {
     throw new TypeError(`${name} must not mutate its slot, but it changed ${text}; return a new slot instead`);
   }
-  plain(returned.slot, `the slot after ${name === "prepare" ? "a prepare" : "an accept"}`);
+  checkPlainData(returned.slot, `the slot after ${name === "prepare" ? "a prepare" : "an accept"}`);
   return returned;
 }
 
 /** Returns the promise from the result of a prepare. Throws a TypeError if it is malformed. */
-export function promiseIn(step: { readonly promise?: unknown }): EnginePromise | undefined {
+export function parsePromise(step: { readonly promise?: unknown }): EnginePromise | undefined {
   const { promise } = step;
   if (promise === undefined) return undefined;
   const { ballot, value } = Object(promise) as Partial<EnginePromise>;
@@ -63,28 +63,28 @@ export function promiseIn(step: { readonly promise?: unknown }): EnginePromise |
     return { ballot, value };
   }
   const right = 'undefined (to refuse) or { ballot, value }, with { ballot: 0, value: "" } if nothing was accepted';
-  throw new TypeError(`the promise returned by prepare must be ${right}, got ${shown(promise)}`);
+  throw new TypeError(`the promise returned by prepare must be ${right}, got ${formatValue(promise)}`);
 }
 
 /** Returns `isAccepted` from the result of an accept. Throws a TypeError if it is not a boolean. */
-export function isAcceptedIn(step: { readonly isAccepted?: unknown }): boolean {
+export function parseIsAccepted(step: { readonly isAccepted?: unknown }): boolean {
   if (typeof step.isAccepted === "boolean") return step.isAccepted;
-  throw new TypeError(`isAccepted returned by accept must be a boolean, got ${shown(step.isAccepted)}`);
+  throw new TypeError(`isAccepted returned by accept must be a boolean, got ${formatValue(step.isAccepted)}`);
 }
 
 /** Returns the result of a scope callback. Throws a TypeError naming the callback if it is not a string. */
-export function textFrom(returned: unknown, what: string): string {
+export function checkString(returned: unknown, what: string): string {
   if (typeof returned === "string") return returned;
-  throw new TypeError(`${what} must return a string, got ${shown(returned)}`);
+  throw new TypeError(`${what} must return a string, got ${formatValue(returned)}`);
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   if (typeof value === "function" || value instanceof Promise) return `a ${value.constructor.name}`;
   return typeof value === "bigint" ? `${value}n` : (JSON.stringify(value) ?? typeof value);
 }
 
 /** Finds the first nested value that is not plain data. */
-function oddIn(value: unknown): { readonly text: string } | undefined {
+function findNonPlainValue(value: unknown): { readonly text: string } | undefined {
   if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value))
     return undefined;
   if (typeof value !== "object")
@@ -94,8 +94,8 @@ function oddIn(value: unknown): { readonly text: string } | undefined {
   if (!isPlain) return { text: `a ${value.constructor.name}` };
   for (const part of Object.values(value) as unknown[]) {
     // An undefined property is equivalent to a missing one.
-    const odd = part === undefined && !Array.isArray(value) ? undefined : oddIn(part);
-    if (odd !== undefined) return odd;
+    const invalid = part === undefined && !Array.isArray(value) ? undefined : findNonPlainValue(part);
+    if (invalid !== undefined) return invalid;
   }
   return undefined;
 }

@@ -10,7 +10,7 @@ function client(name: string, ballots: readonly number[]): EngineClient {
   return { name, ballots, change: () => name };
 }
 
-function scriptOf({ violation }: Exploration): string {
+function formatCounterexample({ violation }: Exploration): string {
   if (violation === undefined) throw new Error("nothing was found");
   return `${violation.reason}\n${violation.steps.map((step) => `\n${step}`).join("")}\n`;
 }
@@ -19,7 +19,7 @@ describe("teaching engine from 2016", () => {
   it("loses an acknowledged update because its acceptor promises without comparing ballots", async () => {
     const found = explore(engineSystem(teachingScope(teachingEngine)), bounds);
     expect(found.ended).toBe("violation");
-    await expect(scriptOf(found)).toMatchFileSnapshot("scripts/engine-of-2016.txt");
+    await expect(formatCounterexample(found)).toMatchFileSnapshot("scripts/engine-of-2016.txt");
   });
 
   it("loses no update in any execution once its acceptor compares ballots", () => {
@@ -80,27 +80,27 @@ describe("engineSystem with one acceptor, one client and one ballot", () => {
     expect(run({ prepare })).toThrow(/the slot after a prepare must contain only .*, got a Set$/);
     expect(run({ accept })).toThrow(/the slot after an accept must contain only .*, got a value of type function$/);
   });
-  const running = (steps: object, more: object = {}) => {
+  const exploreWith = (steps: object, more: object = {}) => {
     const engine = { ...repairedTeachingEngine, ...steps };
     return () => explore(engineSystem({ ...scope, ...more, engine } as never), bounds);
   };
 
   it("throws if a step mutates its slot, and leaves the caller's initial slot unchanged", () => {
     const blank = { promised: 0, seen: [0] };
-    const hasty = (slot: { promised: number }, ballot: number) => {
+    const mutatingPrepare = (slot: { promised: number }, ballot: number) => {
       slot.promised = ballot;
       return { slot, promise: { ballot: 0, value: "" }, isAccepted: true };
     };
-    const adding = (slot: { seen: number[] }, ballot: number) => {
+    const mutatingAccept = (slot: { seen: number[] }, ballot: number) => {
       slot.seen.push(ballot);
       return { slot: { ...slot, promised: ballot }, isAccepted: true };
     };
     const prepare = (slot: object) => ({ slot, promise: { ballot: 0, value: "" } });
     const text = '{"promised":0,"seen":[0]}; return a new slot instead';
-    expect(running({ blank, prepare: hasty })).toThrow(
+    expect(exploreWith({ blank, prepare: mutatingPrepare })).toThrow(
       new TypeError(`prepare must not mutate its slot, but it changed ${text}`),
     );
-    expect(running({ blank, prepare, accept: adding })).toThrow(
+    expect(exploreWith({ blank, prepare, accept: mutatingAccept })).toThrow(
       `accept must not mutate its slot, but it changed ${text}`,
     );
     expect(blank).toEqual({ promised: 0, seen: [0] });
@@ -125,14 +125,16 @@ describe("engineSystem with one acceptor, one client and one ballot", () => {
       /the slot after an accept must contain only .*, got a value of type undefined$/,
     ],
   ])("throws a TypeError if a step returns a malformed result: %j", (steps, message) => {
-    expect(running(steps)).toThrow(TypeError);
-    expect(running(steps)).toThrow(message);
+    expect(exploreWith(steps)).toThrow(TypeError);
+    expect(exploreWith(steps)).toThrow(message);
   });
 
   it("throws if a change function or the invariant does not return a string", () => {
     const clients = [{ name: "P", ballots: [1], change: () => undefined }];
-    expect(running({}, { clients })).toThrow(new TypeError("change of client P must return a string, got undefined"));
-    expect(running({}, { invariant: () => false })).toThrow(
+    expect(exploreWith({}, { clients })).toThrow(
+      new TypeError("change of client P must return a string, got undefined"),
+    );
+    expect(exploreWith({}, { invariant: () => false })).toThrow(
       new TypeError("the invariant must return a string, got false"),
     );
   });

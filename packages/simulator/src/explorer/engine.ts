@@ -1,4 +1,4 @@
-import { checkScope, isAcceptedIn, promiseIn, stepOf, textFrom } from "./engine-checks.ts";
+import { checkScope, parseIsAccepted, parsePromise, checkStepResult, checkString } from "./engine-checks.ts";
 import type { Engine, EngineClient, EnginePromise, EngineScope } from "./engine-scope.ts";
 import type { Emit, System } from "./system.ts";
 
@@ -35,7 +35,10 @@ export interface EngineState<Slot> {
 export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState<Slot>> {
   const { engine, acceptors, clients, invariant } = scope;
   checkScope(scope);
-  const blank: Cell<Slot> = { slot: copyOf<Slot>(JSON.stringify(engine.blank)), answers: clients.map(() => undefined) };
+  const blank: Cell<Slot> = {
+    slot: parseSlot<Slot>(JSON.stringify(engine.blank)),
+    answers: clients.map(() => undefined),
+  };
   const initial: EngineState<Slot> = {
     cells: Array.from({ length: acceptors }, () => blank),
     clients: clients.map(() => ({ used: 0, asks: undefined })),
@@ -45,8 +48,8 @@ export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState
   return {
     initial: [initial],
     expand: (state, emit) => {
-      deliver(scope, state, emit);
-      for (const [index, client] of clients.entries()) act(state, index, client, emit);
+      emitDeliveries(scope, state, emit);
+      for (const [index, client] of clients.entries()) emitClientSteps(state, index, client, emit);
     },
     key: ({ cells, ...rest }) => {
       const names = cells.map((cell) => JSON.stringify(cell)).toSorted();
@@ -54,65 +57,73 @@ export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState
     },
     invariant: ({ cells, acknowledged }) => {
       const problem = invariant({ slots: cells.map(({ slot }) => slot), acknowledged });
-      return problem === undefined ? undefined : textFrom(problem, "the invariant");
+      return problem === undefined ? undefined : checkString(problem, "the invariant");
     },
   };
 }
 
 /** Emits the delivery of every request ever sent to every acceptor. */
-function deliver<Slot>(
+function emitDeliveries<Slot>(
   { engine, clients }: EngineScope<Slot>,
   state: EngineState<Slot>,
   emit: Emit<EngineState<Slot>>,
 ) {
   const texts = state.cells.map(({ slot }) => JSON.stringify(slot));
-  for (const question of state.sent) {
-    for (const [place, cell] of state.cells.entries()) {
-      const text = texts[place] ?? "";
-      const { slot, answer } = answered(engine, text, question);
-      const asks = state.clients[question.client]?.asks;
-      const isAwaited = asks !== undefined && asks.ballot === question.ballot && asks.value === question.value;
+  for (const request of state.sent) {
+    for (const [acceptorIndex, cell] of state.cells.entries()) {
+      const text = texts[acceptorIndex] ?? "";
+      const { slot, response } = applyRequest(engine, text, request);
+      const asks = state.clients[request.client]?.asks;
+      const isAwaited = asks !== undefined && asks.ballot === request.ballot && asks.value === request.value;
       // Only the first response counts. A rejection is equivalent to no response.
-      const isNews = isAwaited && answer !== undefined && cell.answers[question.client] === undefined;
-      const answers = isNews ? cell.answers.with(question.client, answer) : cell.answers;
-      if (!isNews && slot === text) continue;
-      const cells = state.cells.with(place, { slot: slot === text ? cell.slot : copyOf<Slot>(slot), answers });
-      const what = `${question.value === undefined ? "prepare" : "accept"} ${question.ballot}`;
-      const said = answer === undefined ? "refuses" : answer === "accepted" ? "accepts" : "promises";
-      const value = question.value === undefined ? "" : ` "${question.value}"`;
+      const isFirstResponse = isAwaited && response !== undefined && cell.answers[request.client] === undefined;
+      const answers = isFirstResponse ? cell.answers.with(request.client, response) : cell.answers;
+      if (!isFirstResponse && slot === text) continue;
+      const cells = state.cells.with(acceptorIndex, {
+        slot: slot === text ? cell.slot : parseSlot<Slot>(slot),
+        answers,
+      });
+      const what = `${request.value === undefined ? "prepare" : "accept"} ${request.ballot}`;
+      const verb = response === undefined ? "refuses" : response === "accepted" ? "accepts" : "promises";
+      const value = request.value === undefined ? "" : ` "${request.value}"`;
       emit(
         { ...state, cells },
-        () => `acceptor ${place + 1} ${said}: ${what}${value} of ${clients[question.client]?.name}`,
+        () => `acceptor ${acceptorIndex + 1} ${verb}: ${what}${value} of ${clients[request.client]?.name}`,
       );
     }
   }
 }
 
 /** Applies a request to an acceptor, and serializes its slot before and after. */
-function answered<Slot>(
+function applyRequest<Slot>(
   engine: Engine<Slot>,
   text: string,
   { ballot, value }: Sent,
-): { readonly slot: string; readonly answer: EnginePromise | "accepted" | undefined } {
+): { readonly slot: string; readonly response: EnginePromise | "accepted" | undefined } {
   // Pass a copy, so that a step that mutates its slot affects neither other states nor the caller's initial slot.
-  const given = copyOf<Slot>(text);
+  const given = parseSlot<Slot>(text);
   if (value === undefined) {
-    const step = stepOf(engine.prepare(given, ballot), "prepare", given, text);
-    return { slot: JSON.stringify(step.slot), answer: promiseIn(step) };
+    const step = checkStepResult(engine.prepare(given, ballot), "prepare", given, text);
+    return { slot: JSON.stringify(step.slot), response: parsePromise(step) };
   }
-  const step = stepOf(engine.accept(given, ballot, value), "accept", given, text);
-  return { slot: JSON.stringify(step.slot), answer: isAcceptedIn(step) ? "accepted" : undefined };
+  const step = checkStepResult(engine.accept(given, ballot, value), "accept", given, text);
+  return { slot: JSON.stringify(step.slot), response: parseIsAccepted(step) ? "accepted" : undefined };
 }
 
-function copyOf<Slot>(text: string): Slot {
+function parseSlot<Slot>(text: string): Slot {
   return JSON.parse(text) as Slot;
 }
 
-function act<Slot>(state: EngineState<Slot>, index: number, client: EngineClient, emit: Emit<EngineState<Slot>>): void {
+function emitClientSteps<Slot>(
+  state: EngineState<Slot>,
+  index: number,
+  client: EngineClient,
+  emit: Emit<EngineState<Slot>>,
+): void {
   const { used, asks } = state.clients[index] ?? { used: 0, asks: undefined };
   const ballot = client.ballots[used];
   if (ballot !== undefined) {
-    const next = asking(state, index, used + 1, { client: index, ballot, value: undefined });
+    const next = withRequest(state, index, used + 1, { client: index, ballot, value: undefined });
     emit(next, `${client.name} sends prepare ${ballot}`);
   }
   if (asks === undefined) return;
@@ -121,7 +132,7 @@ function act<Slot>(state: EngineState<Slot>, index: number, client: EngineClient
   if (asks.value !== undefined) {
     const acknowledged = [...state.acknowledged, asks.value];
     emit(
-      { ...asking(state, index, used, undefined), acknowledged },
+      { ...withRequest(state, index, used, undefined), acknowledged },
       `${client.name} is told that "${asks.value}" is written`,
     );
     return;
@@ -134,15 +145,15 @@ function act<Slot>(state: EngineState<Slot>, index: number, client: EngineClient
     ),
   );
   for (const value of found) {
-    const changed = textFrom(client.change(value, asks.ballot), `change of client ${client.name}`);
+    const changed = checkString(client.change(value, asks.ballot), `change of client ${client.name}`);
     const proposal = { client: index, ballot: asks.ballot, value: changed };
     const label = `${client.name} finds "${value}" and sends accept ${asks.ballot} "${proposal.value}"`;
-    emit(asking(state, index, used, proposal), label);
+    emit(withRequest(state, index, used, proposal), label);
   }
 }
 
 /** Sets the client's current request and discards responses to the previous one. */
-function asking<Slot>(
+function withRequest<Slot>(
   state: EngineState<Slot>,
   index: number,
   used: number,

@@ -26,7 +26,7 @@ const jugs: System<readonly [three: number, five: number]> = {
 /**
  * A system of two tokens that each advance `last` steps. With `isSymmetric`, the state key makes them interchangeable.
  */
-function tokens(last: number, isSymmetric: boolean): System<readonly number[]> {
+function tokenSystem(last: number, isSymmetric: boolean): System<readonly number[]> {
   return {
     initial: [[0, 0]],
     expand: (state, emit) => {
@@ -39,18 +39,18 @@ function tokens(last: number, isSymmetric: boolean): System<readonly number[]> {
 
 describe("explore", () => {
   it("visits each reachable state once and ends at the fixpoint", () => {
-    const found = explore(tokens(9, false), bounds);
+    const found = explore(tokenSystem(9, false), bounds);
     expect(found).toEqual({ states: 100, transitions: 180, depth: 18, ended: "fixpoint", violation: undefined });
   });
 
   it("treats states with the same key as one state", () => {
-    expect(explore(tokens(9, true), bounds)).toMatchObject({ states: 55, depth: 18, ended: "fixpoint" });
+    expect(explore(tokenSystem(9, true), bounds)).toMatchObject({ states: 55, depth: 18, ended: "fixpoint" });
   });
 
   it("stops at statesMax and at depthMax", () => {
-    expect(explore(tokens(9, false), { ...bounds, statesMax: 20 })).toMatchObject({ ended: "states", states: 20 });
+    expect(explore(tokenSystem(9, false), { ...bounds, statesMax: 20 })).toMatchObject({ ended: "states", states: 20 });
     // Depth 3 covers the states in which the tokens have advanced at most three steps in total.
-    expect(explore(tokens(9, false), { ...bounds, depthMax: 3 })).toMatchObject({ ended: "depth", states: 10 });
+    expect(explore(tokenSystem(9, false), { ...bounds, depthMax: 3 })).toMatchObject({ ended: "depth", states: 10 });
   });
 
   it("returns a shortest path to a violation", () => {
@@ -110,7 +110,7 @@ describe("explore", () => {
 
   it("calls onDepth after each depth", () => {
     const seen: number[] = [];
-    explore(tokens(2, false), { ...bounds, onDepth: (depth, states) => seen.push(depth, states) });
+    explore(tokenSystem(2, false), { ...bounds, onDepth: (depth, states) => seen.push(depth, states) });
     expect(seen).toEqual([1, 3, 2, 6, 3, 8, 4, 9, 4, 9]);
   });
 
@@ -126,8 +126,8 @@ describe("StateTable", () => {
   it("numbers keys in insertion order, including after the table grows", () => {
     const table = new StateTable();
     const keys = Array.from({ length: 50_000 }, (_, index) => (index % 2 === 0 ? `state ${index}` : [index, 7, -1]));
-    expect(keys.every((key) => table.seen(key) === -1)).toBe(true);
-    expect(keys.every((key, index) => table.seen(key) === index)).toBe(true);
+    expect(keys.every((key) => table.findOrAdd(key) === -1)).toBe(true);
+    expect(keys.every((key, index) => table.findOrAdd(key) === index)).toBe(true);
     expect(table.size).toBe(50_000);
   });
 
@@ -135,7 +135,7 @@ describe("StateTable", () => {
     "distinguishes keys that differ in order, length or one element: %j",
     (keys) => {
       const table = new StateTable();
-      expect(keys.map((key) => table.seen(key))).toEqual(keys.map(() => -1));
+      expect(keys.map((key) => table.findOrAdd(key))).toEqual(keys.map(() => -1));
     },
   );
 });

@@ -52,10 +52,10 @@ class Search<State> {
   readonly #bounds: Bounds;
   readonly #table = new StateTable();
   /** For each state, the parent and the transition through which it was first reached. */
-  readonly #parents = new Numbers();
-  readonly #positions = new Numbers();
+  readonly #parents = new Int32List();
+  readonly #positions = new Int32List();
   /** Transitions as pairs of state numbers, kept only to find states that cannot reach a goal. */
-  readonly #edges: Numbers | undefined;
+  readonly #edges: Int32List | undefined;
   readonly #goals: boolean[] = [];
   #next: State[] = [];
   #transitions = 0;
@@ -65,11 +65,11 @@ class Search<State> {
   constructor(system: System<State>, bounds: Bounds) {
     this.#system = system;
     this.#bounds = bounds;
-    this.#edges = system.isGoal === undefined ? undefined : new Numbers();
+    this.#edges = system.isGoal === undefined ? undefined : new Int32List();
   }
 
   run(): Exploration {
-    for (const [index, state] of this.#system.initial.entries()) this.#meet(state, -1, index);
+    for (const [index, state] of this.#system.initial.entries()) this.#visit(state, -1, index);
     let first = 0;
     while (this.#violation === undefined && this.#next.length > 0) {
       if (this.#table.size >= this.#bounds.statesMax) return this.#result("states");
@@ -81,7 +81,7 @@ class Search<State> {
       if (this.#next.length > 0) this.#depth++;
       this.#bounds.onDepth?.(this.#depth, this.#table.size, this.#transitions);
     }
-    if (this.#violation === undefined) this.#seekDeadEnd();
+    if (this.#violation === undefined) this.#findDeadEnd();
     return this.#result(this.#violation === undefined ? "fixpoint" : "violation");
   }
 
@@ -93,7 +93,7 @@ class Search<State> {
       let position = 0;
       expand(state, (next, _label, broken) => {
         this.#transitions++;
-        if (this.#violation === undefined) this.#meet(next, number, position, broken);
+        if (this.#violation === undefined) this.#visit(next, number, position, broken);
         position++;
       });
       if (this.#violation !== undefined) return true;
@@ -102,13 +102,13 @@ class Search<State> {
     return true;
   }
 
-  #meet(state: State, parent: number, position: number, broken?: string): void {
-    const found = this.#table.seen(this.#system.key(state));
+  #visit(state: State, parent: number, position: number, broken?: string): void {
+    const found = this.#table.findOrAdd(this.#system.key(state));
     const number = found < 0 ? this.#table.size - 1 : found;
     if (parent >= 0) this.#edges?.push(parent, number);
     // An invalid transition is a violation even if its target state was already reached another way.
     const reason = broken ?? (found < 0 ? this.#system.invariant(state) : undefined);
-    if (reason !== undefined) this.#violation = { reason, steps: this.#script(parent, position) };
+    if (reason !== undefined) this.#violation = { reason, steps: this.#traceTo(parent, position) };
     if (found >= 0) return;
     this.#parents.push(parent);
     this.#positions.push(position);
@@ -117,7 +117,7 @@ class Search<State> {
   }
 
   /** Returns the step labels from an initial state to `parent`, followed by that of its transition at `position`. */
-  #script(parent: number, position: number): readonly string[] {
+  #traceTo(parent: number, position: number): readonly string[] {
     const path: number[] = [];
     let [number, at] = [parent, position];
     while (number >= 0) {
@@ -136,14 +136,14 @@ class Search<State> {
   }
 
   /** Reports the first state that cannot reach a goal as a violation. */
-  #seekDeadEnd(): void {
+  #findDeadEnd(): void {
     const edges = this.#edges;
     if (edges === undefined) return;
-    const hopeful = reaching(edges, this.#goals);
-    const stuck = hopeful.indexOf(0);
+    const canReachGoal = statesReachingGoal(edges, this.#goals);
+    const stuck = canReachGoal.indexOf(0);
     if (stuck < 0) return;
     const reason = "no goal state is reachable from this state";
-    this.#violation = { reason, steps: this.#script(this.#parents.at(stuck), this.#positions.at(stuck)) };
+    this.#violation = { reason, steps: this.#traceTo(this.#parents.at(stuck), this.#positions.at(stuck)) };
   }
 
   #result(ended: Exploration["ended"]): Exploration {
@@ -168,7 +168,7 @@ function stepAt<State>(
 }
 
 /** Marks every state that can reach a goal, by propagating backward over the edges to a fixpoint. */
-function reaching(edges: Numbers, goals: readonly boolean[]): Uint8Array {
+function statesReachingGoal(edges: Int32List, goals: readonly boolean[]): Uint8Array {
   const marks = Uint8Array.from(goals, (isGoal) => (isGoal ? 1 : 0));
   for (let isNew = true; isNew; ) {
     isNew = false;
@@ -183,7 +183,7 @@ function reaching(edges: Numbers, goals: readonly boolean[]): Uint8Array {
 }
 
 /** A growable array of 32-bit integers outside the JavaScript heap. */
-class Numbers {
+class Int32List {
   #values = new Int32Array(1 << 12);
   length = 0;
 

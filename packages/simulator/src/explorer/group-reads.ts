@@ -1,9 +1,9 @@
 import { textOf } from "../text.ts";
-import { type GroupScope, type GroupState, groupSystem, shown } from "./groups.ts";
+import { type GroupScope, type GroupState, groupSystem, visibleValue } from "./groups.ts";
 import type { Emit, System } from "./system.ts";
 
 /** The values of some keys. Values only grow, so each also serves as its own revision. */
-type Texts = Readonly<Record<string, string>>;
+type KeyValues = Readonly<Record<string, string>>;
 
 /** A read without locks, on the node that coordinates the scope's first group. */
 interface Reader {
@@ -12,8 +12,8 @@ interface Reader {
   /** Every state that its keys have had since it arrived. */
   readonly states: readonly string[];
   /** The previous result, or the cached revisions. */
-  readonly before: Texts;
-  readonly after: Texts;
+  readonly before: KeyValues;
+  readonly after: KeyValues;
   /** The keys on which the read has encountered the group's lock, and that it has not resolved yet. */
   readonly met: string;
 }
@@ -22,7 +22,7 @@ interface Reader {
 export interface GroupReadState {
   readonly groups: GroupState;
   /** The contents with which the group's commit leaves its locked keys. */
-  readonly draft: Texts;
+  readonly draft: KeyValues;
   readonly isCommitted: boolean;
   readonly reader: Reader | "idle" | "done";
 }
@@ -43,86 +43,88 @@ export function groupReadSystem(scope: GroupReadScope): System<GroupReadState> {
     expand: (state, emit) => {
       const { reader } = state;
       if (reader === "done") return;
-      groups.expand(state.groups, (next, label) => emit(followed(scope, state, next), label));
-      if (reader === "idle") arrive(scope, state, emit);
-      else read(scope, state, reader, emit);
+      groups.expand(state.groups, (next, label) => emit(afterGroupStep(scope, state, next), label));
+      if (reader === "idle") emitReadArrivals(scope, state, emit);
+      else emitReadSteps(scope, state, reader, emit);
     },
     key: (state) => JSON.stringify({ ...state, groups: groups.key(state.groups) }),
     invariant: () => undefined,
   };
 }
 
-function localOf({ coordinators }: GroupState): GroupState["coordinators"][number] {
+function localCoordinatorOf({ coordinators }: GroupState): GroupState["coordinators"][number] {
   return coordinators[0] as GroupState["coordinators"][number];
 }
 
 function isCommitSent(groups: GroupState): boolean {
-  return !["home", "others"].includes(localOf(groups).step);
+  return !["home", "others"].includes(localCoordinatorOf(groups).step);
 }
 
-function lockedAs(groups: GroupState, key: string): string | undefined {
-  const locked = localOf(groups).locked[key];
+function lockedValueOf(groups: GroupState, key: string): string | undefined {
+  const locked = localCoordinatorOf(groups).locked[key];
   return locked && textOf(locked.current?.payload ?? new Uint8Array());
 }
 
-function stateOf({ read }: GroupReadScope, textAt: (key: string) => string | undefined): string {
+function joinValues({ read }: GroupReadScope, textAt: (key: string) => string | undefined): string {
   return read.split("").map(textAt).join("|");
 }
 
 /** Applies a step of the groups, and records what the reader's node learns from it. */
-function followed(scope: GroupReadScope, state: GroupReadState, groups: GroupState): GroupReadState {
-  const { step, updates } = localOf(groups);
+function afterGroupStep(scope: GroupReadScope, state: GroupReadState, groups: GroupState): GroupReadState {
+  const { step, updates } = localCoordinatorOf(groups);
   const drafted = updates.map(({ key, write }) => [
     key,
-    write?.payload ? textOf(write.payload) : lockedAs(state.groups, key),
+    write?.payload ? textOf(write.payload) : lockedValueOf(state.groups, key),
   ]);
-  const draft = step === "decide" && !isCommitSent(state.groups) ? (Object.fromEntries(drafted) as Texts) : state.draft;
+  const draft =
+    step === "decide" && !isCommitSent(state.groups) ? (Object.fromEntries(drafted) as KeyValues) : state.draft;
   const next = { ...state, groups, draft, isCommitted: state.isCommitted || step === "finish" };
   if (typeof state.reader === "string") return next;
-  const states = [...new Set([...state.reader.states, stateOf(scope, (key) => shown(groups, key))])];
+  const states = [...new Set([...state.reader.states, joinValues(scope, (key) => visibleValue(groups, key))])];
   return { ...next, reader: { ...state.reader, states } };
 }
 
 /** Starts the read once for each combination of committed revisions that the reader's node may have cached. */
-function arrive(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
-  let memories: readonly Texts[] = [{}];
+function emitReadArrivals(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
+  let cachedRevisions: readonly KeyValues[] = [{}];
   for (const key of scope.read) {
-    const text = shown(state.groups, key);
+    const text = visibleValue(state.groups, key);
     const texts = Array.from({ length: text.length + 1 }, (_, length) => text.slice(0, length));
-    memories = memories.flatMap((memory) => texts.map((each) => ({ ...memory, [key]: each })));
+    cachedRevisions = cachedRevisions.flatMap((memory) => texts.map((each) => ({ ...memory, [key]: each })));
   }
-  const states = [stateOf(scope, (key) => shown(state.groups, key))];
+  const states = [joinValues(scope, (key) => visibleValue(state.groups, key))];
   const isEarly = !isCommitSent(state.groups);
-  for (const before of memories)
+  for (const before of cachedRevisions)
     emit({ ...state, reader: { isEarly, states, before, after: {}, met: "" } }, "a read arrives");
 }
 
-function read(scope: GroupReadScope, state: GroupReadState, reader: Reader, emit: Emit<GroupReadState>): void {
+function emitReadSteps(scope: GroupReadScope, state: GroupReadState, reader: Reader, emit: Emit<GroupReadState>): void {
   const { groups, draft, isCommitted } = state;
   const keys = scope.read.split("");
-  const to = (change: Partial<Reader>, label: string) => emit({ ...state, reader: { ...reader, ...change } }, label);
-  const answer = (texts: Texts, label: string): void => {
-    const result = stateOf(scope, (key) => texts[key]);
+  const emitReader = (change: Partial<Reader>, label: string) =>
+    emit({ ...state, reader: { ...reader, ...change } }, label);
+  const finishRead = (texts: KeyValues, label: string): void => {
+    const result = joinValues(scope, (key) => texts[key]);
     const broken = reader.states.includes(result) ? undefined : `the keys were never "${result}" during the read`;
     emit({ ...state, reader: "done" }, label, broken);
   };
   if (isCommitted && (reader.isEarly || scope.flaw === "answers a late reader") && keys.every((key) => key in draft)) {
-    answer(draft, "the group answers the read");
+    finishRead(draft, "the group answers the read");
   }
   const unread = keys.filter((key) => !(key in reader.after));
   for (const key of unread) {
     const { marks, payload = new Uint8Array() } = groups.registers[key]?.envelope ?? {};
     const found = (text: string) => ({ after: { ...reader.after, [key]: text }, met: reader.met.replace(key, "") });
     if (reader.met.includes(key)) {
-      const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedAs(groups, key);
+      const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedValueOf(groups, key);
       const text = isCommitted && scope.flaw !== "reads behind a sent commit" ? draft[key] : locked;
-      if (text !== undefined) to(found(text), `the group supplies ${key}`);
-    } else if (marks?.hold === undefined) to(found(textOf(payload)), `the read finds ${key}`);
-    else if (marks.hold.transaction === localOf(groups).name)
-      to({ met: reader.met + key }, `the read meets a lock on ${key}`);
+      if (text !== undefined) emitReader(found(text), `the group supplies ${key}`);
+    } else if (marks?.hold === undefined) emitReader(found(textOf(payload)), `the read finds ${key}`);
+    else if (marks.hold.transaction === localCoordinatorOf(groups).name)
+      emitReader({ met: reader.met + key }, `the read meets a lock on ${key}`);
   }
   if (unread.length > 0) return;
   const isConfirmed = scope.flaw === "reads once" || keys.every((key) => reader.before[key] === reader.after[key]);
-  if (isConfirmed) answer(reader.after, "the read ends");
-  else to({ before: reader.after, after: {} }, "the read starts again");
+  if (isConfirmed) finishRead(reader.after, "the read ends");
+  else emitReader({ before: reader.after, after: {} }, "the read starts again");
 }

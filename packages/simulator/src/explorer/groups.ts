@@ -65,9 +65,9 @@ export function groupSystem(scope: GroupScope): System<GroupState> {
   const coordinators = names.map((name): Coordinator => ({ ...idle, name, asked: "", step: "home" }));
   return {
     initial: [{ registers, coordinators, settler: undefined, told: {}, reports: [] }],
-    expand: (state, emit) => new Moves(scope, state, emit).all(),
+    expand: (state, emit) => new GroupTransitions(scope, state, emit).emitAll(),
     key: keyOf,
-    invariant: (state) => outcomeProblem(scope, state) ?? revisionProblem(state),
+    invariant: (state) => findOutcomeViolation(scope, state) ?? findRevisionViolation(state),
     isGoal: (state) => Object.values(state.registers).every(({ envelope }) => envelope.marks === undefined),
   };
 }
@@ -92,7 +92,7 @@ function keyOf(state: GroupState): string {
   );
 }
 
-class Moves {
+class GroupTransitions {
   readonly #scope: GroupScope;
   readonly #state: GroupState;
   readonly #emit: Emit<GroupState>;
@@ -103,115 +103,135 @@ class Moves {
     this.#emit = emit;
   }
 
-  all(): void {
+  emitAll(): void {
     for (const group of this.#state.coordinators) {
-      const [home = "", ...others] = keysOf(this.#scope, group.name);
-      for (const key of group.step === "home" ? home : group.asked) this.#lock(group, key, home, others.join(""));
-      if (group.step === "others") this.#evaluate(group);
-      if (group.step === "decide") this.#decide(group, home);
-      if (group.step === "finish" || group.step === "abort") this.#finish(group, home);
+      const [primaryKey = "", ...others] = keysOf(this.#scope, group.name);
+      for (const key of group.step === "home" ? primaryKey : group.asked)
+        this.#emitLock(group, key, primaryKey, others.join(""));
+      if (group.step === "others") this.#emitCommitRequests(group);
+      if (group.step === "decide") this.#emitCommit(group, primaryKey);
+      if (group.step === "finish" || group.step === "abort") this.#emitUnlocks(group, primaryKey);
     }
-    this.#settle();
-    this.#write();
+    this.#emitLockResolutions();
+    this.#emitPlainWrites();
   }
 
-  #lock(group: Coordinator, key: string, home: string, others: string): void {
-    const { output, registers } = this.#apply(
+  #emitLock(group: Coordinator, key: string, primaryKey: string, others: string): void {
+    const { output, registers } = this.#applyStep(
       key,
-      holdFor({ transaction: group.name, home, attempt: 0 }, key === home),
+      holdFor({ transaction: group.name, home: primaryKey, attempt: 0 }, key === primaryKey),
     );
-    const isHeld = output.kind === "held";
+    const isLocked = output.kind === "held";
     // The group waits for its primary key.
-    if (key === home && !isHeld) return;
+    if (key === primaryKey && !isLocked) return;
     const isInTime = group.step === "home" || group.step === "others";
-    const locked = isHeld && isInTime ? { ...group.locked, [key]: output } : group.locked;
+    const locked = isLocked && isInTime ? { ...group.locked, [key]: output } : group.locked;
     const next: Coordinator =
-      key === home
+      key === primaryKey
         ? { ...group, step: "others", asked: others, locked }
         : { ...group, asked: group.asked.replace(key, ""), locked };
-    this.#to(`${group.name} ${isHeld ? "locks" : "is refused"} ${key}`, { registers }, next);
+    this.#emitStep(`${group.name} ${isLocked ? "locks" : "is refused"} ${key}`, { registers }, next);
   }
 
   /** The coordinator need not wait for every lock: an unanswered request is one that failed. */
-  #evaluate(group: Coordinator): void {
+  #emitCommitRequests(group: Coordinator): void {
     const members = Object.entries(this.#scope.groups[group.name] ?? {});
     const ready = members.filter(([, keys]) => keys.split("").every((key) => key in group.locked));
     for (let subset = 1; subset < 2 ** ready.length; subset++) {
       const chosen = ready.filter((_, index) => (subset >> index) % 2 === 1);
       const draft = new Draft(new Map(Object.entries(group.locked)));
-      const reports = chosen.flatMap(([letter, keys]) => appended(draft, keys.split(""), letter));
+      const reports = chosen.flatMap(([letter, keys]) => appendToKeys(draft, keys.split(""), letter));
       const locked = Object.keys(group.locked).toSorted();
       const updates = locked.map((key) => ({ key, write: draft.writeOf(key) }));
       const letters = chosen.map(([letter]) => letter).join("");
       const left = members.filter(([letter]) => !letters.includes(letter)).map(([letter]) => letter);
       const next: Coordinator = { ...group, step: "decide", locked: {}, members: letters, reports, updates };
-      this.#to(`${group.name} sends the commit of ${letters}`, { told: this.#told(left, "not-applied") }, next);
+      this.#emitStep(
+        `${group.name} sends the commit of ${letters}`,
+        { told: this.#withOutcomes(left, "not-applied") },
+        next,
+      );
     }
   }
 
-  #decide(group: Coordinator, home: string): void {
+  #emitCommit(group: Coordinator, primaryKey: string): void {
     const [first, ...rest] = group.updates;
     const members = group.members.split("");
     if (this.#scope.mayWithdrawLate === true) {
-      this.#to(`${members[0]} times out`, { told: this.#told(members.slice(0, 1), "not-applied") });
+      this.#emitStep(`${members[0]} times out`, { told: this.#withOutcomes(members.slice(0, 1), "not-applied") });
     }
-    const { output, registers } = this.#apply(home, decide(group.name, first?.write, rest));
+    const { output, registers } = this.#applyStep(primaryKey, decide(group.name, first?.write, rest));
     const next = { ...group, ...idle, updates: rest };
     if (output === "lost") {
-      const told = this.#told(members, "not-applied");
-      return this.#to(`${group.name} finds itself aborted`, { told }, { ...next, step: "abort" });
+      const told = this.#withOutcomes(members, "not-applied");
+      return this.#emitStep(`${group.name} finds itself aborted`, { told }, { ...next, step: "abort" });
     }
     const reports = [...this.#state.reports, ...group.reports];
-    const told = this.#told(members, "applied");
-    this.#to(`${group.name} commits`, { registers, reports, told }, { ...next, step: "finish" });
+    const told = this.#withOutcomes(members, "applied");
+    this.#emitStep(`${group.name} commits`, { registers, reports, told }, { ...next, step: "finish" });
   }
 
-  #finish(group: Coordinator, home: string): void {
+  #emitUnlocks(group: Coordinator, primaryKey: string): void {
     for (const update of group.updates) {
       const write = group.step === "finish" ? update.write : undefined;
-      const { registers } = this.#apply(update.key, finish(group.name, write));
+      const { registers } = this.#applyStep(update.key, finish(group.name, write));
       const updates = group.updates.filter((other) => other !== update);
-      this.#to(`${group.name} unlocks ${update.key}`, { registers }, { ...group, updates });
+      this.#emitStep(`${group.name} unlocks ${update.key}`, { registers }, { ...group, updates });
     }
     if (group.updates.length > 0) return;
-    const { registers } = this.#apply(home, dropNote(group.name));
-    this.#to(`${group.name} ends`, { registers }, { ...group, step: "over" });
+    const { registers } = this.#applyStep(primaryKey, dropNote(group.name));
+    this.#emitStep(`${group.name} ends`, { registers }, { ...group, step: "over" });
   }
 
-  #settle(): void {
+  #emitLockResolutions(): void {
     const { settler } = this.#state;
     if (settler !== undefined) {
-      const { registers } = this.#apply(settler.key, finish(settler.group, settler.write));
-      return this.#to(`a blocked operation unlocks ${settler.key}`, { registers, settler: undefined });
+      const { registers } = this.#applyStep(settler.key, finish(settler.group, settler.write));
+      return this.#emitStep(`a blocked operation unlocks ${settler.key}`, { registers, settler: undefined });
     }
     for (const [key, { envelope }] of Object.entries(this.#state.registers)) {
-      const hold = envelope.marks?.hold;
-      if (hold === undefined) continue;
-      const { output: fate, registers } = this.#apply(hold.home, end(hold.transaction));
-      const write = fate.kind === "decided" ? fate.note.rest.find((each) => each.key === key)?.write : undefined;
-      const next = key === hold.home ? undefined : { key, write, group: hold.transaction };
-      this.#to(`an operation blocked on ${key} finds ${hold.transaction} ${fate.kind}`, { registers, settler: next });
+      const lock = envelope.marks?.hold;
+      if (lock === undefined) continue;
+      const { output: status, registers } = this.#applyStep(lock.home, end(lock.transaction));
+      const write = status.kind === "decided" ? status.note.rest.find((each) => each.key === key)?.write : undefined;
+      const next = key === lock.home ? undefined : { key, write, group: lock.transaction };
+      this.#emitStep(`an operation blocked on ${key} finds ${lock.transaction} ${status.kind}`, {
+        registers,
+        settler: next,
+      });
     }
   }
 
-  #write(): void {
+  #emitPlainWrites(): void {
     for (const [key, letter] of this.#scope.writes) {
-      const { marks, payload } = this.#at(key).envelope;
+      const { marks, payload } = this.#registerAt(key).envelope;
       if (letter in this.#state.told || marks?.hold !== undefined) continue;
-      const text = textIn(payload) + letter;
+      const text = payloadText(payload) + letter;
       const write = { payload: bytesOf(text) };
-      const { registers, revision = "", version } = this.#apply(key, () => ({ kind: "mark", marks, write, output: 0 }));
+      const {
+        registers,
+        revision = "",
+        version,
+      } = this.#applyStep(key, () => ({ kind: "mark", marks, write, output: 0 }));
       const reports = [...this.#state.reports, { key, text, revision, version }];
-      this.#to(`${letter} is written to ${key}`, { registers, reports, told: this.#told([letter], "applied") });
+      this.#emitStep(`${letter} is written to ${key}`, {
+        registers,
+        reports,
+        told: this.#withOutcomes([letter], "applied"),
+      });
     }
   }
 
   /** Runs one production step in a round of its own. */
-  #apply<Output>(key: string, intervention: Intervention<Output>) {
-    const before = this.#at(key);
+  #applyStep<Output>(key: string, transactionStep: Intervention<Output>) {
+    const before = this.#registerAt(key);
     const rounds = before.rounds + 1;
     const ballot = { epoch: 1, counter: rounds, proposer };
-    const operation = { change: () => ({ kind: "keep", output: undefined }) as const, intervention, doubt: undefined };
+    const operation = {
+      change: () => ({ kind: "keep", output: undefined }) as const,
+      intervention: transactionStep,
+      doubt: undefined,
+    };
     const input = { envelope: before.envelope, floor: ballot, ballot, origin: proposer, lastNumber: 0 };
     const { envelope, changed, steps } = applyChain([operation], input);
     const [step] = steps;
@@ -221,57 +241,60 @@ class Moves {
     return { ...step.answer, output: step.answer.output as Output, registers };
   }
 
-  #at(key: string): Register {
+  #registerAt(key: string): Register {
     return this.#state.registers[key] as Register;
   }
 
   /** Records an outcome for these letters. A caller receives only its first outcome. */
-  #told(letters: readonly string[], outcome: "applied" | "not-applied"): GroupState["told"] {
+  #withOutcomes(letters: readonly string[], outcome: "applied" | "not-applied"): GroupState["told"] {
     return { ...Object.fromEntries(letters.map((letter) => [letter, outcome])), ...this.#state.told };
   }
 
-  #to(label: string, change: Partial<GroupState>, group?: Coordinator): void {
+  #emitStep(label: string, change: Partial<GroupState>, group?: Coordinator): void {
     const coordinators = this.#state.coordinators.map((each) => (each.name === group?.name ? group : each));
     this.#emit({ ...this.#state, ...change, coordinators }, label);
   }
 }
 
-function textIn(payload: Uint8Array | undefined): string {
+function payloadText(payload: Uint8Array | undefined): string {
   return payload === undefined ? "" : textOf(payload);
 }
 
 /** Evaluates one transaction, and returns the key states that will be reported to its caller. */
-function appended(draft: Draft, keys: readonly string[], letter: string): readonly Report[] {
-  const writes = new Map(keys.map((key) => [key, bytesOf(textIn(draft.currentOf(key)?.payload) + letter)]));
+function appendToKeys(draft: Draft, keys: readonly string[], letter: string): readonly Report[] {
+  const writes = new Map(keys.map((key) => [key, bytesOf(payloadText(draft.currentOf(key)?.payload) + letter)]));
   draft.apply({ writes, output: undefined });
   return keys.map((key) => {
     const { payload, revision = "", version = 0 } = draft.currentOf(key) ?? {};
-    return { key, text: textIn(payload), revision, version };
+    return { key, text: payloadText(payload), revision, version };
   });
 }
 
 /** Returns the value that a read of the key would return. */
-export function shown({ registers }: GroupState, key: string): string {
+export function visibleValue({ registers }: GroupState, key: string): string {
   const { payload, marks } = registers[key]?.envelope ?? {};
-  const note = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
-  const update = note?.transaction === marks?.hold?.transaction ? note?.rest.find((one) => one.key === key) : undefined;
-  return textIn(update?.write?.payload ?? payload);
+  const commitRecord = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
+  const update =
+    commitRecord?.transaction === marks?.hold?.transaction
+      ? commitRecord?.rest.find((one) => one.key === key)
+      : undefined;
+  return payloadText(update?.write?.payload ?? payload);
 }
 
 /**
  * Checks that each transaction is atomic and has the outcome that was reported, and that all keys agree on the order of
  * transactions.
  */
-function outcomeProblem({ groups, writes }: GroupScope, state: GroupState): string | undefined {
+function findOutcomeViolation({ groups, writes }: GroupScope, state: GroupState): string | undefined {
   const members = Object.values(groups).flatMap((group) => Object.entries(group));
   for (const [letter, keys] of [...members, ...writes.map(([key, letter]) => [letter, key] as const)]) {
-    const having = keys.split("").filter((key) => shown(state, key).includes(letter));
+    const having = keys.split("").filter((key) => visibleValue(state, key).includes(letter));
     const told = state.told[letter];
     if (having.length > 0 && having.length < keys.length) return `${letter} was applied only to ${having.join(", ")}`;
     if (told === "applied" && having.length === 0) return `${letter} was acknowledged but lost`;
     if (told === "not-applied" && having.length > 0) return `${letter} was reported as not applied but took effect`;
   }
-  const texts = Object.keys(state.registers).map((key) => shown(state, key));
+  const texts = Object.keys(state.registers).map((key) => visibleValue(state, key));
   const pairs = texts.flatMap((text) =>
     text.split("").flatMap((a, at) =>
       text
@@ -285,7 +308,7 @@ function outcomeProblem({ groups, writes }: GroupScope, state: GroupState): stri
 }
 
 /** Checks that the reported and the stored revisions and versions describe one history for each key. */
-function revisionProblem(state: GroupState): string | undefined {
+function findRevisionViolation(state: GroupState): string | undefined {
   const stored = Object.entries(state.registers).flatMap(([key, { envelope }]) => {
     const { payload, ballot, index, version } = envelope;
     const revision = `${ballot.epoch}.${ballot.counter}.${ballot.proposer}.${index}`;
@@ -293,7 +316,7 @@ function revisionProblem(state: GroupState): string | undefined {
   });
   const all = [...state.reports, ...stored];
   for (const { key, text, revision, version } of all) {
-    if (!shown(state, key).startsWith(text)) return `${key} was reported as "${text}", which it never was`;
+    if (!visibleValue(state, key).startsWith(text)) return `${key} was reported as "${text}", which it never was`;
     if (version !== text.length) return `${key} has version ${version} after ${text.length} writes`;
     const other = all.find(
       (each) =>

@@ -5,13 +5,13 @@ export { type Bounds, type CounterExample, type Exploration, explore } from "./e
 export { type Core, shippedCore } from "./model/core.ts";
 export type { RegisterState } from "./model/register-system.ts";
 export { scopes } from "./scopes/index.ts";
-export { type CutScope, type CutState, cutSystem } from "./cuts.ts";
-export { cutScopes } from "./scopes/cuts.ts";
+export { type SnapshotScope, type SnapshotModelState, snapshotSystem } from "./cuts.ts";
+export { snapshotScopes } from "./scopes/cuts.ts";
 export { type GroupScope, type GroupState, groupSystem } from "./groups.ts";
 export { type GroupReadScope, type GroupReadState, groupReadSystem } from "./group-reads.ts";
 export { groupScopes } from "./scopes/groups.ts";
 export { transactionScopes } from "./scopes/transactions.ts";
 export type { Scope } from "./scopes/scope.ts";
-export { type TransactionScope, type TransactionState, transactionSystem } from "./transactions.ts";
+export { type TransactionScope, type TransactionModelState, transactionSystem } from "./transactions.ts";
 export type { Emit, Label, StateKey, System } from "./system.ts";
 export { type TeachingSlot, repairedTeachingEngine, teachingEngine, teachingScope } from "./teaching-engine.ts";

@@ -1,27 +1,27 @@
 /** Maps equal values to the same integer, so that a state is a few integers and its transitions can be memoized. */
-export class Interner<Thing> {
+export class Interner<Value> {
   readonly #numbers = new Map<string, number>();
-  readonly #things: Thing[] = [];
-  readonly #nameOf: (thing: Thing) => string;
+  readonly #values: Value[] = [];
+  readonly #nameOf: (value: Value) => string;
 
   /** `nameOf` must return the same name for two values exactly if they are interchangeable. */
-  constructor(nameOf: (thing: Thing) => string) {
+  constructor(nameOf: (value: Value) => string) {
     this.#nameOf = nameOf;
   }
 
-  number(thing: Thing): number {
-    const name = this.#nameOf(thing);
+  intern(value: Value): number {
+    const name = this.#nameOf(value);
     const known = this.#numbers.get(name);
     if (known !== undefined) return known;
-    const number = this.#things.length;
-    this.#things.push(thing);
-    this.#numbers.set(name, number);
-    return number;
+    const id = this.#values.length;
+    this.#values.push(value);
+    this.#numbers.set(name, id);
+    return id;
   }
 
-  thing(number: number): Thing {
-    const found = this.#things[number];
-    if (found === undefined) throw new Error(`nothing was interned as ${number}`);
+  lookup(id: number): Value {
+    const found = this.#values[id];
+    if (found === undefined) throw new Error(`nothing was interned as ${id}`);
     return found;
   }
 }

@@ -1,6 +1,6 @@
 import type { StateKey } from "./system.ts";
 
-const slotsAtFirst = 1 << 12;
+const initialSlots = 1 << 12;
 /** The load factor at which the table doubles. */
 const loadMax = 0.6;
 
@@ -9,10 +9,10 @@ const loadMax = 0.6;
  * one; among 10^7 states, the probability of that is below 10^-5.
  */
 export class StateTable {
-  #high = new Uint32Array(slotsAtFirst);
-  #low = new Uint32Array(slotsAtFirst);
+  #high = new Uint32Array(initialSlots);
+  #low = new Uint32Array(initialSlots);
   /** The state's number plus one; zero marks a free slot. */
-  #numbers = new Uint32Array(slotsAtFirst);
+  #numbers = new Uint32Array(initialSlots);
   #size = 0;
 
   /** How many states the table holds; the next new one gets this number. */
@@ -21,7 +21,7 @@ export class StateTable {
   }
 
   /** Returns the number of the state with this key. If the key is new, adds it and returns -1. */
-  seen(key: StateKey): number {
+  findOrAdd(key: StateKey): number {
     const [high, low] = typeof key === "string" ? hashOfText(key) : hashOfNumbers(key);
     const slot = this.#find(high, low);
     const number = this.#numbers[slot] ?? 0;
@@ -67,8 +67,8 @@ function hashOfText(text: string): readonly [high: number, low: number] {
   let [high, low] = [0x9e3779b9, 0x85ebca6b];
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
-    high = mixed(high, code, 0x2c1b3c6d);
-    low = mixed(low, code, 0x297a2d39);
+    high = mixHash(high, code, 0x2c1b3c6d);
+    low = mixHash(low, code, 0x297a2d39);
   }
   return [avalanche(high ^ text.length), avalanche(low + text.length)];
 }
@@ -77,13 +77,13 @@ function hashOfNumbers(numbers: ArrayLike<number>): readonly [high: number, low:
   let [high, low] = [0x9e3779b9, 0x85ebca6b];
   for (let index = 0; index < numbers.length; index++) {
     const each = numbers[index] ?? 0;
-    high = mixed(high, each, 0x2c1b3c6d);
-    low = mixed(low, each, 0x297a2d39);
+    high = mixHash(high, each, 0x2c1b3c6d);
+    low = mixHash(low, each, 0x297a2d39);
   }
   return [avalanche(high ^ numbers.length), avalanche(low + numbers.length)];
 }
 
-function mixed(hash: number, each: number, multiplier: number): number {
+function mixHash(hash: number, each: number, multiplier: number): number {
   let next = Math.imul(hash ^ each, multiplier);
   next ^= next >>> 15;
   return Math.imul(next, 0x1b873593) + 0x7ed55d16;

@@ -11,17 +11,22 @@ export interface TeachingSlot {
  * The acceptor of a well-known browser visualization of this protocol (rystsov.info, 2016-05-01), reduced to its two
  * steps. It has a known bug: it promises the ballot of a prepare without comparing it with its current promise.
  */
-export const teachingEngine: Engine<TeachingSlot> = teaching(false);
+export const teachingEngine: Engine<TeachingSlot> = createTeachingEngine(false);
 
 /** {@link teachingEngine} with the missing ballot comparison added. */
-export const repairedTeachingEngine: Engine<TeachingSlot> = teaching(true);
+export const repairedTeachingEngine: Engine<TeachingSlot> = createTeachingEngine(true);
 
 /** A scope with two appending clients and three acceptors. Its invariant is that no acknowledged update is lost. */
 export function teachingScope(engine: Engine<TeachingSlot>): EngineScope<TeachingSlot> {
-  return { engine, acceptors: 3, clients: [appending("P", [1, 3]), appending("Q", [2, 4])], invariant: keepsAll };
+  return {
+    engine,
+    acceptors: 3,
+    clients: [appendingClient("P", [1, 3]), appendingClient("Q", [2, 4])],
+    invariant: findLostUpdate,
+  };
 }
 
-function teaching(compares: boolean): Engine<TeachingSlot> {
+function createTeachingEngine(compares: boolean): Engine<TeachingSlot> {
   return {
     blank: { promised: 0, accepted: 0, value: "" },
     prepare: (slot, ballot) => {
@@ -35,12 +40,12 @@ function teaching(compares: boolean): Engine<TeachingSlot> {
   };
 }
 
-function appending(name: string, ballots: readonly number[]): EngineClient {
+function appendingClient(name: string, ballots: readonly number[]): EngineClient {
   return { name, ballots, change: (found, ballot) => `${found}${name.toLowerCase()}${ballot}` };
 }
 
 /** Checks that each acknowledged value includes every update that was acknowledged before it. */
-function keepsAll({ acknowledged }: EngineView<TeachingSlot>): string | undefined {
+function findLostUpdate({ acknowledged }: EngineView<TeachingSlot>): string | undefined {
   const [longest = "", ...others] = acknowledged.toSorted((a, b) => b.length - a.length);
   const lost = others.find((value) => !longest.startsWith(value));
   return lost === undefined

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { explore } from "./explore.ts";
 import { transactionScopes } from "./scopes/transactions.ts";
-import { type TransactionState, transactionSystem } from "./transactions.ts";
+import { type TransactionModelState, transactionSystem } from "./transactions.ts";
 
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 
@@ -22,7 +22,7 @@ describe("transaction model (R23)", () => {
     const system = transactionSystem(scope);
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
     // The model would also be safe if no transaction could commit.
-    const invariant = ({ coordinators }: TransactionState) =>
+    const invariant = ({ coordinators }: TransactionModelState) =>
       coordinators.every(({ told }) => told === "applied") ? "both committed" : undefined;
     expect(explore({ ...system, invariant }, bounds).violation?.reason).toBe("both committed");
   });

@@ -29,16 +29,16 @@ interface Coordinator {
 }
 
 /** A client that found a lock and has asked the primary key for the transaction's outcome. */
-interface Settler {
+interface LockResolution {
   readonly key: string;
   readonly transaction: string;
   readonly finish: Finish | undefined;
 }
 
-export interface TransactionState {
+export interface TransactionModelState {
   readonly registers: Readonly<Record<string, Register>>;
   readonly coordinators: readonly Coordinator[];
-  readonly settler: Settler | undefined;
+  readonly settler: LockResolution | undefined;
   /** The acknowledged non-transactional writes, as key and letter. */
   readonly written: readonly string[];
 }
@@ -64,7 +64,7 @@ export interface TransactionScope {
 /**
  * Builds the model of transactions over registers, in which coordinators crash and other clients resolve their locks.
  */
-export function transactionSystem(scope: TransactionScope): System<TransactionState> {
+export function transactionSystem(scope: TransactionScope): System<TransactionModelState> {
   const keys = [...new Set(Object.values(scope.transactions).join(""))].toSorted();
   const registers = Object.fromEntries(keys.map((key) => [key, { text: "", marks: undefined }]));
   const coordinators = Object.keys(scope.transactions).map(
@@ -72,143 +72,152 @@ export function transactionSystem(scope: TransactionScope): System<TransactionSt
   );
   return {
     initial: [{ registers, coordinators, settler: undefined, written: [] }],
-    expand: (state, emit) => new Moves(scope, state, emit).all(),
+    expand: (state, emit) => new TransactionTransitions(scope, state, emit).emitAll(),
     key: (state) => JSON.stringify(state),
-    invariant: (state) => problemOf(scope, state),
+    invariant: (state) => findViolation(scope, state),
     isGoal: (state) => Object.values(state.registers).every(({ marks }) => marks === undefined),
   };
 }
 
-class Moves {
+class TransactionTransitions {
   readonly #scope: TransactionScope;
-  readonly #state: TransactionState;
-  readonly #emit: Emit<TransactionState>;
+  readonly #state: TransactionModelState;
+  readonly #emit: Emit<TransactionModelState>;
 
-  constructor(scope: TransactionScope, state: TransactionState, emit: Emit<TransactionState>) {
+  constructor(scope: TransactionScope, state: TransactionModelState, emit: Emit<TransactionModelState>) {
     this.#scope = scope;
     this.#state = state;
     this.#emit = emit;
   }
 
-  all(): void {
+  emitAll(): void {
     for (const coordinator of this.#state.coordinators) {
-      this.#send(coordinator);
-      for (const sent of coordinator.sent) this.#arrive(coordinator, sent);
+      this.#emitRequests(coordinator);
+      for (const sent of coordinator.sent) this.#emitDelivery(coordinator, sent);
       if (coordinator.isAlive && coordinator.told === undefined) {
-        this.#to(`${coordinator.name} dies`, { coordinator: { ...coordinator, isAlive: false } });
+        this.#emitStep(`${coordinator.name} dies`, { coordinator: { ...coordinator, isAlive: false } });
       }
     }
-    this.#settle();
-    this.#write();
+    this.#emitLockResolutions();
+    this.#emitPlainWrites();
   }
 
   /** Sends a coordinator's next request once it has the responses it needs. */
-  #send(coordinator: Coordinator): void {
+  #emitRequests(coordinator: Coordinator): void {
     const { name, isAlive, seen, sent, told } = coordinator;
     if (!isAlive || sent.length > 0 || told === "not-applied") return;
     const keys = this.#keysOf(name);
-    const [home = "", ...others] = keys;
+    const [primaryKey = "", ...others] = keys;
     const missing = keys.filter((key) => seen[key] === undefined);
     if (told === undefined && missing.length > 0) {
-      const asked = this.#scope.isHomeFirst !== false && missing.includes(home) ? [home] : missing;
-      const holds = asked.map((key): Sent => ({ kind: "hold", key }));
-      return this.#to(`${name} asks to hold ${asked.join(", ")}`, { coordinator: { ...coordinator, sent: holds } });
+      const asked = this.#scope.isHomeFirst !== false && missing.includes(primaryKey) ? [primaryKey] : missing;
+      const lockRequests = asked.map((key): Sent => ({ kind: "hold", key }));
+      return this.#emitStep(`${name} asks to hold ${asked.join(", ")}`, {
+        coordinator: { ...coordinator, sent: lockRequests },
+      });
     }
     if (told === undefined) {
-      const next = { ...coordinator, sent: [{ kind: "decide", key: home }] as const };
-      return this.#to(`${name} sends its decision to ${home}`, { coordinator: next });
+      const next = { ...coordinator, sent: [{ kind: "decide", key: primaryKey }] as const };
+      return this.#emitStep(`${name} sends its decision to ${primaryKey}`, { coordinator: next });
     }
-    const left = others.filter((key) => seen[key] !== undefined);
+    const remaining = others.filter((key) => seen[key] !== undefined);
     const next: readonly Sent[] =
-      left.length > 0 ? left.map((key) => ({ kind: "finish", key })) : [{ kind: "drop", key: home }];
-    if (seen[home] === undefined) return;
-    this.#to(`${name} goes on with ${next.map(({ kind, key }) => `${kind} ${key}`).join(", ")}`, {
+      remaining.length > 0 ? remaining.map((key) => ({ kind: "finish", key })) : [{ kind: "drop", key: primaryKey }];
+    if (seen[primaryKey] === undefined) return;
+    this.#emitStep(`${name} goes on with ${next.map(({ kind, key }) => `${kind} ${key}`).join(", ")}`, {
       coordinator: { ...coordinator, sent: next },
     });
   }
 
   /** Applies a request. The coordinator receives the response if it is alive. */
-  #arrive(coordinator: Coordinator, sent: Sent): void {
+  #emitDelivery(coordinator: Coordinator, sent: Sent): void {
     const { name, isAlive, seen } = coordinator;
     const { kind, key } = sent;
     const rest = coordinator.sent.filter((each) => each !== sent);
     const before = { ...coordinator, sent: rest };
     const label = `${key} takes ${kind} of ${name}`;
-    const [home = "", ...others] = this.#keysOf(name);
-    const forget = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
+    const [primaryKey = "", ...others] = this.#keysOf(name);
+    const seenWithout = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
     switch (kind) {
       case "hold": {
-        const hold: Hold = { transaction: name, home, attempt: 0 };
-        const { register, output } = applied(this.#at(key), holdFor(hold, key === home));
-        const isHeld = output.kind === "held" && sent.isPreempted !== true;
-        const text = isHeld && output.current !== undefined ? textOf(output.current.payload) : "";
-        const after = isHeld
+        const lock: Hold = { transaction: name, home: primaryKey, attempt: 0 };
+        const { register, output } = applyStep(this.#registerAt(key), holdFor(lock, key === primaryKey));
+        const isLocked = output.kind === "held" && sent.isPreempted !== true;
+        const text = isLocked && output.current !== undefined ? textOf(output.current.payload) : "";
+        const after = isLocked
           ? { ...before, seen: { ...seen, [key]: text } }
           : { ...before, told: "not-applied" as const };
-        return this.#to(label, { register: [key, register], coordinator: isAlive ? after : before });
+        return this.#emitStep(label, { register: [key, register], coordinator: isAlive ? after : before });
       }
       case "decide": {
-        const finishes = others.map((other) => finishOf(other, seen, name));
-        const write = finishOf(home, seen, name).write;
-        const { register, output } = applied(this.#at(key), decide(name, write, finishes));
+        const secondaryUpdates = others.map((other) => appendUpdateFor(other, seen, name));
+        const write = appendUpdateFor(primaryKey, seen, name).write;
+        const { register, output } = applyStep(this.#registerAt(key), decide(name, write, secondaryUpdates));
         const told = output === "decided" ? "applied" : "not-applied";
-        return this.#to(label, { register: [key, register], coordinator: isAlive ? { ...before, told } : before });
+        return this.#emitStep(label, {
+          register: [key, register],
+          coordinator: isAlive ? { ...before, told } : before,
+        });
       }
       case "finish": {
-        const { register } = applied(this.#at(key), finish(name, finishOf(key, seen, name).write));
-        const after = isAlive ? { ...before, seen: forget(key) } : before;
-        return this.#to(label, { register: [key, register], coordinator: after });
+        const { register } = applyStep(this.#registerAt(key), finish(name, appendUpdateFor(key, seen, name).write));
+        const after = isAlive ? { ...before, seen: seenWithout(key) } : before;
+        return this.#emitStep(label, { register: [key, register], coordinator: after });
       }
       case "drop": {
-        const { register } = applied(this.#at(key), dropNote(name));
-        const after = isAlive ? { ...before, seen: forget(home) } : before;
-        return this.#to(label, { register: [key, register], coordinator: after });
+        const { register } = applyStep(this.#registerAt(key), dropNote(name));
+        const after = isAlive ? { ...before, seen: seenWithout(primaryKey) } : before;
+        return this.#emitStep(label, { register: [key, register], coordinator: after });
       }
     }
   }
 
   /** A client finds a lock, queries its primary key, and releases the lock later or never. */
-  #settle(): void {
+  #emitLockResolutions(): void {
     const { settler, registers } = this.#state;
     if (settler !== undefined) {
       const { key, transaction, finish: found } = settler;
-      const { register } = applied(this.#at(key), finish(transaction, found?.write));
-      this.#to(`${key} is freed of ${transaction}`, { register: [key, register], settler: undefined });
-      return this.#to("whoever met a hold dies", { settler: undefined });
+      const { register } = applyStep(this.#registerAt(key), finish(transaction, found?.write));
+      this.#emitStep(`${key} is freed of ${transaction}`, { register: [key, register], settler: undefined });
+      return this.#emitStep("whoever met a hold dies", { settler: undefined });
     }
     for (const [key, { marks }] of Object.entries(registers)) {
-      if (marks?.note !== undefined && marks.note.rest.every((one) => !isHeldBy(registers[one.key], marks.note))) {
-        const { register } = applied(this.#at(key), dropNote(marks.note.transaction));
-        this.#to(`the note of ${marks.note.transaction} goes`, { register: [key, register] });
+      if (marks?.note !== undefined && marks.note.rest.every((one) => !isLockedBy(registers[one.key], marks.note))) {
+        const { register } = applyStep(this.#registerAt(key), dropNote(marks.note.transaction));
+        this.#emitStep(`the note of ${marks.note.transaction} goes`, { register: [key, register] });
       }
-      const hold = marks?.hold;
-      if (hold === undefined) continue;
-      const { register, output: fate } = applied(this.#at(hold.home), end(hold.transaction));
-      const met = `somebody meets the hold of ${hold.transaction} on ${key}, and its home says ${fate.kind}`;
-      const found = fate.kind === "decided" ? fate.note.rest.find((one) => one.key === key) : undefined;
-      const next = key === hold.home ? undefined : { key, transaction: hold.transaction, finish: found };
-      this.#to(met, { register: [hold.home, register], settler: next, coordinator: this.#preempted(hold) });
+      const lock = marks?.hold;
+      if (lock === undefined) continue;
+      const { register, output: status } = applyStep(this.#registerAt(lock.home), end(lock.transaction));
+      const met = `somebody meets the hold of ${lock.transaction} on ${key}, and its home says ${status.kind}`;
+      const found = status.kind === "decided" ? status.note.rest.find((one) => one.key === key) : undefined;
+      const next = key === lock.home ? undefined : { key, transaction: lock.transaction, finish: found };
+      this.#emitStep(met, {
+        register: [lock.home, register],
+        settler: next,
+        coordinator: this.#preemptCoordinator(lock),
+      });
     }
   }
 
   /** Returns the coordinator of a lock after a lookup on its primary key, or undefined if it is unaffected. */
-  #preempted({ transaction, home }: Hold): Coordinator | undefined {
+  #preemptCoordinator({ transaction, home: primaryKey }: Hold): Coordinator | undefined {
     const coordinator = this.#state.coordinators.find(({ name }) => name === transaction);
     if (this.#scope.isLookupPreempting !== true || coordinator?.isAlive !== true) return undefined;
     const sent = coordinator.sent.map(
-      (each): Sent => (each.kind === "hold" && each.key === home ? { ...each, isPreempted: true } : each),
+      (each): Sent => (each.kind === "hold" && each.key === primaryKey ? { ...each, isPreempted: true } : each),
     );
     return { ...coordinator, sent };
   }
 
   /** Applies a non-transactional write, which takes effect immediately if the key is not locked. */
-  #write(): void {
+  #emitPlainWrites(): void {
     for (const [key, letter] of this.#scope.writes) {
-      const register = this.#at(key);
+      const register = this.#registerAt(key);
       const name = `${key}${letter}`;
       if (this.#state.written.includes(name) || register.marks?.hold !== undefined) continue;
       const written = [...this.#state.written, name];
-      this.#to(`${letter} is written to ${key}`, {
+      this.#emitStep(`${letter} is written to ${key}`, {
         register: [key, { ...register, text: register.text + letter }],
         written,
       });
@@ -219,16 +228,16 @@ class Moves {
     return (this.#scope.transactions[transaction] ?? "").split("");
   }
 
-  #at(key: string): Register {
+  #registerAt(key: string): Register {
     return this.#state.registers[key] ?? { text: "", marks: undefined };
   }
 
-  #to(
+  #emitStep(
     label: string,
     change: {
       readonly register?: readonly [key: string, register: Register];
       readonly coordinator?: Coordinator | undefined;
-      readonly settler?: Settler | undefined;
+      readonly settler?: LockResolution | undefined;
       readonly written?: readonly string[];
     },
   ): void {
@@ -246,17 +255,20 @@ class Moves {
   }
 }
 
-function isHeldBy(register: Register | undefined, note: { readonly transaction: string } | undefined): boolean {
-  return register?.marks?.hold?.transaction === note?.transaction;
+function isLockedBy(
+  register: Register | undefined,
+  commitRecord: { readonly transaction: string } | undefined,
+): boolean {
+  return register?.marks?.hold?.transaction === commitRecord?.transaction;
 }
 
 /** Returns a transaction's write to a key, which appends its letter to the value that it read. */
-function finishOf(key: string, seen: Readonly<Record<string, string>>, letter: string): Finish {
+function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, letter: string): Finish {
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
 }
 
 /** Applies a production step function to a register. */
-function applied<Output>(
+function applyStep<Output>(
   register: Register,
   step: Intervention<Output>,
 ): { readonly register: Register; readonly output: Output } {
@@ -269,17 +281,20 @@ function applied<Output>(
 }
 
 /** The value that a read of the key would return. */
-function shown({ registers }: TransactionState, key: string): string {
+function visibleValue({ registers }: TransactionModelState, key: string): string {
   const { text = "", marks } = registers[key] ?? {};
-  const { hold } = marks ?? {};
-  const note = hold && registers[hold.home]?.marks?.note;
-  const write = note?.transaction === hold?.transaction ? note?.rest.find((one) => one.key === key)?.write : undefined;
+  const { hold: lock } = marks ?? {};
+  const commitRecord = lock && registers[lock.home]?.marks?.note;
+  const write =
+    commitRecord?.transaction === lock?.transaction
+      ? commitRecord?.rest.find((one) => one.key === key)?.write
+      : undefined;
   return write?.payload === undefined ? text : textOf(write.payload);
 }
 
 /** Checks that transactions are atomic and serializable, and that no acknowledged write is lost. */
-function problemOf({ transactions }: TransactionScope, state: TransactionState): string | undefined {
-  const texts = new Map(Object.keys(state.registers).map((key) => [key, shown(state, key)]));
+function findViolation({ transactions }: TransactionScope, state: TransactionModelState): string | undefined {
+  const texts = new Map(Object.keys(state.registers).map((key) => [key, visibleValue(state, key)]));
   for (const { name, told } of state.coordinators) {
     const keys = (transactions[name] ?? "").split("");
     const having = keys.filter((key) => texts.get(key)?.includes(name));

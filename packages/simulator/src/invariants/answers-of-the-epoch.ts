@@ -1,14 +1,14 @@
 import type { Frame } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { type StoreView, type Witness, configurationKey } from "./witness.ts";
+import { type StoreView, type ClusterObserver, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
-import { isOfRegisters } from "./of-registers.ts";
+import { isRegisterResponse } from "./of-registers.ts";
 
 /**
  * R2, R5: a store responds about its registers only in the epoch that it has durably adopted. It serves neither a
  * request that arrived after it adopted a later epoch, nor a page of an epoch that it has not adopted yet.
  */
-export function answersOfTheEpoch(): Invariant {
+export function responsesMatchAdoptedEpoch(): Invariant {
   /** Requests that reached a store in a later epoch, by sender, attempt and store. */
   const late = new Set<string>();
   /** Frames that arrived before the adoption, and the receiving store. Their requests may be answered after it. */
@@ -33,12 +33,12 @@ export function answersOfTheEpoch(): Invariant {
         if (kind === "question" && !heartbeats.has(request)) late.add(request);
       }
     },
-    onSent: ({ from, epoch, messages }: Frame, witness: Witness) => {
-      const adopted = witness.stores.get(from.store)?.configuration?.epoch ?? 0;
+    onSent: ({ from, epoch, messages }: Frame, observer: ClusterObserver) => {
+      const adopted = observer.stores.get(from.store)?.configuration?.epoch ?? 0;
       for (const message of messages) {
-        if (!isOfRegisters(message)) continue;
+        if (!isRegisterResponse(message)) continue;
         // Data saved for a backup snapshot belongs to the snapshot's epoch, regardless of the current one (R25).
-        if (witness.questionOf(message.process, message.attempt)?.kind === "cut") continue;
+        if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
         const isLate = late.has(`${message.process} ${message.attempt} ${from.store}`);
         if (epoch > adopted || isLate)
           return `${from.node} responded ${message.body.kind} for epoch ${epoch}, but its adopted epoch is ${adopted}`;

@@ -1,6 +1,6 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
-import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
-import { hasReached } from "./has-reached.ts";
+import { type DurableStep, type ClusterObserver, configurationKey } from "./witness.ts";
+import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 
@@ -13,22 +13,22 @@ export function catchUpIsComplete(): Invariant {
   return {
     name: "after stable(N) a majority of N holds every chosen ballot",
     rule: "R5, R6, R9",
-    onDurable: ({ links }: DurableStep, witness: Witness) => {
+    onDurable: ({ links }: DurableStep, observer: ClusterObserver) => {
       const configuration = links.at(-1)?.configuration;
       if (configuration?.kind !== "stable" || checked.has(configuration.epoch)) return undefined;
       const members = voterStores(configuration.members);
       const quorum = quorumOf(members);
-      const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
+      const adopted = members.filter((id) => hasReachedEpoch(observer, id, configuration.epoch));
       if (!isQuorum(quorum, adopted)) return undefined;
       checked.add(configuration.epoch);
       // A voter that adopts this epoch after it was suspended lacks the survivor's writes.
-      const later = [...witness.links.values()].filter((link) => link.configuration.epoch > configuration.epoch);
+      const later = [...observer.links.values()].filter((link) => link.configuration.epoch > configuration.epoch);
       if (later.some((link) => survivorOf(link.configuration) !== undefined)) return undefined;
-      for (const [key, ballot] of witness.chosen) {
-        if (key === configurationKey || witness.isCollected(key, ballot)) continue;
+      for (const [key, ballot] of observer.chosen) {
+        if (key === configurationKey || observer.isCollected(key, ballot)) continue;
         const holders = members.filter((id) => {
-          const store = witness.stores.get(id);
-          return store !== undefined && witness.holds(store, key, ballot);
+          const store = observer.stores.get(id);
+          return store !== undefined && observer.holds(store, key, ballot);
         });
         if (isQuorum(quorum, holders)) continue;
         const count = `${holders.length} of ${members.length} members`;

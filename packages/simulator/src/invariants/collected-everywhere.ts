@@ -1,6 +1,6 @@
 import { isTombstone } from "@quorate/replica/steps";
 import { formatBallot } from "@quorate/synod";
-import type { DurableStep, Witness } from "./witness.ts";
+import type { DurableStep, ClusterObserver } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 
@@ -8,23 +8,23 @@ import { survivorOf, voterStores } from "./layout.ts";
  * R14, W6: a register is removed only if it is a tombstone that every voter holds at that ballot, or has replaced with a
  * floor or a later value. It is never removed in a joint configuration, or while a voter is suspended.
  */
-export function collectedEverywhere(): Invariant {
+export function onlyReplicatedTombstonesAreCollected(): Invariant {
   return {
     name: "only what every member knows to be deleted is collected",
     rule: "R14, W6",
-    onDurable: ({ store, writes, before }: DurableStep, witness: Witness) => {
+    onDurable: ({ store, writes, before }: DurableStep, observer: ClusterObserver) => {
       const { configuration } = store;
       // Within one batch, a removal may precede the adoption of the next configuration.
       if (configuration === undefined || configuration.epoch !== before.epoch) return undefined;
-      for (const [key, was, is] of writes) {
-        if (is?.value !== undefined || was?.value === undefined) continue;
-        const what = `${store.node} collects ${formatBallot(was.accepted)} of ${key}`;
-        if (!isTombstone(was.value)) return `${what}, which is not deleted`;
+      for (const [key, previous, current] of writes) {
+        if (current?.value !== undefined || previous?.value === undefined) continue;
+        const what = `${store.node} collects ${formatBallot(previous.accepted)} of ${key}`;
+        if (!isTombstone(previous.value)) return `${what}, which is not deleted`;
         if (configuration.kind === "joint") return `${what} in a joint configuration`;
         if (survivorOf(configuration) !== undefined) return `${what} while a voter is suspended`;
         const lacking = voterStores(configuration.members).find((id) => {
-          const member = witness.stores.get(id);
-          return member === undefined || !witness.holds(member, key, was.accepted);
+          const member = observer.stores.get(id);
+          return member === undefined || !observer.holds(member, key, previous.accepted);
         });
         if (lacking !== undefined) return `${what}, which store ${lacking} has not seen`;
       }

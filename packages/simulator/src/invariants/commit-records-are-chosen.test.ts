@@ -2,7 +2,7 @@ import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/s
 import type { Ballot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
-import { Bench, ballot, chainTo, recordOf } from "./observations.test-support.ts";
+import { InvariantHarness, ballot, historyTo, binaryRegister } from "./observations.test-support.ts";
 
 const valueWith = (fields: Partial<Envelope>) =>
   encodeEnvelope({ ...emptyEnvelope, ballot: ballot(3, 1), version: 1, payload: Uint8Array.of(1), ...fields });
@@ -12,12 +12,12 @@ const committed = valueWith({ stamp, marks: { hold: undefined, note } });
 
 /** Three voters. Each of `votes` accepts the commit record on x, and then a proposes the transaction's write to y. */
 function problemsAfter(votes: Readonly<Record<string, Ballot>>): readonly string[] {
-  const bench = new Bench(commitRecordsAreChosen());
-  for (const node of ["a", "b", "c"]) bench.adopt(node, chainTo("a", "b", "c"));
-  for (const [node, at] of Object.entries(votes)) bench.write(node, { x: recordOf(at, at, committed) });
+  const harness = new InvariantHarness(commitRecordsAreChosen());
+  for (const node of ["a", "b", "c"]) harness.adopt(node, historyTo("a", "b", "c"));
+  for (const [node, at] of Object.entries(votes)) harness.write(node, { x: binaryRegister(at, at, committed) });
   const value = valueWith({ stamp });
-  bench.send("a", { question: { kind: "accept", key: "y", ballot: ballot(3, 9), value, next: undefined } });
-  return bench.problems;
+  harness.send("a", { question: { kind: "accept", key: "y", ballot: ballot(3, 9), value, next: undefined } });
+  return harness.problems;
 }
 
 describe("invariant: only chosen commit records are applied", () => {

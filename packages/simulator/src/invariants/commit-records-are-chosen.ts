@@ -3,7 +3,7 @@ import { decodeEnvelope, hasMarks } from "@quorate/replica/steps";
 import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum } from "./layout.ts";
-import type { Witness } from "./witness.ts";
+import type { ClusterObserver } from "./witness.ts";
 
 /** A value of a key that a store has proposed or accepted. */
 interface Vote {
@@ -28,21 +28,22 @@ interface Unchosen {
 export function commitRecordsAreChosen(): Invariant {
   const unchosen = new Map<string, Unchosen>();
   const chosen = new Set<string>();
-  const count = ({ key, ballot, store }: Vote, transaction: string, witness: Witness): void => {
+  const countVote = ({ key, ballot, store }: Vote, transaction: string, observer: ClusterObserver): void => {
     const record = unchosen.get(transaction) ?? { primaryKey: key, votes: new Map<string, StoreId[]>() };
     const stores = [...(record.votes.get(formatBallot(ballot)) ?? []), store];
     record.votes.set(formatBallot(ballot), stores);
     unchosen.set(transaction, record);
-    const configuration = witness.links.get(ballot.epoch)?.configuration;
+    const configuration = observer.links.get(ballot.epoch)?.configuration;
     if (configuration === undefined || !isQuorum(expectedDataQuorum(configuration), [...new Set(stores)])) return;
     unchosen.delete(transaction);
     chosen.add(transaction);
   };
-  const check = (vote: Vote, witness: Witness): string | undefined => {
+  const checkVote = (vote: Vote, observer: ClusterObserver): string | undefined => {
     const { key, value } = vote;
     if (value === undefined || isReserved(key) || (unchosen.size === 0 && !hasMarks(value))) return undefined;
     const { marks, stamp } = decodeEnvelope(value);
-    if (marks?.note !== undefined && !chosen.has(marks.note.transaction)) count(vote, marks.note.transaction, witness);
+    if (marks?.note !== undefined && !chosen.has(marks.note.transaction))
+      countVote(vote, marks.note.transaction, observer);
     const record = stamp && unchosen.get(stamp.transaction);
     if (record === undefined || record.primaryKey === key) return undefined;
     return `transaction ${stamp?.transaction} writes ${key}, but its commit record on ${record.primaryKey} is not chosen`;
@@ -50,19 +51,23 @@ export function commitRecordsAreChosen(): Invariant {
   return {
     name: "only chosen commit records are applied",
     rule: "R23",
-    onDurable: ({ store, writes }, witness) => {
+    onDurable: ({ store, writes }, observer) => {
       for (const [key, , after] of writes) {
-        const problem = after && check({ key, ballot: after.accepted, value: after.value, store: store.id }, witness);
+        const problem =
+          after && checkVote({ key, ballot: after.accepted, value: after.value, store: store.id }, observer);
         if (problem !== undefined) return problem;
       }
       return undefined;
     },
-    onSent: ({ from, messages }, witness) => {
+    onSent: ({ from, messages }, observer) => {
       for (const message of messages) {
         const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
-        const body = isAccepted ? witness.questionOf(message.process, message.attempt) : message.body;
+        const body = isAccepted ? observer.questionOf(message.process, message.attempt) : message.body;
         if (body?.kind !== "accept") continue;
-        const problem = check({ key: body.key, ballot: body.ballot, value: body.value, store: from.store }, witness);
+        const problem = checkVote(
+          { key: body.key, ballot: body.ballot, value: body.value, store: from.store },
+          observer,
+        );
         if (problem !== undefined) return problem;
       }
       return undefined;

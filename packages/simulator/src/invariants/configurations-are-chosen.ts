@@ -1,7 +1,7 @@
 import { type Link, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
-import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
-import { hasReached } from "./has-reached.ts";
+import { type DurableStep, type ClusterObserver, configurationKey } from "./witness.ts";
+import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";
 
@@ -14,20 +14,20 @@ export function configurationsAreChosen(): Invariant {
   return {
     name: "only chosen configurations are adopted",
     rule: "R3, R10, R11",
-    onDurable: ({ store, links }: DurableStep, witness: Witness) => {
+    onDurable: ({ store, links }: DurableStep, observer: ClusterObserver) => {
       for (const link of links) {
         const { configuration } = link;
-        const problem = whatIsMissing(link, witness);
+        const problem = findAdoptionProblem(link, observer);
         if (problem === undefined) continue;
         return `${store.node} adopts configuration ${configuration.id} of epoch ${configuration.epoch}, ${problem}`;
       }
       return undefined;
     },
-    onReconfigured: (configuration, witness) => {
+    onReconfigured: (configuration, observer) => {
       if (configuration.kind !== "stable")
         return `epoch ${configuration.epoch} was reported as the result of a change, but it is joint`;
       const members = storesIn(configuration.members);
-      const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
+      const adopted = members.filter((id) => hasReachedEpoch(observer, id, configuration.epoch));
       // With a witness, one of two voters can fail over.
       const canFailOver = members.length === 3 && voterStores(configuration.members).length === 2;
       const canServe = canFailOver || isQuorum(expectedDataQuorum(configuration), adopted);
@@ -37,19 +37,21 @@ export function configurationsAreChosen(): Invariant {
   };
 }
 
-function whatIsMissing({ configuration, ballot }: Link, witness: Witness): string | undefined {
-  const before = witness.links.get(configuration.epoch - 1)?.configuration;
+function findAdoptionProblem({ configuration, ballot }: Link, observer: ClusterObserver): string | undefined {
+  const before = observer.links.get(configuration.epoch - 1)?.configuration;
   // The first configuration is chosen without a vote (Birth).
   if (before === undefined) return undefined;
-  const holds = (id: StoreId) => {
-    const accepted = witness.stores.get(id)?.image.registers.get(configurationKey)?.accepted ?? zeroBallot;
+  const hasAccepted = (id: StoreId) => {
+    const accepted = observer.stores.get(id)?.image.registers.get(configurationKey)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0;
   };
   const deciding = storesIn(before.kind === "stable" ? before.members : before.old);
-  if (!isQuorum(expectedRegisterQuorum(before), deciding.filter(holds))) return "which is not chosen yet";
+  if (!isQuorum(expectedRegisterQuorum(before), deciding.filter(hasAccepted))) return "which is not chosen yet";
   if (configuration.kind === "joint") return undefined;
   // If it was chosen again at a higher ballot, stores that already adopted it need not install it.
-  const knows = (id: StoreId) => holds(id) || hasReached(witness, id, configuration.epoch);
+  const hasAcceptedOrAdopted = (id: StoreId) => hasAccepted(id) || hasReachedEpoch(observer, id, configuration.epoch);
   const members = storesIn(configuration.members);
-  return isQuorum(quorumOf(members), members.filter(knows)) ? undefined : "which too few of its members hold";
+  return isQuorum(quorumOf(members), members.filter(hasAcceptedOrAdopted))
+    ? undefined
+    : "which too few of its members hold";
 }

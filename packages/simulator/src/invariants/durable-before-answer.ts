@@ -1,15 +1,15 @@
 import type { AnswerBody, Copies, Frame, QuestionBody, Reply } from "@quorate/replica";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
-import { type StoreView, type Witness, configurationKey, promiseOf } from "./witness.ts";
+import { type StoreView, type ClusterObserver, configurationKey, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R18: all state that a response depends on is durable on the store's disk before the response is sent. */
-export function durableBeforeAnswer(): Invariant {
+export function durableBeforeResponse(): Invariant {
   return {
     name: "no answer before its sync",
     rule: "R18",
-    onSent: (frame: Frame, witness: Witness, isOlder: boolean) => {
-      const store = witness.stores.get(frame.from.store);
+    onSent: (frame: Frame, observer: ClusterObserver, isOlder: boolean) => {
+      const store = observer.stores.get(frame.from.store);
       // Another invariant checks responses from a rolled-back disk.
       if (isOlder) return undefined;
       if (store === undefined)
@@ -19,8 +19,8 @@ export function durableBeforeAnswer(): Invariant {
       }
       for (const message of frame.messages) {
         if (message.kind !== "answer") continue;
-        const question = witness.questionOf(message.process, message.attempt);
-        const lacking = question && whatIsNotDurable(store, question, message.body, witness);
+        const request = observer.questionOf(message.process, message.attempt);
+        const lacking = request && findUnsyncedState(store, request, message.body, observer);
         if (lacking !== undefined) return `${store.node} responded ${message.body.kind} before ${lacking} was durable`;
       }
       return undefined;
@@ -28,79 +28,81 @@ export function durableBeforeAnswer(): Invariant {
   };
 }
 
-function whatIsNotDurable(
+function findUnsyncedState(
   store: StoreView,
-  question: QuestionBody,
-  answer: Reply["body"],
-  witness: Witness,
+  request: QuestionBody,
+  response: Reply["body"],
+  observer: ClusterObserver,
 ): string | undefined {
-  const key = "key" in question ? question.key : configurationKey;
+  const key = "key" in request ? request.key : configurationKey;
   const register = store.image.registers.get(key);
   const lacksPromise = (ballot: Ballot) =>
     compareBallots(promiseOf(register, store.floor), ballot) < 0
       ? `the promise of ${formatBallot(ballot)} for ${key}`
       : undefined;
   const lacksAccepted = (ballot: Ballot) =>
-    witness.holds(store, key, ballot) ? undefined : `the acceptance of ${formatBallot(ballot)} of ${key}`;
-  switch (answer.kind) {
+    observer.holds(store, key, ballot) ? undefined : `the acceptance of ${formatBallot(ballot)} of ${key}`;
+  switch (response.kind) {
     case "promised":
       return (
-        (question.kind === "prepare" ? lacksPromise(question.ballot) : undefined) ?? lacksAccepted(answer.accepted)
+        (request.kind === "prepare" ? lacksPromise(request.ballot) : undefined) ?? lacksAccepted(response.accepted)
       );
     case "accepted": {
-      if (question.kind !== "accept") return undefined;
-      const next = answer.nextPromised && question.next !== undefined ? lacksPromise(question.next) : undefined;
-      return next ?? lacksAccepted(question.ballot);
+      if (request.kind !== "accept") return undefined;
+      const next = response.nextPromised && request.next !== undefined ? lacksPromise(request.next) : undefined;
+      return next ?? lacksAccepted(request.ballot);
     }
     case "conflict":
-      return lacksPromise(answer.highest);
+      return lacksPromise(response.highest);
     case "observed":
-      return lacksAccepted(answer.accepted);
+      return lacksAccepted(response.accepted);
     case "confirmed":
-      return question.kind === "confirm" ? lacksAccepted(question.ballot) : undefined;
+      return request.kind === "confirm" ? lacksAccepted(request.ballot) : undefined;
     case "collected":
-      return question.kind === "collect" && compareBallots(store.floor, question.ballot) < 0
-        ? `the floor ${formatBallot(question.ballot)} that the removal of ${key} leaves`
+      return request.kind === "collect" && compareBallots(store.floor, request.ballot) < 0
+        ? `the floor ${formatBallot(request.ballot)} that the removal of ${key} leaves`
         : undefined;
     case "installed":
-      return question.kind === "install" ? lacksAccepted(question.link.ballot) : undefined;
+      return request.kind === "install" ? lacksAccepted(request.link.ballot) : undefined;
     case "filled":
-      return question.kind === "fill"
-        ? whatOfCopiesIsNotDurable(store, question.copies, answer.refused, witness)
-        : undefined;
+      return request.kind === "fill" ? findUnsyncedCopy(store, request.copies, response.refused, observer) : undefined;
     case "scanned":
-      return whatOfCopiesIsNotDurable(store, answer.page, [], witness);
+      return findUnsyncedCopy(store, response.page, [], observer);
     default:
-      return whatOfItsStateIsNotDurable(store, question, answer);
+      return findUnsyncedMembershipState(store, request, response);
   }
 }
 
-function whatOfCopiesIsNotDurable(
+function findUnsyncedCopy(
   store: StoreView,
   { keys, ballots }: Pick<Copies, "keys" | "ballots">,
-  refused: readonly string[],
-  witness: Witness,
+  rejected: readonly string[],
+  observer: ClusterObserver,
 ): string | undefined {
   for (const [index, key] of keys.entries()) {
     const ballot = ballots[index];
-    if (ballot === undefined || refused.includes(key) || witness.holds(store, key, ballot)) continue;
+    if (ballot === undefined || rejected.includes(key) || observer.holds(store, key, ballot)) continue;
     return `the copy of ${formatBallot(ballot)} of ${key}`;
   }
   return undefined;
 }
 
-function whatOfItsStateIsNotDurable(store: StoreView, question: QuestionBody, answer: AnswerBody): string | undefined {
+function findUnsyncedMembershipState(
+  store: StoreView,
+  request: QuestionBody,
+  response: AnswerBody,
+): string | undefined {
   const adopted = store.configuration?.epoch ?? 0;
-  switch (answer.kind) {
+  switch (response.kind) {
     case "adopted":
-      return answer.epoch > adopted ? `the adoption of epoch ${answer.epoch}` : undefined;
+      return response.epoch > adopted ? `the adoption of epoch ${response.epoch}` : undefined;
     case "reserved":
-      return question.kind === "reserve" && store.token !== question.token && adopted === 0
-        ? `the reservation for ${question.token}`
+      return request.kind === "reserve" && store.token !== request.token && adopted === 0
+        ? `the reservation for ${request.token}`
         : undefined;
     case "refused": {
-      const epoch = answer.why === "behind" ? answer.epoch : 0;
-      const last = answer.why === "stale" ? (answer.links.at(-1)?.configuration.epoch ?? 0) : epoch;
+      const epoch = response.why === "behind" ? response.epoch : 0;
+      const last = response.why === "stale" ? (response.links.at(-1)?.configuration.epoch ?? 0) : epoch;
       return last > adopted ? `the adoption of epoch ${last}` : undefined;
     }
     default:

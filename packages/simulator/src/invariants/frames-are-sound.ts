@@ -4,7 +4,7 @@ import { absurdJump } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 
 /** R20, Configurations: ballot counters stay far from overflow, and listings never include a reserved key. */
-export function framesAreSound(): Invariant {
+export function framesAreValid(): Invariant {
   return {
     name: "counters and listings are sound",
     rule: "R20, Configurations",

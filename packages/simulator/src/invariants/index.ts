@@ -1,27 +1,27 @@
 import { defaultRetainedLinks } from "@quorate/membership";
-import { answersOfTheEpoch } from "./answers-of-the-epoch.ts";
+import { responsesMatchAdoptedEpoch } from "./answers-of-the-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
-import { collectedEverywhere } from "./collected-everywhere.ts";
+import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
-import { durableBeforeAnswer } from "./durable-before-answer.ts";
-import { framesAreSound } from "./frames-are-sound.ts";
+import { durableBeforeResponse } from "./durable-before-answer.ts";
+import { framesAreValid } from "./frames-are-sound.ts";
 import type { Invariant } from "./invariant.ts";
-import { newcomersAreWhole } from "./newcomers-are-whole.ts";
+import { newVotersHaveAllData } from "./newcomers-are-whole.ts";
 import { oneCluster } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
-import { promisesNeverFall } from "./promises-never-fall.ts";
-import { revisionsGrow } from "./revisions-grow.ts";
+import { promisesNeverDecrease } from "./promises-never-fall.ts";
+import { revisionsIncrease } from "./revisions-grow.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
 import {
-  chainsAreBounded,
+  historiesAreBounded,
   lineageMatchesHistory,
-  linksAreKeptBelowLevel,
+  entriesAreKeptBelowLevel,
   retirementMatchesHistory,
 } from "./truncation.ts";
-import { votesInTheEpoch } from "./votes-in-the-epoch.ts";
+import { votesMatchAdoptedEpoch } from "./votes-in-the-epoch.ts";
 
 /** Creates a new instance of every invariant, for one run. */
 export function allInvariants(retainedLinks: number = defaultRetainedLinks): readonly Invariant[] {
@@ -29,21 +29,21 @@ export function allInvariants(retainedLinks: number = defaultRetainedLinks): rea
     oneValuePerBallot(),
     oneConfigurationPerEpoch(),
     configurationsAreChosen(),
-    promisesNeverFall(),
-    votesInTheEpoch(),
-    durableBeforeAnswer(),
+    promisesNeverDecrease(),
+    votesMatchAdoptedEpoch(),
+    durableBeforeResponse(),
     catchUpIsComplete(),
-    newcomersAreWhole(),
+    newVotersHaveAllData(),
     oneCluster(),
     onlyMembersVote(),
-    answersOfTheEpoch(),
-    collectedEverywhere(),
-    revisionsGrow(),
-    framesAreSound(),
+    responsesMatchAdoptedEpoch(),
+    onlyReplicatedTombstonesAreCollected(),
+    revisionsIncrease(),
+    framesAreValid(),
     lineageMatchesHistory(),
     retirementMatchesHistory(),
-    chainsAreBounded(retainedLinks),
-    linksAreKeptBelowLevel(),
+    historiesAreBounded(retainedLinks),
+    entriesAreKeptBelowLevel(),
     onlyVotersHandleData(),
     witnessStoresNoData(),
     rolesChangeLegally(),

@@ -1,9 +1,9 @@
 import type { Frame } from "@quorate/replica";
 import type { Configuration } from "@quorate/membership";
-import type { DurableStep, StoreView, Witness } from "./witness.ts";
+import type { DurableStep, StoreView, ClusterObserver } from "./witness.ts";
 
 /** The state of a key that was returned to a client. */
-export interface Told {
+export interface ClientResult {
   readonly key: string;
   /** Undefined for an absent key. */
   readonly revision: string | undefined;
@@ -21,16 +21,16 @@ export interface Invariant {
   /** The protocol rules that guarantee the property. */
   readonly rule: string;
   /** Called after a batch has become durable and the observer has recorded it. */
-  readonly onDurable?: (step: DurableStep, witness: Witness) => string | undefined;
+  readonly onDurable?: (step: DurableStep, observer: ClusterObserver) => string | undefined;
   /**
    * Called when a process sends a frame, whether or not it arrives. `isOlder` means that the sender's disk was rolled
    * back.
    */
-  readonly onSent?: (frame: Frame, witness: Witness, isOlder: boolean) => string | undefined;
+  readonly onSent?: (frame: Frame, observer: ClusterObserver, isOlder: boolean) => string | undefined;
   /** Called when a frame arrives at a process that runs on a store. */
   readonly onArrived?: (frame: Frame, store: StoreView) => void;
   /** Called when a membership change returns this configuration to an administrator. */
-  readonly onReconfigured?: (configuration: Configuration, witness: Witness) => string | undefined;
+  readonly onReconfigured?: (configuration: Configuration, observer: ClusterObserver) => string | undefined;
   /** Called when a client receives a result. */
-  readonly onTold?: (told: Told) => string | undefined;
+  readonly onClientResult?: (result: ClientResult) => string | undefined;
 }

@@ -2,76 +2,76 @@ import type { ConfigurationId, Link } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../text.ts";
-import { durableBeforeAnswer } from "./durable-before-answer.ts";
-import { framesAreSound } from "./frames-are-sound.ts";
-import { Bench, ballot, chainTo, register } from "./observations.test-support.ts";
+import { durableBeforeResponse } from "./durable-before-answer.ts";
+import { framesAreValid } from "./frames-are-sound.ts";
+import { InvariantHarness, ballot, historyTo, register } from "./observations.test-support.ts";
 import { oneCluster } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
-import { promisesNeverFall } from "./promises-never-fall.ts";
-import { revisionsGrow } from "./revisions-grow.ts";
-import { votesInTheEpoch } from "./votes-in-the-epoch.ts";
+import { promisesNeverDecrease } from "./promises-never-fall.ts";
+import { revisionsIncrease } from "./revisions-grow.ts";
+import { votesMatchAdoptedEpoch } from "./votes-in-the-epoch.ts";
 
 describe("invariant: one value per ballot", () => {
   it("allows the same value on two disks and in a message, and reports a different value at that ballot", () => {
-    const bench = new Bench(oneValuePerBallot());
-    bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "one") });
-    bench.write("b", { k: register(ballot(1, 6), ballot(1, 5), "one") });
-    bench.send("a", {
+    const harness = new InvariantHarness(oneValuePerBallot());
+    harness.write("a", { k: register(ballot(1, 5), ballot(1, 5), "one") });
+    harness.write("b", { k: register(ballot(1, 6), ballot(1, 5), "one") });
+    harness.send("a", {
       question: { kind: "accept", key: "k", ballot: ballot(1, 5), value: bytesOf("one"), next: undefined },
     });
-    expect(bench.problems).toEqual([]);
-    bench.write("c", { k: register(ballot(1, 5), ballot(1, 5), "two") });
-    expect(bench.problems).toEqual(["ballot 1.5.p of k carries two values"]);
+    expect(harness.problems).toEqual([]);
+    harness.write("c", { k: register(ballot(1, 5), ballot(1, 5), "two") });
+    expect(harness.problems).toEqual(["ballot 1.5.p of k carries two values"]);
   });
 
   it("reports two accept requests with the same ballot and different values, even if neither is stored", () => {
-    const bench = new Bench(oneValuePerBallot());
+    const harness = new InvariantHarness(oneValuePerBallot());
     for (const value of ["one", "two"]) {
-      bench.send("a", {
+      harness.send("a", {
         question: { kind: "accept", key: "k", ballot: ballot(1, 5), value: bytesOf(value), next: undefined },
       });
     }
-    expect(bench.problems).toHaveLength(1);
+    expect(harness.problems).toHaveLength(1);
   });
 });
 
 describe("invariant: one configuration per epoch", () => {
-  const [first, joint, stable] = chainTo("a", "b");
+  const [first, joint, stable] = historyTo("a", "b");
 
   it("allows the same configuration history on a disk and in a message", () => {
-    const bench = new Bench(oneConfigurationPerEpoch());
-    bench.adopt("a", [first, joint]);
-    bench.send("a", { question: { kind: "adopt", links: [joint, stable] } });
-    expect(bench.problems).toEqual([]);
+    const harness = new InvariantHarness(oneConfigurationPerEpoch());
+    harness.adopt("a", [first, joint]);
+    harness.send("a", { question: { kind: "adopt", links: [joint, stable] } });
+    expect(harness.problems).toEqual([]);
   });
 
   it("reports a second configuration for the same epoch", () => {
-    const bench = new Bench(oneConfigurationPerEpoch());
-    bench.adopt("a", [first, joint]);
+    const harness = new InvariantHarness(oneConfigurationPerEpoch());
+    harness.adopt("a", [first, joint]);
     const other: Link = { ...joint, configuration: { ...joint.configuration, id: "other" as ConfigurationId } };
-    bench.send("b", { question: { kind: "install", link: other } });
-    expect(bench.problems).toEqual(["b: epoch 2 has two configurations, c2 and other"]);
+    harness.send("b", { question: { kind: "install", link: other } });
+    expect(harness.problems).toEqual(["b: epoch 2 has two configurations, c2 and other"]);
   });
 
   it("reports a configuration whose parent is not the previous epoch's configuration", () => {
-    const bench = new Bench(oneConfigurationPerEpoch());
-    bench.adopt("a", [first]);
+    const harness = new InvariantHarness(oneConfigurationPerEpoch());
+    harness.adopt("a", [first]);
     const stranger: Link = { ...joint, configuration: { ...joint.configuration, parent: "c0" as ConfigurationId } };
-    bench.adopt("a", [stranger]);
-    expect(bench.problems).toEqual(["a: configuration c2 of epoch 2 does not follow c1"]);
+    harness.adopt("a", [stranger]);
+    expect(harness.problems).toEqual(["a: configuration c2 of epoch 2 does not follow c1"]);
   });
 });
 
 describe("invariant: promises and floors never decrease", () => {
   it("allows increasing ballots, and the removal of a register that the floor covers", () => {
-    const bench = new Bench(promisesNeverFall());
-    bench.write("a", { k: register(ballot(1, 1)) });
-    bench.write("a", { k: register(ballot(1, 3), ballot(1, 2), "v") });
-    bench.write("a", { k: undefined }, [], ballot(1, 3));
-    bench.write("a", { k: register(ballot(1, 4)) });
-    expect(bench.problems).toEqual([]);
+    const harness = new InvariantHarness(promisesNeverDecrease());
+    harness.write("a", { k: register(ballot(1, 1)) });
+    harness.write("a", { k: register(ballot(1, 3), ballot(1, 2), "v") });
+    harness.write("a", { k: undefined }, [], ballot(1, 3));
+    harness.write("a", { k: register(ballot(1, 4)) });
+    expect(harness.problems).toEqual([]);
   });
 
   it.each([
@@ -87,52 +87,52 @@ describe("invariant: promises and floors never decrease", () => {
       "the accepted ballot of k on a fell below 1.3.p",
     ],
   ])("reports %s", (_, after, problem) => {
-    const bench = new Bench(promisesNeverFall());
-    bench.write("a", { k: register(ballot(1, 5), ballot(1, 3), "v") });
-    bench.write("a", { k: after });
-    expect(bench.problems).toEqual([problem]);
+    const harness = new InvariantHarness(promisesNeverDecrease());
+    harness.write("a", { k: register(ballot(1, 5), ballot(1, 3), "v") });
+    harness.write("a", { k: after });
+    expect(harness.problems).toEqual([problem]);
   });
 
   it("reports a lower floor, unless the disk was wiped and holds a new store", () => {
-    const bench = new Bench(promisesNeverFall());
-    bench.write("a", {}, [], ballot(1, 5));
-    bench.write("a", {}, [], ballot(1, 4));
-    expect(bench.problems).toEqual(["the floor of a fell from 1.5.p to 1.4.p"]);
-    bench.disk("a").wipe();
-    bench.meta("a", "identity", { store: "another" });
-    expect(bench.problems).toHaveLength(1);
+    const harness = new InvariantHarness(promisesNeverDecrease());
+    harness.write("a", {}, [], ballot(1, 5));
+    harness.write("a", {}, [], ballot(1, 4));
+    expect(harness.problems).toEqual(["the floor of a fell from 1.5.p to 1.4.p"]);
+    harness.disk("a").wipe();
+    harness.meta("a", "identity", { store: "another" });
+    expect(harness.problems).toHaveLength(1);
   });
 });
 
 describe("invariant: votes belong to the adopted epoch", () => {
-  const [first, joint] = chainTo("a", "b");
+  const [first, joint] = historyTo("a", "b");
 
   it("allows votes of both the old and the new epoch in the batch that adopts the new one", () => {
-    const bench = new Bench(votesInTheEpoch());
-    bench.adopt("a", [first]);
-    bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v"), l: register(ballot(2, 1)) }, [joint]);
-    expect(bench.problems).toEqual([]);
+    const harness = new InvariantHarness(votesMatchAdoptedEpoch());
+    harness.adopt("a", [first]);
+    harness.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v"), l: register(ballot(2, 1)) }, [joint]);
+    expect(harness.problems).toEqual([]);
   });
 
   it.each([
     ["for an epoch that the store has not adopted", ballot(3, 1), "a promised 3.1.p of k at epoch 2"],
     ["for an epoch that has ended", ballot(1, 9), "a promised 1.9.p of k at epoch 2"],
   ])("reports a promise %s", (_, promised, problem) => {
-    const bench = new Bench(votesInTheEpoch());
-    bench.adopt("a", [first, joint]);
-    bench.write("a", { k: register(promised) });
-    expect(bench.problems).toEqual([problem]);
+    const harness = new InvariantHarness(votesMatchAdoptedEpoch());
+    harness.adopt("a", [first, joint]);
+    harness.write("a", { k: register(promised) });
+    expect(harness.problems).toEqual([problem]);
   });
 
   it("reports a request whose ballot's epoch differs from the frame's epoch", () => {
-    const bench = new Bench(votesInTheEpoch());
-    bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(2, 1) } });
-    expect(bench.problems).toEqual(["a sent ballot 2.1.p of k in a frame of epoch 1"]);
+    const harness = new InvariantHarness(votesMatchAdoptedEpoch());
+    harness.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(2, 1) } });
+    expect(harness.problems).toEqual(["a sent ballot 2.1.p of k in a frame of epoch 1"]);
   });
 });
 
 describe("invariant: state is durable before the response is sent", () => {
-  const asker = { from: { node: "asker", store: "s" as StoreId, process: "process-asker" as never } };
+  const requester = { from: { node: "asker", store: "s" as StoreId, process: "process-asker" as never } };
   const accept = { kind: "accept", key: "k", ballot: ballot(1, 5), value: bytesOf("v"), next: ballot(1, 6) } as const;
 
   it.each([
@@ -163,52 +163,52 @@ describe("invariant: state is durable before the response is sent", () => {
     ],
     [{ kind: "reserve", token: "t", list: [], former: "f" as StoreId }, { kind: "reserved" }],
   ] as const)("reports a response that depends on unsynced state: request %j, response %j", (question, answer) => {
-    const bench = new Bench(durableBeforeAnswer());
-    bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
-    bench.send("asker", { question }, { from: { ...asker.from, store: "store-a" as StoreId } });
-    expect(bench.problems).toEqual([]);
-    bench.send("a", { answer });
-    expect(bench.problems).toHaveLength(1);
-    expect(bench.problems[0]).toMatch(/^a responded \w+ before .* was durable$/);
+    const harness = new InvariantHarness(durableBeforeResponse());
+    harness.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
+    harness.send("asker", { question }, { from: { ...requester.from, store: "store-a" as StoreId } });
+    expect(harness.problems).toEqual([]);
+    harness.send("a", { answer });
+    expect(harness.problems).toHaveLength(1);
+    expect(harness.problems[0]).toMatch(/^a responded \w+ before .* was durable$/);
   });
 
   it("allows an accept response once its value and next promise are on disk", () => {
-    const bench = new Bench(durableBeforeAnswer());
-    bench.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
-    bench.send("asker", { question: accept }, { from: { ...asker.from, store: "store-a" as StoreId } });
-    bench.write("a", { k: register(ballot(1, 6), ballot(1, 5), "v") });
-    bench.send("a", { answer: { kind: "accepted", nextPromised: true } });
-    expect(bench.problems).toEqual([]);
+    const harness = new InvariantHarness(durableBeforeResponse());
+    harness.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
+    harness.send("asker", { question: accept }, { from: { ...requester.from, store: "store-a" as StoreId } });
+    harness.write("a", { k: register(ballot(1, 6), ballot(1, 5), "v") });
+    harness.send("a", { answer: { kind: "accepted", nextPromised: true } });
+    expect(harness.problems).toEqual([]);
   });
 
   it("reports a frame that claims more durable batches than the disk has", () => {
-    const bench = new Bench(durableBeforeAnswer());
-    bench.write("a", {});
-    bench.send("a", { answer: { kind: "announced" } }, { durable: 9 });
-    expect(bench.problems).toEqual(["a reported batch 9 as durable, but its disk ends at batch 2"]);
+    const harness = new InvariantHarness(durableBeforeResponse());
+    harness.write("a", {});
+    harness.send("a", { answer: { kind: "announced" } }, { durable: 9 });
+    expect(harness.problems).toEqual(["a reported batch 9 as durable, but its disk ends at batch 2"]);
   });
 });
 
 describe("invariant: all stores belong to one cluster", () => {
   it("reports a store with a different cluster id", () => {
-    const bench = new Bench(oneCluster());
-    bench.meta("a", "identity", { store: "store-a", cluster: "one" });
-    bench.send("a", { question: { kind: "probe" } }, { cluster: "one" });
-    expect(bench.problems).toEqual([]);
-    bench.meta("b", "identity", { store: "store-b", cluster: "two" });
-    expect(bench.problems).toEqual(["b belongs to cluster two, but the other nodes belong to one"]);
+    const harness = new InvariantHarness(oneCluster());
+    harness.meta("a", "identity", { store: "store-a", cluster: "one" });
+    harness.send("a", { question: { kind: "probe" } }, { cluster: "one" });
+    expect(harness.problems).toEqual([]);
+    harness.meta("b", "identity", { store: "store-b", cluster: "two" });
+    expect(harness.problems).toEqual(["b belongs to cluster two, but the other nodes belong to one"]);
   });
 });
 
 describe("invariant: only members vote", () => {
-  const [first] = chainTo("b");
+  const [first] = historyTo("b");
   const promised = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } as const;
 
   it("allows a vote from a member", () => {
-    const bench = new Bench(onlyMembersVote());
-    bench.adopt("a", [first]);
-    bench.send("a", { answer: promised });
-    expect(bench.problems).toEqual([]);
+    const harness = new InvariantHarness(onlyMembersVote());
+    harness.adopt("a", [first]);
+    harness.send("a", { answer: promised });
+    expect(harness.problems).toEqual([]);
   });
 
   it.each([
@@ -235,15 +235,15 @@ describe("invariant: only members vote", () => {
     ],
     ["from a disk that was rolled back", "a", {}, true, "a responded promised from a disk that was rolled back"],
   ] as const)("reports a vote %s", (_, node, more, isOlder, problem) => {
-    const bench = new Bench(onlyMembersVote());
-    bench.adopt("a", [first]);
-    bench.send(node, { answer: promised }, more, isOlder);
-    expect(bench.problems).toEqual([problem]);
+    const harness = new InvariantHarness(onlyMembersVote());
+    harness.adopt("a", [first]);
+    harness.send(node, { answer: promised }, more, isOlder);
+    expect(harness.problems).toEqual([problem]);
   });
 });
 
 describe("invariant: revisions increase", () => {
-  const told = { key: "k", content: "v", isNew: false };
+  const result = { key: "k", content: "v", isNew: false };
 
   it.each([
     [
@@ -267,34 +267,36 @@ describe("invariant: revisions increase", () => {
       "revision 1.5.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
   ])("reports %s", (_, more, problem) => {
-    expect(revisionsGrow().onTold?.({ ...told, ...more })).toBe(problem);
+    expect(revisionsIncrease().onClientResult?.({ ...result, ...more })).toBe(problem);
   });
 
   it("allows a newer revision, a repeated read of the same revision, and an absent key", () => {
-    const { onTold } = revisionsGrow();
-    expect(onTold?.({ ...told, revision: "1.10.p.0", since: "1.9.q.3", isNew: true })).toBeUndefined();
-    expect(onTold?.({ ...told, revision: "1.10.p.0", since: "1.10.p.0" })).toBeUndefined();
-    expect(onTold?.({ ...told, revision: undefined, since: "1.10.p.0" })).toBeUndefined();
+    const { onClientResult } = revisionsIncrease();
+    expect(onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.9.q.3", isNew: true })).toBeUndefined();
+    expect(onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.10.p.0" })).toBeUndefined();
+    expect(onClientResult?.({ ...result, revision: undefined, since: "1.10.p.0" })).toBeUndefined();
   });
 
   it("reports one revision that is returned with two different values", () => {
-    const { onTold } = revisionsGrow();
-    onTold?.({ ...told, revision: "1.1.p.0", since: undefined });
-    expect(onTold?.({ ...told, content: "w", revision: "1.1.p.0", since: undefined })).toMatch("two different values");
+    const { onClientResult } = revisionsIncrease();
+    onClientResult?.({ ...result, revision: "1.1.p.0", since: undefined });
+    expect(onClientResult?.({ ...result, content: "w", revision: "1.1.p.0", since: undefined })).toMatch(
+      "two different values",
+    );
   });
 });
 
 describe("invariant: ballot counters and listings are valid", () => {
   it("reports an implausibly large ballot counter, and a reserved key in a page", () => {
-    const bench = new Bench(framesAreSound());
-    bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 2 ** 50) } });
-    bench.send("a", { answer: { kind: "page", page: { keys: ["k", "\u0000configuration"], last: true, total: 2 } } });
-    expect(bench.problems).toEqual([
+    const harness = new InvariantHarness(framesAreValid());
+    harness.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 2 ** 50) } });
+    harness.send("a", { answer: { kind: "page", page: { keys: ["k", "\u0000configuration"], last: true, total: 2 } } });
+    expect(harness.problems).toEqual([
       `a used the implausibly large ballot counter ${2 ** 50}`,
       "a lists a reserved key",
     ]);
-    bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 7) } });
-    bench.send("a", { answer: { kind: "page", page: { keys: ["k"], last: true, total: 2 } } });
-    expect(bench.problems).toHaveLength(2);
+    harness.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 7) } });
+    harness.send("a", { answer: { kind: "page", page: { keys: ["k"], last: true, total: 2 } } });
+    expect(harness.problems).toHaveLength(2);
   });
 });

@@ -14,7 +14,7 @@ import { type Envelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type StoreId, zeroBallot } from "@quorate/synod";
 import { Disk, type DurableBatch } from "../world/disk.ts";
 import { bytesOf } from "../text.ts";
-import { type DurableStep, Witness, configurationKey } from "./witness.ts";
+import { type DurableStep, ClusterObserver, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 export function ballot(epoch: number, counter: number, proposer: string = "p"): Ballot {
@@ -23,19 +23,19 @@ export function ballot(epoch: number, counter: number, proposer: string = "p"): 
 
 /** Returns a register with a string value, or with only a promise. */
 export function register(promised: Ballot, accepted: Ballot = zeroBallot, value?: string): Register {
-  return recordOf(promised, accepted, value === undefined ? undefined : bytesOf(value));
+  return binaryRegister(promised, accepted, value === undefined ? undefined : bytesOf(value));
 }
 
 /** Returns a register with a binary value. */
-export function recordOf(promised: Ballot, accepted: Ballot = zeroBallot, value?: Uint8Array): Register {
+export function binaryRegister(promised: Ballot, accepted: Ballot = zeroBallot, value?: Uint8Array): Register {
   return { promised, accepted, value };
 }
 
 /** The stored values of a deleted key and of a live key. */
-export const tombstone: Uint8Array = encodeEnvelope(enveloped(undefined));
-export const live: Uint8Array = encodeEnvelope(enveloped(Uint8Array.of(1)));
+export const tombstone: Uint8Array = encodeEnvelope(envelopeWith(undefined));
+export const live: Uint8Array = encodeEnvelope(envelopeWith(Uint8Array.of(1)));
 
-function enveloped(payload: Uint8Array | undefined): Envelope {
+function envelopeWith(payload: Uint8Array | undefined): Envelope {
   return { ballot: zeroBallot, index: 0, version: 0, payload, entries: [], forgotten: zeroBallot };
 }
 
@@ -44,7 +44,7 @@ function member(node: string, store: string = `store-${node}`): Member {
 }
 
 /** stable({a})@1 → joint({a}, members)@2 → stable(members)@3. */
-export function chainTo(...nodes: readonly string[]): readonly [Link, Link, Link] {
+export function historyTo(...nodes: readonly string[]): readonly [Link, Link, Link] {
   const first = formed(member("a"), "c1" as ConfigurationId);
   const joint = enterJoint(
     first,
@@ -52,25 +52,33 @@ export function chainTo(...nodes: readonly string[]): readonly [Link, Link, Link
     "c2" as ConfigurationId,
   );
   const stable = leaveJoint(joint, "c3" as ConfigurationId);
-  return [linkOf(first, ballot(0, 1)), linkOf(joint, ballot(1, 2)), linkOf(stable, ballot(2, 3))];
+  return [
+    configurationEntry(first, ballot(0, 1)),
+    configurationEntry(joint, ballot(1, 2)),
+    configurationEntry(stable, ballot(2, 3)),
+  ];
 }
 
 /**
  * Returns the configuration history that leads to two voters `a` and `b` and the witness `w` at epoch 3, and the
  * failover to `a` at epoch 4.
  */
-export function witnessChain(): { readonly pair: readonly [Link, Link, Link]; readonly failover: Link } {
+export function historyWithWitness(): { readonly pair: readonly [Link, Link, Link]; readonly failover: Link } {
   const first = formed(member("a"), "c1" as ConfigurationId);
   const members = [member("a"), member("b"), { ...member("w"), role: "witness" } as const];
   const joint = enterJoint(first, members, "c2" as ConfigurationId);
   const stable = leaveJoint(joint, "c3" as ConfigurationId);
   return {
-    pair: [linkOf(first, ballot(0, 1)), linkOf(joint, ballot(1, 2)), linkOf(stable, ballot(2, 3))],
-    failover: linkOf(failOver(stable, member("a").store, "c4" as ConfigurationId), ballot(3, 4)),
+    pair: [
+      configurationEntry(first, ballot(0, 1)),
+      configurationEntry(joint, ballot(1, 2)),
+      configurationEntry(stable, ballot(2, 3)),
+    ],
+    failover: configurationEntry(failOver(stable, member("a").store, "c4" as ConfigurationId), ballot(3, 4)),
   };
 }
 
-function linkOf(configuration: Configuration, at: Ballot): Link {
+function configurationEntry(configuration: Configuration, at: Ballot): Link {
   return { configuration, ballot: at };
 }
 
@@ -79,8 +87,8 @@ function frameOf(from: Frame["from"], more: Partial<Frame>): Frame {
 }
 
 /** Feeds scripted disk writes and messages to one invariant, and collects the violations that it reports. */
-export class Bench {
-  readonly witness: Witness = new Witness();
+export class InvariantHarness {
+  readonly observer: ClusterObserver = new ClusterObserver();
   readonly problems: string[] = [];
   readonly #invariant: Invariant;
   readonly #disks = new Map<string, Disk>();
@@ -92,7 +100,7 @@ export class Bench {
   disk(node: string): Disk {
     const known = this.#disks.get(node);
     if (known !== undefined) return known;
-    const disk = new Disk(node, (written, batch) => this.#durable(written, batch));
+    const disk = new Disk(node, (written, batch) => this.#onDurable(written, batch));
     this.#disks.set(node, disk);
     this.meta(node, "identity", { store: `store-${node}` });
     return disk;
@@ -131,18 +139,18 @@ export class Bench {
   ): void {
     const attempt = 1;
     const from = { node, store: `store-${node}` as StoreId, process: `process-${node}` as ProposerId };
-    const said: Message =
+    const sent: Message =
       "question" in message
         ? { kind: "question", attempt, body: message.question }
         : { kind: "answer", attempt, process: "process-asker" as ProposerId, body: message.answer };
-    const frame = frameOf(from, { messages: [said], ...more });
-    this.witness.asked(frame);
-    this.#note(this.#invariant.onSent?.(frame, this.witness, isOlder));
+    const frame = frameOf(from, { messages: [sent], ...more });
+    this.observer.asked(frame);
+    this.#recordProblem(this.#invariant.onSent?.(frame, this.observer, isOlder));
   }
 
   /** Delivers a read request from the node `asker` to a node. */
-  arrive(node: string, { epoch }: { readonly epoch: number }): void {
-    const store = this.witness.storeOn(this.disk(node));
+  deliverRequest(node: string, { epoch }: { readonly epoch: number }): void {
+    const store = this.observer.storeOn(this.disk(node));
     const from = { node: "asker", store: "store-asker" as StoreId, process: "process-asker" as ProposerId };
     const body: QuestionBody = { kind: "read", key: "k" };
     const frame = frameOf(from, { epoch, messages: [{ kind: "question", attempt: 1, body }] });
@@ -150,8 +158,8 @@ export class Bench {
   }
 
   /** Reports that a membership change returned this configuration. */
-  reconfigured(configuration: Configuration): void {
-    this.#note(this.#invariant.onReconfigured?.(configuration, this.witness));
+  reportReconfigured(configuration: Configuration): void {
+    this.#recordProblem(this.#invariant.onReconfigured?.(configuration, this.observer));
   }
 
   #write(
@@ -162,12 +170,12 @@ export class Bench {
     this.disk(node).apply({ registers, meta, counter: 0, registersTotal: 0 });
   }
 
-  #durable(disk: Disk, batch: DurableBatch): void {
-    const step: DurableStep | undefined = this.witness.durable(disk, batch);
-    if (step !== undefined) this.#note(this.#invariant.onDurable?.(step, this.witness));
+  #onDurable(disk: Disk, batch: DurableBatch): void {
+    const step: DurableStep | undefined = this.observer.durable(disk, batch);
+    if (step !== undefined) this.#recordProblem(this.#invariant.onDurable?.(step, this.observer));
   }
 
-  #note(problem: string | undefined): void {
+  #recordProblem(problem: string | undefined): void {
     if (problem !== undefined) this.problems.push(problem);
   }
 }

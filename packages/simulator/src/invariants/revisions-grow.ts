@@ -1,12 +1,12 @@
-import type { Invariant, Told } from "./invariant.ts";
+import type { Invariant, ClientResult } from "./invariant.ts";
 
 /** R14: the revisions of a key increase strictly, even across a deletion, and each identifies one content. */
-export function revisionsGrow(): Invariant {
+export function revisionsIncrease(): Invariant {
   const contents = new Map<string, string | undefined>();
   return {
     name: "revisions grow",
     rule: "Revisions, R14",
-    onTold: ({ key, revision, content, since, isNew }: Told) => {
+    onClientResult: ({ key, revision, content, since, isNew }: ClientResult) => {
       if (revision === undefined) return undefined;
       const name = `${revision} of ${key}`;
       if (contents.has(name) && contents.get(name) !== content)

@@ -3,7 +3,7 @@ import type { QuestionBody } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { listsOf, survivorOf, voterStores } from "./layout.ts";
-import { isOfRegisters } from "./of-registers.ts";
+import { isRegisterResponse } from "./of-registers.ts";
 import { configurationKey } from "./witness.ts";
 
 /** The requests without a key that carry user data or ask for it. */
@@ -25,19 +25,19 @@ export function onlyVotersHandleData(): Invariant {
   return {
     name: "only voters handle user data",
     rule: "W1, R21, R22, R29",
-    onSent: ({ from, to, epoch, messages }, witness) => {
-      const configuration = witness.links.get(epoch)?.configuration;
+    onSent: ({ from, to, epoch, messages }, observer) => {
+      const configuration = observer.links.get(epoch)?.configuration;
       if (configuration === undefined) return undefined;
-      const [sender, receiver] = [nonVoter(configuration, from.store), nonVoter(configuration, to)];
+      const [sender, receiver] = [findNonVoter(configuration, from.store), findNonVoter(configuration, to)];
       if (sender === undefined && receiver === undefined) return undefined;
       for (const message of messages) {
         if (message.kind === "question" && receiver !== undefined && isMisdirected(message.body, receiver)) {
           return `${from.node} sent ${message.body.kind} to ${receiver.node}, which is ${receiver.role} at epoch ${epoch}`;
         }
-        if (sender === undefined || !isOfRegisters(message)) continue;
-        const question = witness.questionOf(message.process, message.attempt);
-        if (question !== undefined && isAboutData(question)) {
-          return `${from.node} answered ${question.kind} although it is ${sender.role} at epoch ${epoch}`;
+        if (sender === undefined || !isRegisterResponse(message)) continue;
+        const request = observer.questionOf(message.process, message.attempt);
+        if (request !== undefined && isAboutData(request)) {
+          return `${from.node} answered ${request.kind} although it is ${sender.role} at epoch ${epoch}`;
         }
       }
       return undefined;
@@ -51,7 +51,7 @@ export function witnessStoresNoData(): Invariant {
     name: "a witness stores no user data",
     rule: "W1",
     onDurable: ({ store: { id, node, image, configuration } }) => {
-      if (configuration === undefined || nonVoter(configuration, id)?.role !== "witness") return undefined;
+      if (configuration === undefined || findNonVoter(configuration, id)?.role !== "witness") return undefined;
       const key = [...image.registers.keys()].find((each) => each !== configurationKey);
       return key === undefined ? undefined : `the witness ${node} stores ${key}`;
     },
@@ -66,10 +66,10 @@ export function rolesChangeLegally(): Invariant {
   return {
     name: "roles change only by a failover or a return",
     rule: "W3, R12",
-    onDurable: ({ links }, witness) => {
+    onDurable: ({ links }, observer) => {
       for (const { configuration } of links) {
-        const parent = witness.links.get(configuration.epoch - 1)?.configuration;
-        const problem = parent && transitionProblem(parent, configuration);
+        const parent = observer.links.get(configuration.epoch - 1)?.configuration;
+        const problem = parent && findIllegalRoleChange(parent, configuration);
         if (problem !== undefined) return `epoch ${configuration.epoch} ${problem}`;
       }
       return undefined;
@@ -82,14 +82,14 @@ export function survivorProposesFailover(): Invariant {
   return {
     name: "a voter proposes only itself as the survivor",
     rule: "W8",
-    onDurable: ({ links }, witness) => {
+    onDurable: ({ links }, observer) => {
       for (const { configuration } of links) {
-        const parent = witness.links.get(configuration.epoch - 1)?.configuration;
+        const parent = observer.links.get(configuration.epoch - 1)?.configuration;
         const survivor = survivorOf(configuration);
         if (survivor === undefined || parent?.kind !== "stable" || survivorOf(parent) !== undefined) continue;
-        const by = witness.proposals.get(configuration.id)?.by;
+        const by = observer.proposals.get(configuration.id)?.by;
         if (by === undefined || by === survivor) continue;
-        const [proposer, kept] = [witness.stores.get(by)?.node, witness.stores.get(survivor)?.node];
+        const [proposer, kept] = [observer.stores.get(by)?.node, observer.stores.get(survivor)?.node];
         return `${proposer} proposed the failover of epoch ${configuration.epoch}, which keeps ${kept}`;
       }
       return undefined;
@@ -97,7 +97,7 @@ export function survivorProposesFailover(): Invariant {
   };
 }
 
-function transitionProblem(parent: Configuration, child: Configuration): string | undefined {
+function findIllegalRoleChange(parent: Configuration, child: Configuration): string | undefined {
   if (child.kind === "joint") {
     for (const { node, store, role } of child.new) {
       if (role === "suspended") return `neither restores nor removes the suspended voter ${node}`;
@@ -108,19 +108,19 @@ function transitionProblem(parent: Configuration, child: Configuration): string 
     }
   }
   const members = child.kind === "stable" ? child.members : child.old;
-  if (listsOf(parent).some((before) => rolesOf(before) === rolesOf(members))) return undefined;
+  if (listsOf(parent).some((before) => formatRoles(before) === formatRoles(members))) return undefined;
   const survivor = survivorOf(child);
   if (parent.kind === "stable" && survivor !== undefined) {
     const voters = voterStores(parent.members);
     const suspend = (member: Member): Member =>
       member.role === undefined && member.store !== survivor ? { ...member, role: "suspended" } : member;
-    const isFailover = voters.length === 2 && rolesOf(parent.members.map(suspend)) === rolesOf(members);
+    const isFailover = voters.length === 2 && formatRoles(parent.members.map(suspend)) === formatRoles(members);
     if (isFailover) return undefined;
   }
-  return `has the members ${rolesOf(members)}, after ${listsOf(parent).map(rolesOf).join(" / ")}`;
+  return `has the members ${formatRoles(members)}, after ${listsOf(parent).map(formatRoles).join(" / ")}`;
 }
 
-function rolesOf(members: readonly Member[]): string {
+function formatRoles(members: readonly Member[]): string {
   return members
     .map(({ node, store, role = "voter" }) => `${node} (${role}, ${store})`)
     .toSorted()
@@ -128,7 +128,7 @@ function rolesOf(members: readonly Member[]): string {
 }
 
 /** Returns the member with this store if it is a voter in none of the configuration's lists. */
-function nonVoter(configuration: Configuration, store: StoreId | ""): Member | undefined {
+function findNonVoter(configuration: Configuration, store: StoreId | ""): Member | undefined {
   const isStore = (member: Member): boolean => member.store === store;
   const member =
     configuration.kind === "stable"

@@ -1,6 +1,6 @@
 import { type Configuration, joinedIn, levelOf, membersOf, truncationLevel } from "@quorate/membership";
 import { textOf } from "../text.ts";
-import { type StoreView, type Witness, names } from "./witness.ts";
+import { type StoreView, type ClusterObserver, includesStore } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** T1, T5: `since` and `joined` of every adopted configuration match the complete history. */
@@ -8,22 +8,22 @@ export function lineageMatchesHistory(): Invariant {
   return {
     name: "since and joined agree with the complete history",
     rule: "T1, T5",
-    onDurable: ({ links }, witness) => {
+    onDurable: ({ links }, observer) => {
       for (const { configuration } of links) {
-        if (!truncates(configuration)) continue;
+        if (!allowsTruncation(configuration)) continue;
         const { epoch } = configuration;
-        const history = historyUntil(epoch, witness);
+        const history = historyUntil(epoch, observer);
         const since = Math.min(
           epoch,
           epochAfterLast(history, ({ kind }) => kind === "joint"),
         );
         if (configuration.since !== since) return `epoch ${epoch} has since ${configuration.since}, expected ${since}`;
         // Members recorded the new level in the last epoch below it.
-        const noted = history.findLast((each) => !truncates(each))?.epoch ?? 1;
+        const noted = history.findLast((each) => !allowsTruncation(each))?.epoch ?? 1;
         for (const { node, store } of membersOf(configuration)) {
           const expected = Math.max(
             noted,
-            epochAfterLast(history, (each) => !names(each, store)),
+            epochAfterLast(history, (each) => !includesStore(each, store)),
           );
           const joined = joinedIn(configuration, store);
           if (joined !== expected) return `epoch ${epoch} says that ${node} joined at ${joined}, expected ${expected}`;
@@ -43,19 +43,20 @@ export function retirementMatchesHistory(): Invariant {
   return {
     name: "a store is durably retired exactly if the complete history left it out",
     rule: "T2, T3",
-    onDurable: ({ store, links }, witness) => {
+    onDurable: ({ store, links }, observer) => {
       const epoch = links.at(-1)?.configuration.epoch;
       if (epoch === undefined) return undefined;
       const firstEpoch = firstEpochs.get(store) ?? epoch;
       firstEpochs.set(store, firstEpoch);
-      const history = historyUntil(epoch, witness);
-      const leftOut = history.findLast((each) => !names(each, store.id))?.epoch ?? 0;
+      const history = historyUntil(epoch, observer);
+      const leftOut = history.findLast((each) => !includesStore(each, store.id))?.epoch ?? 0;
       if (!isStoredAsRetired(store)) {
         return leftOut < firstEpoch
           ? undefined
           : `${store.node} is not retired at epoch ${epoch}, although epoch ${leftOut} excluded it`;
       }
-      const hasCause = leftOut === epoch || history.some((each) => each.epoch < leftOut && names(each, store.id));
+      const hasCause =
+        leftOut === epoch || history.some((each) => each.epoch < leftOut && includesStore(each, store.id));
       return hasCause ? undefined : `${store.node} is retired at epoch ${epoch}, although no configuration excluded it`;
     },
   };
@@ -65,7 +66,7 @@ export function retirementMatchesHistory(): Invariant {
  * T4: after every batch, the stored configuration entries are contiguous, end with the adopted one, and do not exceed
  * the retention limit.
  */
-export function chainsAreBounded(retainedLinks: number): Invariant {
+export function historiesAreBounded(retainedLinks: number): Invariant {
   return {
     name: "the stored chain is contiguous and bounded",
     rule: "T4",
@@ -77,7 +78,7 @@ export function chainsAreBounded(retainedLinks: number): Invariant {
       if (epochs.length === 0 || epochs.some((epoch, index) => epoch !== first + index)) {
         return `${node} stores the links [${epochs.join(", ")}] at epoch ${configuration.epoch}`;
       }
-      const isBounded = !truncates(configuration) || epochs.length <= retainedLinks;
+      const isBounded = !allowsTruncation(configuration) || epochs.length <= retainedLinks;
       return isBounded ? undefined : `${node} stores ${epochs.length} links, more than ${retainedLinks}`;
     },
   };
@@ -87,25 +88,25 @@ export function chainsAreBounded(retainedLinks: number): Invariant {
  * T5: below the format level that allows truncation, a store deletes no configuration entry, because a member of an
  * older release may need it.
  */
-export function linksAreKeptBelowLevel(): Invariant {
+export function entriesAreKeptBelowLevel(): Invariant {
   return {
     name: "no link is deleted below the level of truncation",
     rule: "T5",
     onDurable: ({ store, links }) => {
       const { configuration, chain, node } = store;
-      if (links.length === 0 || configuration === undefined || truncates(configuration)) return undefined;
+      if (links.length === 0 || configuration === undefined || allowsTruncation(configuration)) return undefined;
       const deleted = chain.size - storedEpochs(store).length;
       return deleted === 0 ? undefined : `${node} deleted ${deleted} links at level ${levelOf(configuration)}`;
     },
   };
 }
 
-function truncates(configuration: Configuration): boolean {
+function allowsTruncation(configuration: Configuration): boolean {
   return levelOf(configuration) >= truncationLevel;
 }
 
 /** Every chosen configuration up to an epoch, oldest first. */
-function historyUntil(epoch: number, { links }: Witness): readonly Configuration[] {
+function historyUntil(epoch: number, { links }: ClusterObserver): readonly Configuration[] {
   return Array.from({ length: epoch }, (_, index) => links.get(index + 1)?.configuration ?? []).flat();
 }
 

@@ -1,10 +1,10 @@
 import { type ConfigurationId, type Link, enterJoint } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { Bench, ballot, chainTo, register } from "./observations.test-support.ts";
+import { InvariantHarness, ballot, historyTo, register } from "./observations.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 
 describe("ClusterObserver: a write near the adoption of a joint configuration", () => {
-  const chain = chainTo("a", "b", "c");
+  const chain = historyTo("a", "b", "c");
   const stable = chain[2].configuration;
   if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
   const joint: Link = {
@@ -14,32 +14,32 @@ describe("ClusterObserver: a write near the adoption of a joint configuration", 
   const vote = ballot(3, 9);
   const write = { k: register(vote, vote, "x") };
 
-  function threeMembers(): Bench {
-    const bench = new Bench(onlyMembersVote());
-    for (const node of ["a", "b", "c"]) bench.adopt(node, chain);
-    return bench;
+  function harnessWithThreeMembers(): InvariantHarness {
+    const harness = new InvariantHarness(onlyMembersVote());
+    for (const node of ["a", "b", "c"]) harness.adopt(node, chain);
+    return harness;
   }
 
   it("counts as possibly completing a quorum if it shares a batch with the adoption", () => {
-    const bench = threeMembers();
-    bench.write("a", write);
-    bench.write("b", write, [joint]);
-    expect(bench.witness.possiblyChosen("k")).toEqual(vote);
+    const harness = harnessWithThreeMembers();
+    harness.write("a", write);
+    harness.write("b", write, [joint]);
+    expect(harness.observer.possiblyChosen("k")).toEqual(vote);
     // It may also have been a copy, so the catch-up is not required to transfer it to the new members.
-    expect(bench.witness.chosen.get("k")).toBeUndefined();
+    expect(harness.observer.chosen.get("k")).toBeUndefined();
   });
 
   it("is not possibly chosen if only one of three stores has it", () => {
-    const bench = threeMembers();
-    bench.write("b", write, [joint]);
-    expect(bench.witness.possiblyChosen("k")).toBeUndefined();
+    const harness = harnessWithThreeMembers();
+    harness.write("b", write, [joint]);
+    expect(harness.observer.possiblyChosen("k")).toBeUndefined();
   });
 
   it("counts as a copy, not a vote, if it comes after the adoption", () => {
-    const bench = threeMembers();
-    bench.write("a", write);
-    bench.write("b", {}, [joint]);
-    bench.write("b", write);
-    expect(bench.witness.possiblyChosen("k")).toBeUndefined();
+    const harness = harnessWithThreeMembers();
+    harness.write("a", write);
+    harness.write("b", {}, [joint]);
+    harness.write("b", write);
+    expect(harness.observer.possiblyChosen("k")).toBeUndefined();
   });
 });

@@ -63,7 +63,7 @@ const linkPrefix = "link/";
  * A global view of all disks and messages: the durable state of each store, the chosen configurations and the chosen
  * ballots. The invariants are checked against it.
  */
-export class Witness {
+export class ClusterObserver {
   readonly stores: Map<StoreId, StoreView> = new Map();
   /** For each epoch, the first configuration entry that any store adopted. */
   readonly links: Map<number, Link> = new Map();
@@ -81,7 +81,7 @@ export class Witness {
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
   /** The requests of each process, by attempt. */
-  readonly #questions = new Map<string, (QuestionBody | undefined)[]>();
+  readonly #requests = new Map<string, (QuestionBody | undefined)[]>();
 
   /** The newest configuration that any store has adopted. */
   get latest(): Configuration | undefined {
@@ -106,29 +106,31 @@ export class Witness {
     const links: Link[] = [];
     for (const [name, value] of meta) {
       if (value === undefined) continue;
-      if (name === identityName) store = this.#identify(disk, textOf(value));
+      if (name === identityName) store = this.#recordIdentity(disk, textOf(value));
       else if (name === floorName && store !== undefined) store.floor = JSON.parse(textOf(value)) as Ballot;
       else if (name.startsWith(linkPrefix)) links.push(JSON.parse(textOf(value)) as Link);
     }
     if (store === undefined) throw new Error(`${disk.node}: a store without an identity was written`);
-    for (const link of links) this.#adopt(store, link);
-    for (const [key, was, is] of writes) {
-      if (is?.value !== undefined) this.#stored(store, key, is.accepted, before.epoch);
-      else if (was?.value !== undefined && isTombstone(was.value)) this.#collect(key, was.accepted);
-      if (key === configurationKey && is?.value !== undefined && links.length === 0) this.#proposed(is.value, store.id);
+    for (const link of links) this.#recordAdoption(store, link);
+    for (const [key, previous, current] of writes) {
+      if (current?.value !== undefined) this.#classifyStoredValue(store, key, current.accepted, before.epoch);
+      else if (previous?.value !== undefined && isTombstone(previous.value))
+        this.#recordCollection(key, previous.accepted);
+      if (key === configurationKey && current?.value !== undefined && links.length === 0)
+        this.#recordProposal(current.value, store.id);
     }
-    if (links.some(({ configuration }) => survivorOf(configuration) === store.id)) this.#survived(store);
+    if (links.some(({ configuration }) => survivorOf(configuration) === store.id)) this.#recordFailover(store);
     return { store, writes, links, before };
   }
 
   /** Records that a change to these nodes may commit with a lagging new member. */
   allowDegraded(target: readonly Named[]): void {
-    this.#degradable.add(namesOf(target));
+    this.#degradable.add(keyOfNodeNames(target));
   }
 
   /** Whether a change to these nodes may commit with a lagging new member. */
   mayDegrade(target: readonly Named[]): boolean {
-    return this.#degradable.has(namesOf(target));
+    return this.#degradable.has(keyOfNodeNames(target));
   }
 
   /** Records the requests in a frame, so that responses can be matched to them. */
@@ -136,21 +138,21 @@ export class Witness {
     for (const message of messages) {
       if (message.kind !== "question") continue;
       const { body } = message;
-      if (body.kind === "accept" && body.key === configurationKey) this.#proposed(body.value, from.store);
-      const asked = this.#questions.get(from.process);
-      if (asked === undefined) {
+      if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
+      const requests = this.#requests.get(from.process);
+      if (requests === undefined) {
         const first: QuestionBody[] = [];
         first[message.attempt] = message.body;
-        this.#questions.set(from.process, first);
+        this.#requests.set(from.process, first);
       } else {
-        asked[message.attempt] = message.body;
+        requests[message.attempt] = message.body;
       }
     }
   }
 
   /** Returns the request that a response belongs to. */
   questionOf(process: string, attempt: number): QuestionBody | undefined {
-    return this.#questions.get(process)?.[attempt];
+    return this.#requests.get(process)?.[attempt];
   }
 
   /** Records that a store accepted a ballot, which is chosen once a quorum has. */
@@ -197,14 +199,14 @@ export class Witness {
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
   }
 
-  #proposed(value: Uint8Array, by: StoreId): void {
+  #recordProposal(value: Uint8Array, by: StoreId): void {
     const configuration = decodeConfiguration(value);
     if (!this.proposals.has(configuration.id)) this.proposals.set(configuration.id, { configuration, by });
   }
 
   /** A failover chooses every value that the survivor has accepted since the last membership change (W5). */
-  #survived(store: StoreView): void {
-    const since = sinceIn(store, store.configuration?.epoch ?? 0);
+  #recordFailover(store: StoreView): void {
+    const since = lastMembershipChangeEpoch(store, store.configuration?.epoch ?? 0);
     for (const [key, { accepted, value }] of store.image.registers) {
       if (key === configurationKey || value === undefined || accepted.epoch < since) continue;
       if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.chosen.set(key, accepted);
@@ -212,9 +214,9 @@ export class Witness {
   }
 
   /** Classifies a value that became durable as a vote, a catch-up copy, which is no vote (R7), or ambiguous. */
-  #stored(store: StoreView, key: string, ballot: Ballot, epochBefore: number): void {
+  #classifyStoredValue(store: StoreView, key: string, ballot: Ballot, epochBefore: number): void {
     const { configuration } = store;
-    const since = sinceIn(store, epochBefore);
+    const since = lastMembershipChangeEpoch(store, epochBefore);
     const least = configuration?.kind === "joint" ? configuration.epoch : since;
     if (key === configurationKey || ballot.epoch >= least) return this.accepted(key, ballot, store.id);
     if (ballot.epoch >= epochBefore) this.#storesThatAccepted(key, ballot);
@@ -230,7 +232,7 @@ export class Witness {
     return isQuorum(quorumIn(configuration), [...stores]);
   }
 
-  #collect(key: string, ballot: Ballot): void {
+  #recordCollection(key: string, ballot: Ballot): void {
     if (!this.isCollected(key, ballot)) this.#collected.set(key, ballot);
   }
 
@@ -245,7 +247,7 @@ export class Witness {
     return stores;
   }
 
-  #identify(disk: Disk, text: string): StoreView {
+  #recordIdentity(disk: Disk, text: string): StoreView {
     const {
       store: id,
       cluster,
@@ -267,7 +269,7 @@ export class Witness {
     return store;
   }
 
-  #adopt(store: StoreView, link: Link): void {
+  #recordAdoption(store: StoreView, link: Link): void {
     const { epoch } = link.configuration;
     store.chain.set(epoch, link);
     if (epoch > (store.configuration?.epoch ?? 0)) store.configuration = link.configuration;
@@ -279,7 +281,7 @@ interface Named {
   readonly node: string;
 }
 
-function namesOf(nodes: readonly Named[]): string {
+function keyOfNodeNames(nodes: readonly Named[]): string {
   return nodes
     .map(({ node }) => node)
     .toSorted()
@@ -295,7 +297,7 @@ export function promiseOf(register: Register | undefined, floor: Ballot): Ballot
 }
 
 /** Whether a store is a member of a configuration. */
-export function names(configuration: Configuration, store: StoreId): boolean {
+export function includesStore(configuration: Configuration, store: StoreId): boolean {
   return memberWith(configuration, store) !== undefined;
 }
 
@@ -303,7 +305,7 @@ export function names(configuration: Configuration, store: StoreId): boolean {
  * The first epoch since which the store's member set is unchanged. Values that it copies since then are votes (R8,
  * R29).
  */
-function sinceIn({ chain }: StoreView, epoch: number): number {
+function lastMembershipChangeEpoch({ chain }: StoreView, epoch: number): number {
   const adopted = [...chain.values()].filter(({ configuration }) => configuration.epoch <= epoch);
   return adopted.length === 0 ? epoch : unchangedSince(adopted);
 }

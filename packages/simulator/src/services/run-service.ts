@@ -4,7 +4,7 @@ import type { GuestOf } from "../world/guest.ts";
 import { Simulation } from "./simulation.ts";
 
 /** The environment of a service's clients. */
-export interface Surroundings {
+export interface ServiceEnvironment {
   readonly stream: Stream;
   /** The true time, from which the cluster's clocks may differ. */
   readonly now: () => number;
@@ -24,11 +24,11 @@ export interface Service {
   readonly plan: Readonly<Record<string, unknown>>;
   readonly guestOf: GuestOf;
   /** Runs the clients. The run ends when they finish. */
-  readonly clients: (surroundings: Surroundings) => Promise<void>;
+  readonly clients: (environment: ServiceEnvironment) => Promise<void>;
 }
 
 /** The time limit for the clients to finish after the faults stop. */
-const calmMsMax = 120_000;
+const recoveryMsMax = 120_000;
 
 /**
  * Runs a service and its clients on simulated replicas, under the faults of a seed. Resolves with the violation, if
@@ -38,14 +38,14 @@ export async function runService(seed: number, service: Service): Promise<Violat
   const simulation = new Simulation(seed, service);
   const { plan, stream, time, watch, cluster } = simulation;
   let isCalm = false;
-  const surroundings: Surroundings = {
+  const environment: ServiceEnvironment = {
     stream: stream.fork("clients"),
     now: () => time.nowMs,
     sleep: (ms) => time.sleep(ms),
     serving: () => cluster.nodes.filter((node) => node.isUp).map(({ name }) => name),
     ask: (node, act) => cluster.call(cluster.node(node), act),
     isCalm: () => isCalm,
-    accuse: (invariant, rule, detail) => watch.accuse(invariant, rule, detail),
+    accuse: (invariant, rule, detail) => watch.reportViolation(invariant, rule, detail),
   };
   if (!(await simulation.bootstrap())) return watch.violation;
   simulation.startFaults();
@@ -53,6 +53,6 @@ export async function runService(seed: number, service: Service): Promise<Violat
     isCalm = true;
     simulation.stopFaults();
   });
-  await simulation.run("service", plan.calmAtMs + calmMsMax, () => service.clients(surroundings));
+  await simulation.run("service", plan.calmAtMs + recoveryMsMax, () => service.clients(environment));
   return watch.violation;
 }

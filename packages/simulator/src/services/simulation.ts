@@ -1,14 +1,14 @@
 import { Administrator } from "../administrator.ts";
-import { born } from "../bootstrap.ts";
+import { bootstrapCluster } from "../bootstrap.ts";
 import { runPhase } from "../phase.ts";
 import { planWith } from "../plan-with.ts";
-import type { WholePlan } from "../plan.ts";
+import type { CompletePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
-import { birthMsMax, votersOnlyPlanOf } from "../run-seed.ts";
-import { Storm } from "../storm.ts";
+import { bootstrapMsMax, votersOnlyPlanOf } from "../run-seed.ts";
+import { FaultInjector } from "../storm.ts";
 import { Trace } from "../trace.ts";
-import { checkCleanup, rested } from "../liveness.ts";
-import { Watch } from "../watching/watch.ts";
+import { checkCleanup, waitForStableCluster } from "../liveness.ts";
+import { InvariantMonitor } from "../watching/watch.ts";
 import { type ActorOptions, Cluster } from "../cluster.ts";
 import type { GuestOf } from "../world/guest.ts";
 import type { Carry } from "../world/network.ts";
@@ -33,14 +33,14 @@ export interface SimulationOptions {
 
 /** A simulated cluster with fault injection and the replica's invariants, for workloads defined outside this package. */
 export class Simulation {
-  readonly plan: WholePlan;
+  readonly plan: CompletePlan;
   readonly stream: Stream;
   readonly time: VirtualTime;
   readonly trace: Trace;
   /** Checks the invariants and keeps the first violation. */
-  readonly watch: Watch;
+  readonly watch: InvariantMonitor;
   readonly cluster: Cluster;
-  readonly #storm: Storm;
+  readonly #faultInjector: FaultInjector;
   readonly #administrator: Administrator;
   #areFaultsOver = false;
 
@@ -49,7 +49,7 @@ export class Simulation {
     const plan = planWith(votersOnlyPlanOf(seed), overrides);
     const time = new VirtualTime(settle);
     const trace = new Trace(() => time.nowMs, traceEvents);
-    const watch = new Watch(trace, () => time.nowMs, plan.retainedLinks);
+    const watch = new InvariantMonitor(trace, () => time.nowMs, plan.retainedLinks);
     this.plan = plan;
     this.time = time;
     this.trace = trace;
@@ -60,13 +60,16 @@ export class Simulation {
       latencyOf &&
       (({ from, to, delayMs, arrive }) => void time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
     this.cluster = new Cluster({ plan, time, trace, watch, stream, carry, guestOf, addressOf });
-    this.#administrator = new Administrator({ ...this.#actor("administrator"), name: "administrator" });
-    this.#storm = new Storm({ ...this.#actor("storm"), asked: () => this.#administrator.asked });
+    this.#administrator = new Administrator({ ...this.#actorOptions("administrator"), name: "administrator" });
+    this.#faultInjector = new FaultInjector({
+      ...this.#actorOptions("storm"),
+      asked: () => this.#administrator.requestedTargets,
+    });
   }
 
   /** Forms the initial cluster. Resolves with false if an invariant was violated. */
   bootstrap(): Promise<boolean> {
-    return this.run("bootstrap", birthMsMax, () => born(this.#actor("birth")));
+    return this.run("bootstrap", bootstrapMsMax, () => bootstrapCluster(this.#actorOptions("birth")));
   }
 
   /** Advances virtual time until `script` ends. Resolves with false on a violation, which includes exceeding `limitMs`. */
@@ -76,13 +79,13 @@ export class Simulation {
 
   /** Starts injecting the plan's network, process and disk faults. */
   startFaults(): void {
-    this.#storm.start();
+    this.#faultInjector.start();
   }
 
   /** Stops injecting faults, heals the network and restarts the nodes. */
   stopFaults(): void {
     this.#areFaultsOver = true;
-    this.#storm.stop();
+    this.#faultInjector.stop();
   }
 
   /** Requests the plan's membership changes until the faults stop. Resolves when the last one has ended. */
@@ -92,7 +95,7 @@ export class Simulation {
 
   /** Resolves with the voters once all members have adopted the same stable configuration. */
   stableMembers(): Promise<readonly SimNode[]> {
-    return rested(this);
+    return waitForStableCluster(this);
   }
 
   /** Checks that no transaction lock, commit record, tombstone or pending operation remains on any member. */
@@ -100,7 +103,7 @@ export class Simulation {
     return checkCleanup(this);
   }
 
-  #actor(name: string): ActorOptions {
+  #actorOptions(name: string): ActorOptions {
     const { plan, time, trace, watch, cluster } = this;
     return { plan, time, trace, watch, cluster, stream: this.stream.fork(name) };
   }

@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Trace } from "../trace.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
-import type { Watch } from "../watching/watch.ts";
+import type { InvariantMonitor } from "../watching/watch.ts";
 
 /** A requested membership change and its state. */
 export interface ChangeView {
@@ -16,14 +16,14 @@ export interface ChangeView {
 }
 
 /** Requests and tracks the membership changes of a stage. */
-export class Changes {
+export class MembershipChanges {
   readonly #cluster: Cluster;
   readonly #time: VirtualTime;
   readonly #trace: Trace;
-  readonly #watch: Watch;
+  readonly #watch: InvariantMonitor;
   readonly #changes: ChangeView[] = [];
 
-  constructor(cluster: Cluster, time: VirtualTime, trace: Trace, watch: Watch) {
+  constructor(cluster: Cluster, time: VirtualTime, trace: Trace, watch: InvariantMonitor) {
     this.#cluster = cluster;
     this.#time = time;
     this.#trace = trace;
@@ -43,22 +43,23 @@ export class Changes {
     const id = this.#changes.length + 1;
     this.#changes.push({ id, node: by.name, target, state: "waiting", detail: "" });
     this.#trace.note("ask-change", by.name, target.length, () => `to ${target.join(", ")}`);
-    this.#perform(by, target, replace).then(
-      () => this.#end(id, "done", ""),
-      (error: unknown) => this.#end(id, "failed", error instanceof OperationError ? error.message : String(error)),
+    this.#runChange(by, target, replace).then(
+      () => this.#recordOutcome(id, "done", ""),
+      (error: unknown) =>
+        this.#recordOutcome(id, "failed", error instanceof OperationError ? error.message : String(error)),
     );
   }
 
   /** Asks a node to abort the change in progress. */
   abort(by: SimNode): void {
     this.#trace.note("ask-abort", by.name, 0, () => "");
-    const refused = (error: unknown) => {
+    const traceFailure = (error: unknown) => {
       this.#trace.note("abort-failed", by.name, 0, () => (error instanceof Error ? error.message : String(error)));
     };
-    this.#cluster.call(by, (replica) => replica.abort(Number.POSITIVE_INFINITY)).catch(refused);
+    this.#cluster.call(by, (replica) => replica.abort(Number.POSITIVE_INFINITY)).catch(traceFailure);
   }
 
-  async #perform(by: SimNode, target: readonly string[], replace: readonly string[]): Promise<void> {
+  async #runChange(by: SimNode, target: readonly string[], replace: readonly string[]): Promise<void> {
     const known = new Set(this.#cluster.nodes.map(({ name }) => name as string));
     for (const name of target) if (!known.has(name)) this.#cluster.add();
     const nodes = target.map((name) => this.#cluster.node(name));
@@ -81,7 +82,7 @@ export class Changes {
     this.#watch.reconfigured(configuration);
   }
 
-  #end(id: number, state: "done" | "failed", detail: string): void {
+  #recordOutcome(id: number, state: "done" | "failed", detail: string): void {
     const change = this.#changes[id - 1] as ChangeView;
     this.#changes[id - 1] = { ...change, state, detail };
     this.#trace.note("change-ended", change.node, id, () => (state === "done" ? state : detail));

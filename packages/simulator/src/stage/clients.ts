@@ -1,13 +1,13 @@
 import type { Operation } from "@quorate/linearizability";
 import { OperationError } from "@quorate/replica";
-import { ask } from "../asking.ts";
+import { runOperation } from "../asking.ts";
 import type { Cluster } from "../cluster.ts";
 import { compareRevisions } from "../invariants/revisions-grow.ts";
-import { judge } from "../watching/judge.ts";
-import { type Input, type Output, describe } from "../watching/model.ts";
+import { checkKeyHistory } from "../watching/judge.ts";
+import { type Input, type Output, describeInput } from "../watching/model.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Trace } from "../trace.ts";
-import type { Watch } from "../watching/watch.ts";
+import type { InvariantMonitor } from "../watching/watch.ts";
 import type { Command } from "./command.ts";
 
 type Operate = Extract<Command, { readonly kind: "operate" }>;
@@ -25,19 +25,19 @@ export interface OperationView {
 }
 
 /** The client timeout. An operation that times out may still be applied (R16). */
-const patienceMs = 5_000;
+const timeoutMs = 5_000;
 
 /** The clients of a stage. Records their history and checks linearizability after each operation. */
 export class Clients {
   readonly #cluster: Cluster;
   readonly #trace: Trace;
-  readonly #watch: Watch;
+  readonly #watch: InvariantMonitor;
   readonly #operations: OperationView[] = [];
   readonly #history: Operation<Input, Output>[] = [];
   readonly #newest = new Map<string, string>();
-  #stamps = 0;
+  #timestamp = 0;
 
-  constructor(cluster: Cluster, trace: Trace, watch: Watch) {
+  constructor(cluster: Cluster, trace: Trace, watch: InvariantMonitor) {
     this.#cluster = cluster;
     this.#trace = trace;
     this.#watch = watch;
@@ -52,42 +52,47 @@ export class Clients {
   }
 
   /** Starts an operation without waiting for it. The outcome is recorded when it arrives. */
-  operate(node: SimNode, { key, operation, value }: Operate): void {
+  startOperation(node: SimNode, { key, operation, value }: Operate): void {
     const input = inputOf(operation, value);
     const id = this.#operations.length + 1;
-    const call = this.#stamps++;
+    const call = this.#timestamp++;
     const since = this.#newest.get(key);
     const client = `client ${id}`;
-    this.#operations.push({ id, node: node.name, key, asked: describe(input), state: "waiting", answer: "" });
-    this.#trace.note("call", client, call, () => `${describe(input)} of ${key} through ${node.name}`);
+    this.#operations.push({ id, node: node.name, key, asked: describeInput(input), state: "waiting", answer: "" });
+    this.#trace.note("call", client, call, () => `${describeInput(input)} of ${key} through ${node.name}`);
     this.#cluster
-      .call(node, (replica, nowMs) => ask(replica, key, input, undefined, nowMs + patienceMs))
+      .call(node, (replica, nowMs) => runOperation(replica, key, input, undefined, nowMs + timeoutMs))
       .then(
         ({ output, revision, content, isNew }) => {
-          this.#history.push({ client, key, input, output, call, return: this.#stamps++, outcome: "applied" });
+          this.#history.push({ client, key, input, output, call, return: this.#timestamp++, outcome: "applied" });
           this.#watch.told({ key, revision, content, since, isNew });
           const newest = this.#newest.get(key);
           if (revision !== undefined && (newest === undefined || compareRevisions(revision, newest) > 0)) {
             this.#newest.set(key, revision);
           }
-          this.#end(id, client, output.done ? "applied" : "refused", output.content ?? "absent");
+          this.#recordOutcome(id, client, output.done ? "applied" : "refused", output.content ?? "absent");
         },
         (error: unknown) => {
           const outcome =
             error instanceof OperationError && error.outcome === "not-applied" ? "not-applied" : "unknown";
           this.#history.push({ client, key, input, call, outcome });
-          this.#end(id, client, outcome, error instanceof OperationError ? error.message : "the node crashed");
+          this.#recordOutcome(
+            id,
+            client,
+            outcome,
+            error instanceof OperationError ? error.message : "the node crashed",
+          );
         },
       );
   }
 
-  #end(id: number, client: string, state: OperationView["state"], answer: string): void {
+  #recordOutcome(id: number, client: string, state: OperationView["state"], answer: string): void {
     const operation = this.#operations[id - 1] as OperationView;
     this.#operations[id - 1] = { ...operation, state, answer };
     this.#trace.note("return", client, id, () => `${operation.asked} of ${operation.key}: ${state}, ${answer}`);
-    const judgement = judge(this.#history);
-    if (judgement === undefined) return;
-    this.#watch.accuse("every history is linearizable", "R8, R15, R16, R17", judgement.detail);
+    const failure = checkKeyHistory(this.#history);
+    if (failure === undefined) return;
+    this.#watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
   }
 }
 

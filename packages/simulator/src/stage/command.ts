@@ -82,7 +82,7 @@ export const stageLimits = {
   walls: 12,
 } as const;
 
-type Shape = Readonly<Record<string, (value: unknown) => boolean>>;
+type FieldValidators = Readonly<Record<string, (value: unknown) => boolean>>;
 
 const isName = (value: unknown): boolean => typeof value === "string" && /^n[1-9]$/.test(value);
 const areNames = (value: unknown): boolean => Array.isArray(value) && value.length <= 9 && value.every(isName);
@@ -96,7 +96,7 @@ const isText =
   (value: unknown): boolean =>
     typeof value === "string" && value.length <= lengthMax && /^[ -~]*$/.test(value);
 
-const shapes: Readonly<Record<Command["kind"], Shape>> = {
+const commandValidators: Readonly<Record<Command["kind"], FieldValidators>> = {
   operate: {
     node: isName,
     operation: isOneOf("put", "get", "increment", "delete"),
@@ -117,7 +117,7 @@ const shapes: Readonly<Record<Command["kind"], Shape>> = {
   abort: { node: isName },
 };
 
-const optionShape: Shape = {
+const optionValidators: FieldValidators = {
   seed: isId,
   nodes: (value) => isId(value) && (value as number) >= 1 && (value as number) <= stageLimits.members,
   birth: isOneOf("form", "form-with"),
@@ -128,7 +128,7 @@ const optionShape: Shape = {
 /** Validates a run from an untrusted source, such as a URL or file. Throws a TypeError naming the invalid field. */
 export function readRun(value: unknown): Run {
   const { options, commands } = fieldsOf(value, "run");
-  check(options, optionShape, "options");
+  checkFields(options, optionValidators, "options");
   if (!Array.isArray(commands) || commands.length > stageLimits.commands) {
     throw new TypeError(`commands must be an array of at most ${stageLimits.commands} entries`);
   }
@@ -138,7 +138,7 @@ export function readRun(value: unknown): Run {
     const { at, command } = fieldsOf(placed, where);
     if (!isId(at) || (at as number) <= last || (at as number) >= stageLimits.steps) {
       throw new TypeError(
-        `${where}.at must be an integer above ${last} and below ${stageLimits.steps}, got ${text(at)}`,
+        `${where}.at must be an integer above ${last} and below ${stageLimits.steps}, got ${formatValue(at)}`,
       );
     }
     last = at as number;
@@ -150,16 +150,21 @@ export function readRun(value: unknown): Run {
 /** Throws a TypeError if `value` is not a valid command. `where` names the value in the message. */
 export function checkCommand(value: unknown, where: string): asserts value is Command {
   const { kind } = fieldsOf(value, where);
-  const shape = typeof kind === "string" && Object.hasOwn(shapes, kind) ? shapes[kind as Command["kind"]] : undefined;
+  const shape =
+    typeof kind === "string" && Object.hasOwn(commandValidators, kind)
+      ? commandValidators[kind as Command["kind"]]
+      : undefined;
   if (shape === undefined)
-    throw new TypeError(`${where}.kind must be one of ${Object.keys(shapes).join(", ")}, got ${text(kind)}`);
-  check(value, { kind: () => true, ...shape }, where);
+    throw new TypeError(
+      `${where}.kind must be one of ${Object.keys(commandValidators).join(", ")}, got ${formatValue(kind)}`,
+    );
+  checkFields(value, { kind: () => true, ...shape }, where);
 }
 
-function check(value: unknown, shape: Shape, where: string): void {
+function checkFields(value: unknown, shape: FieldValidators, where: string): void {
   const fields = fieldsOf(value, where);
-  for (const [name, isRight] of Object.entries(shape)) {
-    if (!isRight(fields[name])) throw new TypeError(`${where}.${name} is invalid, got ${text(fields[name])}`);
+  for (const [name, isValid] of Object.entries(shape)) {
+    if (!isValid(fields[name])) throw new TypeError(`${where}.${name} is invalid, got ${formatValue(fields[name])}`);
   }
   const unknown = Object.keys(fields).find((name) => !Object.hasOwn(shape, name));
   if (unknown !== undefined) throw new TypeError(`${where} has no field ${unknown}`);
@@ -167,11 +172,11 @@ function check(value: unknown, shape: Shape, where: string): void {
 
 function fieldsOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new TypeError(`${where} must be an object, got ${text(value)}`);
+    throw new TypeError(`${where} must be an object, got ${formatValue(value)}`);
   }
   return value as Readonly<Record<string, unknown>>;
 }
 
-function text(value: unknown): string {
+function formatValue(value: unknown): string {
   return (JSON.stringify(value) ?? String(value)).slice(0, 80);
 }

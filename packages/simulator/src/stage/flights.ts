@@ -18,7 +18,7 @@ export interface FrameInFlight {
 }
 
 /** The outcome of a frame, and the steps in which it was sent and ended. */
-export interface FrameFate {
+export interface FrameOutcome {
   readonly id: number;
   readonly frame: Frame;
   readonly from: string;
@@ -42,16 +42,16 @@ type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 interface Entry {
   readonly flight: Flight;
   readonly view: Mutable<FrameInFlight>;
-  readonly fate: Mutable<FrameFate>;
+  readonly outcome: Mutable<FrameOutcome>;
   cancel: (() => void) | undefined;
 }
 
 /** The network of a stage: frames in flight, partitions and the delivery mode. */
-export class Flights {
+export class StageNetwork {
   readonly #time: VirtualTime;
   readonly #step: () => number;
   readonly #entries = new Map<number, Entry>();
-  readonly #fates: Mutable<FrameFate>[] = [];
+  readonly #outcomes: Mutable<FrameOutcome>[] = [];
   #walls: readonly Wall[] = [];
   #mode: NetworkMode = "flow";
   #ids = 0;
@@ -87,14 +87,14 @@ export class Flights {
   }
 
   /** The outcomes of all frames since {@link clearOutcomes}, in the order they were sent. */
-  get fates(): readonly FrameFate[] {
-    return this.#fates.map((fate) => ({ ...fate }));
+  get outcomes(): readonly FrameOutcome[] {
+    return this.#outcomes.map((outcome) => ({ ...outcome }));
   }
 
   /** Discards the outcomes of frames that are no longer in flight. */
-  forget(): void {
-    this.#fates.splice(0);
-    for (const { fate } of this.#entries.values()) this.#fates.push(fate);
+  clearOutcomes(): void {
+    this.#outcomes.splice(0);
+    for (const { outcome } of this.#entries.values()) this.#outcomes.push(outcome);
   }
 
   /** Puts a frame in flight. */
@@ -103,7 +103,7 @@ export class Flights {
   }
 
   /** Sets the delivery mode. Held frames keep their due time. */
-  set(mode: NetworkMode): void {
+  setMode(mode: NetworkMode): void {
     this.#mode = mode;
     for (const entry of this.#entries.values()) {
       if (entry.view.isArriving) continue;
@@ -116,7 +116,7 @@ export class Flights {
   /** Delivers a frame now, before all others. */
   deliver(id: number): string | undefined {
     const entry = this.#entries.get(id);
-    if (entry === undefined) return missing(id);
+    if (entry === undefined) return notInFlightMessage(id);
     if (entry.view.isArriving) return `frame ${id} is already being delivered`;
     entry.cancel?.();
     entry.view.dueAtMs = this.#time.nowMs;
@@ -127,36 +127,36 @@ export class Flights {
 
   lose(id: number): string | undefined {
     const entry = this.#entries.get(id);
-    if (entry === undefined) return missing(id);
-    this.#end(entry, "lost");
+    if (entry === undefined) return notInFlightMessage(id);
+    this.#recordOutcome(entry, "lost");
     return undefined;
   }
 
   /** Sends a duplicate of a frame. */
   duplicate(id: number): string | undefined {
     const entry = this.#entries.get(id);
-    if (entry === undefined) return missing(id);
+    if (entry === undefined) return notInFlightMessage(id);
     this.#add(entry.flight, true);
     return undefined;
   }
 
-  build(from: readonly string[], to: readonly string[], isOneWay: boolean): void {
+  addPartition(from: readonly string[], to: readonly string[], isOneWay: boolean): void {
     this.#walls = [...this.#walls, { id: ++this.#wallIds, from: [...from], to: [...to], isOneWay }];
   }
 
   /** Removes a partition, or all partitions if `id` is 0. */
   heal(id: number): string | undefined {
-    const left = id === 0 ? [] : this.#walls.filter((wall) => wall.id !== id);
-    if (left.length === this.#walls.length)
+    const remaining = id === 0 ? [] : this.#walls.filter((wall) => wall.id !== id);
+    if (remaining.length === this.#walls.length)
       return id === 0 ? "there are no partitions" : `partition ${id} does not exist`;
-    this.#walls = left;
+    this.#walls = remaining;
     return undefined;
   }
 
   /** Drops frames addressed to crashed processes. */
-  sweep(): void {
+  dropFramesToCrashed(): void {
     for (const entry of this.#entries.values()) {
-      if (!entry.flight.to.owner.alive) this.#end(entry, "its process died");
+      if (!entry.flight.to.owner.alive) this.#recordOutcome(entry, "its process died");
     }
   }
 
@@ -165,7 +165,7 @@ export class Flights {
     const { frame, delayMs } = flight;
     const [from, to] = [flight.from.node, flight.to.node];
     const { nowMs } = this.#time;
-    const fate: Mutable<FrameFate> = {
+    const outcome: Mutable<FrameOutcome> = {
       id,
       frame,
       from,
@@ -175,40 +175,40 @@ export class Flights {
       endedAt: undefined,
       state: "flying",
     };
-    this.#fates.push(fate);
+    this.#outcomes.push(outcome);
     const entry: Entry = {
       flight,
       view: { id, frame, from, to, sentAtMs: nowMs, dueAtMs: nowMs + delayMs, isCopy, isArriving: false },
-      fate,
+      outcome,
       cancel: undefined,
     };
     this.#entries.set(id, entry);
-    if (this.#isStopped(from, to)) this.#end(entry, "stopped by a wall");
+    if (this.#isBlocked(from, to)) this.#recordOutcome(entry, "stopped by a wall");
     else if (this.#mode === "flow") this.#schedule(entry);
   }
 
   #schedule(entry: Entry): void {
     const { time, flight, view } = { time: this.#time, flight: entry.flight, view: entry.view };
-    entry.cancel = time.after(view.dueAtMs - time.nowMs, () => this.#land(entry), flight.to.owner);
+    entry.cancel = time.after(view.dueAtMs - time.nowMs, () => this.#completeDelivery(entry), flight.to.owner);
   }
 
-  #land(entry: Entry): void {
+  #completeDelivery(entry: Entry): void {
     const { from, to } = entry.view;
     // A partition created while the frame was in flight also blocks it.
-    if (this.#isStopped(from, to)) return this.#end(entry, "stopped by a wall");
-    this.#end(entry, "arrived");
+    if (this.#isBlocked(from, to)) return this.#recordOutcome(entry, "stopped by a wall");
+    this.#recordOutcome(entry, "arrived");
     this.#arrivals++;
     entry.flight.arrive();
   }
 
-  #end(entry: Entry, state: FrameFate["state"]): void {
+  #recordOutcome(entry: Entry, state: FrameOutcome["state"]): void {
     entry.cancel?.();
     this.#entries.delete(entry.view.id);
-    entry.fate.state = state;
-    entry.fate.endedAt = this.#step();
+    entry.outcome.state = state;
+    entry.outcome.endedAt = this.#step();
   }
 
-  #isStopped(from: string, to: string): boolean {
+  #isBlocked(from: string, to: string): boolean {
     return this.#walls.some(
       (wall) =>
         (wall.from.includes(from) && wall.to.includes(to)) ||
@@ -217,6 +217,6 @@ export class Flights {
   }
 }
 
-function missing(id: number): string {
+function notInFlightMessage(id: number): string {
   return `frame ${id} is not in flight`;
 }

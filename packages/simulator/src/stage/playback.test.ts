@@ -1,29 +1,36 @@
 import { describe, expect, it } from "vitest";
 import { type Run, readRun } from "./command.ts";
 import { Playback } from "./playback.ts";
-import { act, copied, finish, opened, operate, put } from "./stage.test-support.ts";
+import {
+  applyCommand,
+  jsonRoundTrip,
+  applyAndWaitForIdle,
+  openPlayback,
+  operationCommand,
+  put,
+} from "./stage.test-support.ts";
 
 /** Plays a run with operations, a partition, a membership change and both network modes. */
-async function eventful(): Promise<Playback> {
-  const playback = await opened();
-  await finish(playback, put("n1", "colour", "blue"));
-  await act(playback, { kind: "wall", from: ["n3"], to: ["n1", "n2"], isOneWay: false });
-  await finish(playback, operate("n2", "increment", "count"));
-  await act(playback, { kind: "heal", wall: 0 });
-  await act(playback, { kind: "change", node: "n2", target: ["n1", "n2", "n3", "n4"], replace: [] });
+async function playMixedRun(): Promise<Playback> {
+  const playback = await openPlayback();
+  await applyAndWaitForIdle(playback, put("n1", "colour", "blue"));
+  await applyCommand(playback, { kind: "wall", from: ["n3"], to: ["n1", "n2"], isOneWay: false });
+  await applyAndWaitForIdle(playback, operationCommand("n2", "increment", "count"));
+  await applyCommand(playback, { kind: "heal", wall: 0 });
+  await applyCommand(playback, { kind: "change", node: "n2", target: ["n1", "n2", "n3", "n4"], replace: [] });
   await playback.advance({ kind: "arrival" });
-  await act(playback, { kind: "network", mode: "held" });
-  await act(playback, put("n1", "colour", "red"));
+  await applyCommand(playback, { kind: "network", mode: "held" });
+  await applyCommand(playback, put("n1", "colour", "red"));
   await playback.advance({ kind: "consequences" });
-  await act(playback, { kind: "network", mode: "flow" });
+  await applyCommand(playback, { kind: "network", mode: "flow" });
   await playback.advance({ kind: "quiet" });
   return playback;
 }
 
 describe("Playback", () => {
   it("reproduces the same view and history after the run is serialized to JSON", async () => {
-    const first = await eventful();
-    const second = await Playback.open(readRun(copied(first.run)), first.at);
+    const first = await playMixedRun();
+    const second = await Playback.open(readRun(jsonRoundTrip(first.run)), first.at);
     expect(second.view).toEqual(first.view);
     expect(second.chronicle).toEqual(first.chronicle);
     expect(second.last).toBe(first.last);
@@ -31,21 +38,21 @@ describe("Playback", () => {
 
   it("reproduces a run in which all events run out and a node is restarted later", async () => {
     const first = await Playback.open({ options: { seed: 609, nodes: 1, birth: "form", mode: "held" }, commands: [] });
-    await act(first, { kind: "kill", node: "n1" });
+    await applyCommand(first, { kind: "kill", node: "n1" });
     while (await first.advance({ kind: "event" }));
     const ended = { step: first.at, nowMs: first.view.nowMs };
     await first.goTo(0);
     await first.goTo(ended.step);
     expect(first.view.nowMs).toBe(ended.nowMs);
-    await act(first, { kind: "start", node: "n1", disk: "kept" });
+    await applyCommand(first, { kind: "start", node: "n1", disk: "kept" });
     await first.advance({ kind: "event" });
-    const second = await Playback.open(readRun(copied(first.run)), first.at);
+    const second = await Playback.open(readRun(jsonRoundTrip(first.run)), first.at);
     expect(second.view).toEqual(first.view);
     expect(second.chronicle).toEqual(first.chronicle);
   });
 
   it("shows the same view at each step when seeking backward and forward, with and without cached views", async () => {
-    const playback = await eventful();
+    const playback = await playMixedRun();
     const { at } = playback;
     const end = playback.view;
     const fresh = await Playback.open(playback.run, at);
@@ -60,7 +67,7 @@ describe("Playback", () => {
   });
 
   it("replays identically from an earlier step, and keeps the history of later steps", async () => {
-    const playback = await eventful();
+    const playback = await playMixedRun();
     const { last, chronicle } = playback;
     await playback.goTo(last - 20);
     for (let left = 20; left > 0; left--) await playback.advance({ kind: "event" });
@@ -74,13 +81,13 @@ describe("Playback", () => {
   });
 
   it("saves a branch when a different command is issued at an earlier step, and can switch back to it", async () => {
-    const playback = await eventful();
+    const playback = await playMixedRun();
     const { run, last } = playback;
     const end = playback.view;
     const at = run.commands[2]?.at ?? 0;
     await playback.goTo(at + 4);
     await playback.goTo(at);
-    await act(playback, { kind: "kill", node: "n2" });
+    await applyCommand(playback, { kind: "kill", node: "n2" });
     expect(playback.run.commands).toEqual([...run.commands.slice(0, 2), { at, command: { kind: "kill", node: "n2" } }]);
     expect(playback.last).toBe(at + 1);
     expect(playback.branches).toEqual([{ run, last, leftAt: at }]);
@@ -101,17 +108,17 @@ describe("Playback", () => {
   });
 
   it("saves no branch for a command that has no later commands after it", async () => {
-    const playback = await opened();
-    await finish(playback, put("n1", "colour", "blue"));
-    await finish(playback, put("n1", "colour", "red"));
+    const playback = await openPlayback();
+    await applyAndWaitForIdle(playback, put("n1", "colour", "blue"));
+    await applyAndWaitForIdle(playback, put("n1", "colour", "red"));
     await playback.advance({ kind: "time", ms: 50 });
     await playback.goTo(playback.at - 1);
-    await act(playback, { kind: "kill", node: "n2" });
+    await applyCommand(playback, { kind: "kill", node: "n2" });
     expect(playback.branches).toEqual([]);
   });
 
   it("serializes concurrent calls", async () => {
-    const playback = await opened();
+    const playback = await openPlayback();
     const all = [
       playback.do(put("n1", "colour", "blue")),
       playback.advance({ kind: "quiet" }),
@@ -124,7 +131,7 @@ describe("Playback", () => {
 
   it("rejects a run with a command that cannot be applied at its step", async () => {
     const run: Run = {
-      options: (await opened()).run.options,
+      options: (await openPlayback()).run.options,
       commands: [{ at: 2, command: { kind: "lose", frame: 77 } }],
     };
     await expect(Playback.open(run)).rejects.toThrow(/lose command at step 2: frame 77 is not in flight/);

@@ -57,7 +57,7 @@ export class Playback {
   static async open(run: Run, at: number = 0): Promise<Playback> {
     const playback = new Playback(run, await Stage.open(run.options));
     const last = Math.min(stageLimits.steps, Math.max(at, (run.commands.at(-1)?.at ?? -1) + 1));
-    await playback.#follow(last);
+    await playback.#replayUntil(last);
     await playback.goTo(at);
     return playback;
   }
@@ -97,17 +97,17 @@ export class Playback {
 
   /** Moves the cursor to a step of this run, at most {@link last}. */
   goTo(step: number): Promise<void> {
-    return this.#alone(() => this.#seek(Math.max(0, Math.min(step, this.#last))));
+    return this.#runExclusively(() => this.#seek(Math.max(0, Math.min(step, this.#last))));
   }
 
   /** Advances from the cursor, keeping the later commands of the run. Resolves to false if no step was possible. */
   advance(how: Advance): Promise<boolean> {
-    return this.#alone(async () => {
-      await this.#materialize();
-      const isEnough = this.#goalOf(how);
+    return this.#runExclusively(async () => {
+      await this.#syncStageToCursor();
+      const isEnough = this.#stopConditionFor(how);
       let isMoved = false;
       while (!isEnough() && (await this.#step())) isMoved = true;
-      this.#show();
+      this.#updateView();
       return isMoved;
     });
   }
@@ -118,47 +118,47 @@ export class Playback {
    */
   do(command: Command): Promise<string | undefined> {
     checkCommand(command, "command");
-    return this.#alone(async () => {
-      await this.#materialize();
+    return this.#runExclusively(async () => {
+      await this.#syncStageToCursor();
       const at = this.#stage.step;
       const isLater = this.#run.commands.some((placed) => placed.at >= at);
       if (this.#run.commands.length >= stageLimits.commands)
         return `a run can have at most ${stageLimits.commands} commands`;
-      const refusal = await this.#stage.apply(command);
-      if (refusal !== undefined) return refusal;
-      if (isLater) this.#leave(at);
+      const rejection = await this.#stage.apply(command);
+      if (rejection !== undefined) return rejection;
+      if (isLater) this.#saveBranch(at);
       const before = this.#run.commands.filter((placed) => placed.at < at);
       this.#run = { ...this.#run, commands: [...before, { at, command }] };
       for (const step of this.#views.keys()) if (step > at) this.#views.delete(step);
       this.#last = this.#stage.step;
       this.#chronicle = { step: this.#last, value: this.#stage.chronicle() };
-      this.#show();
+      this.#updateView();
       return undefined;
     });
   }
 
   /** Switches to a branch, at the step where it diverged. The current run is saved as a branch. */
   take(branch: Branch): Promise<void> {
-    return this.#alone(async () => {
-      this.#leave(this.at);
+    return this.#runExclusively(async () => {
+      this.#saveBranch(this.at);
       this.#branches = this.#branches.filter((each) => each !== branch);
       this.#run = branch.run;
       this.#views.clear();
       this.#last = 0;
       this.#stage = await Stage.open(branch.run.options);
-      await this.#follow(branch.last);
+      await this.#replayUntil(branch.last);
       await this.#seek(branch.leftAt);
     });
   }
 
   /** Serializes calls. */
-  #alone<Result>(act: () => Promise<Result>): Promise<Result> {
+  #runExclusively<Result>(act: () => Promise<Result>): Promise<Result> {
     const result = this.#tail.then(act);
     this.#tail = result.catch(() => undefined);
     return result;
   }
 
-  #leave(leftAt: number): void {
+  #saveBranch(leftAt: number): void {
     const branch = { run: this.#run, last: this.#last, leftAt };
     this.#branches = [...this.#branches, branch].slice(-branchesMax);
   }
@@ -171,11 +171,11 @@ export class Playback {
     }
     if (step < this.#stage.step) await this.#rewind();
     while (this.#stage.step < step && (await this.#step()));
-    this.#show();
+    this.#updateView();
   }
 
   /** Moves the stage to the cursor. The two differ if the cursor moved through cached views. */
-  async #materialize(): Promise<void> {
+  async #syncStageToCursor(): Promise<void> {
     const { at } = this;
     if (this.#stage.step === at) return;
     if (this.#stage.step > at) await this.#rewind();
@@ -189,9 +189,9 @@ export class Playback {
     this.#stage = await Stage.open(this.#run.options);
   }
 
-  async #follow(last: number): Promise<void> {
+  async #replayUntil(last: number): Promise<void> {
     while (this.#stage.step < last && (await this.#step()));
-    this.#show();
+    this.#updateView();
   }
 
   /** Runs the next step: the command at this position, or else one event. */
@@ -201,15 +201,15 @@ export class Playback {
     if (placed === undefined) {
       if (!(await this.#stage.next())) return false;
     } else {
-      const refusal = await this.#stage.apply(placed.command);
-      if (refusal !== undefined)
-        throw new TypeError(`cannot apply the ${placed.command.kind} command at step ${step}: ${refusal}`);
+      const rejection = await this.#stage.apply(placed.command);
+      if (rejection !== undefined)
+        throw new TypeError(`cannot apply the ${placed.command.kind} command at step ${step}: ${rejection}`);
     }
     this.#last = Math.max(this.#last, this.#stage.step);
     return true;
   }
 
-  #goalOf(how: Advance): () => boolean {
+  #stopConditionFor(how: Advance): () => boolean {
     const stage = this.#stage;
     const { step, arrivals, nowMs } = stage;
     const isNear = (ms: number) => (stage.nextAtMs ?? Number.POSITIVE_INFINITY) <= ms;
@@ -230,7 +230,7 @@ export class Playback {
   }
 
   /** Updates and caches the view of the current step. */
-  #show(): void {
+  #updateView(): void {
     const { step } = this.#stage;
     this.#view = this.#stage.view();
     this.#views.set(step, this.#view);

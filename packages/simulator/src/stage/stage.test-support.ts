@@ -3,25 +3,25 @@ import { Playback } from "./playback.ts";
 import type { FrameView, StageView } from "./view.ts";
 
 /** Returns the options for a three-node run, with the given overrides. */
-function optionsWith(differing: Partial<StageOptions> = {}): StageOptions {
-  return { seed: 5, nodes: 3, birth: "form", mode: "flow", ...differing };
+function optionsWith(overrides: Partial<StageOptions> = {}): StageOptions {
+  return { seed: 5, nodes: 3, birth: "form", mode: "flow", ...overrides };
 }
 
 /** Opens a new run without commands. */
-export function opened(differing: Partial<StageOptions> = {}): Promise<Playback> {
-  return Playback.open({ options: optionsWith(differing), commands: [] });
+export function openPlayback(overrides: Partial<StageOptions> = {}): Promise<Playback> {
+  return Playback.open({ options: optionsWith(overrides), commands: [] });
 }
 
 /** Applies a command, which must be valid, and advances until the cluster is idle. */
-export async function finish(playback: Playback, command: Command): Promise<void> {
-  await act(playback, command);
+export async function applyAndWaitForIdle(playback: Playback, command: Command): Promise<void> {
+  await applyCommand(playback, command);
   await playback.advance({ kind: "quiet" });
 }
 
 /** Applies a command, and throws if it is rejected. */
-export async function act(playback: Playback, command: Command): Promise<void> {
-  const refusal = await playback.do(command);
-  if (refusal !== undefined) throw new Error(`${command.kind} was refused: ${refusal}`);
+export async function applyCommand(playback: Playback, command: Command): Promise<void> {
+  const rejection = await playback.do(command);
+  if (rejection !== undefined) throw new Error(`${command.kind} was refused: ${rejection}`);
 }
 
 /** Returns the command for a put through a node. */
@@ -30,7 +30,7 @@ export function put(node: string, key: string, value: string): Command {
 }
 
 /** Returns the command for a get, increment or delete through a node. */
-export function operate(node: string, operation: "get" | "increment" | "delete", key: string): Command {
+export function operationCommand(node: string, operation: "get" | "increment" | "delete", key: string): Command {
   return { kind: "operate", node, operation, key, value: "" };
 }
 
@@ -44,26 +44,26 @@ export async function deliverAll(
   stepsMax: number = 2000,
 ): Promise<void> {
   for (let left = stepsMax; left > 0; left--) {
-    if (isOver(playback.view)) return;
+    if (hasNothingPending(playback.view)) return;
     const frame = playback.view.frames.find((each) => !each.isArriving && isWanted(each));
     if (frame === undefined) await playback.advance({ kind: "event" });
-    else await act(playback, { kind: "deliver", frame: frame.id });
+    else await applyCommand(playback, { kind: "deliver", frame: frame.id });
     await playback.advance({ kind: "consequences" });
   }
   throw new Error(`nothing ended: ${JSON.stringify(playback.view.operations)}`);
 }
 
-function isOver({ operations, changes }: StageView): boolean {
+function hasNothingPending({ operations, changes }: StageView): boolean {
   return [...operations, ...changes].every(({ state }) => state !== "waiting");
 }
 
 /** Returns the value that a node stores for a key, or undefined if it stores none. */
-export function held(view: StageView, name: string, key: string): string | undefined {
+export function storedValue(view: StageView, name: string, key: string): string | undefined {
   const node = view.nodes.find((each) => each.name === name);
   return node?.registers.find((register) => register.key === key)?.value;
 }
 
 /** Returns a copy of a run after a JSON round trip, as when it is shared in a URL. */
-export function copied(run: Run): Run {
+export function jsonRoundTrip(run: Run): Run {
   return JSON.parse(JSON.stringify(run)) as Run;
 }

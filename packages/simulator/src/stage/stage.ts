@@ -1,21 +1,21 @@
 import type { Frame, Progress } from "@quorate/replica";
-import { born } from "../bootstrap.ts";
+import { bootstrapCluster } from "../bootstrap.ts";
 import { Cluster } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
-import { type WholePlan, planOf } from "../plan.ts";
+import { type CompletePlan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { Trace } from "../trace.ts";
 import { VirtualTime } from "../world/virtual-time.ts";
-import { Watch } from "../watching/watch.ts";
-import { Changes } from "./changes.ts";
+import { InvariantMonitor } from "../watching/watch.ts";
+import { MembershipChanges } from "./changes.ts";
 import { Clients } from "./clients.ts";
 import { type Command, type NetworkMode, type StageOptions, stageLimits } from "./command.ts";
-import { type FrameFate, Flights } from "./flights.ts";
-import { changeProblem, wallProblem } from "./problems.ts";
+import { type FrameOutcome, StageNetwork } from "./flights.ts";
+import { validateChange, validatePartition } from "./problems.ts";
 import {
   type FeedEntry,
   type MessageView,
-  type Onlooker,
+  type ViewContext,
   type StageView,
   configurationView,
   frameView,
@@ -24,7 +24,7 @@ import {
 } from "./view.ts";
 
 /** A frame's messages and outcome, and the steps in which it was sent and ended. */
-export interface FramePath extends Omit<FrameFate, "frame"> {
+export interface FramePath extends Omit<FrameOutcome, "frame"> {
   readonly messages: readonly MessageView[];
 }
 
@@ -37,8 +37,8 @@ export interface Chronicle {
 /** The number of recent events in a view. */
 const feedMax = 40;
 /** Trace event kinds that views and chronicles omit, because frame paths show them. */
-const hidden = new Set(["send", "arrive"]);
-const birthMsMax = 30_000;
+const hiddenEventKinds = new Set(["send", "arrive"]);
+const bootstrapMsMax = 30_000;
 
 /**
  * An interactive cluster: the production replica on a simulated network and disks. Faults occur only through commands.
@@ -47,23 +47,23 @@ const birthMsMax = 30_000;
 export class Stage {
   readonly #time: VirtualTime = new VirtualTime();
   readonly #trace: Trace;
-  readonly #watch: Watch;
+  readonly #watch: InvariantMonitor;
   readonly #cluster: Cluster;
-  readonly #flights: Flights;
+  readonly #flights: StageNetwork;
   readonly #clients: Clients;
-  readonly #changes: Changes;
-  readonly #onlooker: Onlooker;
+  readonly #changes: MembershipChanges;
+  readonly #viewContext: ViewContext;
   readonly #processes = new Map<string, string>();
   readonly #messages = new WeakMap<Frame, readonly MessageView[]>();
   readonly #entries: FeedEntry[] = [];
   #step = 0;
 
-  private constructor(plan: WholePlan, stream: Stream) {
+  private constructor(plan: CompletePlan, stream: Stream) {
     const time = this.#time;
     const now = () => time.nowMs;
     this.#trace = new Trace(now, 10_000);
-    this.#watch = new Watch(this.#trace, now);
-    this.#flights = new Flights(time, () => this.#step);
+    this.#watch = new InvariantMonitor(this.#trace, now);
+    this.#flights = new StageNetwork(time, () => this.#step);
     const [trace, watch] = [this.#trace, this.#watch];
     const carry: Carry = (flight) => {
       this.#processes.set(flight.frame.from.process, flight.from.node);
@@ -71,8 +71,8 @@ export class Stage {
     };
     this.#cluster = new Cluster({ plan, time, trace, watch, stream: stream.fork("cluster"), carry });
     this.#clients = new Clients(this.#cluster, trace, watch);
-    this.#changes = new Changes(this.#cluster, time, trace, watch);
-    this.#onlooker = { witness: watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
+    this.#changes = new MembershipChanges(this.#cluster, time, trace, watch);
+    this.#viewContext = { observer: watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
   }
 
   /** Creates a stage with a newly bootstrapped cluster, at step 0. */
@@ -81,16 +81,16 @@ export class Stage {
     if (hasWitness && (nodes < 2 || nodes > 3))
       throw new TypeError(`a cluster with a witness must have 2 or 3 nodes, got ${nodes}`);
     const stream = streamOf(seed).fork("stage");
-    const plan: WholePlan = {
-      ...planOf(seed, stream.fork("plan")),
+    const plan: CompletePlan = {
+      ...generatePlan(seed, stream.fork("plan")),
       nodes,
       birth,
-      ...calmly,
+      ...stagePlanOverrides,
       ...(hasWitness && withWitness),
     };
     const stage = new Stage(plan, stream);
-    await stage.#bear(plan, stream.fork("birth"));
-    stage.#flights.set(mode);
+    await stage.#bootstrap(plan, stream.fork("birth"));
+    stage.#flights.setMode(mode);
     return stage;
   }
 
@@ -132,7 +132,7 @@ export class Stage {
     this.#step++;
     const happened = await this.#time.next(Number.POSITIVE_INFINITY);
     if (!happened) this.#step--;
-    this.#collect();
+    this.#collectTraceEvents();
     return happened;
   }
 
@@ -140,11 +140,11 @@ export class Stage {
   async apply(command: Command): Promise<string | undefined> {
     if (this.#step >= stageLimits.steps) return `a run can have at most ${stageLimits.steps} steps`;
     this.#step++;
-    const refusal = this.#perform(command);
-    if (refusal !== undefined) this.#step--;
+    const rejection = this.#runCommand(command);
+    if (rejection !== undefined) this.#step--;
     await this.#time.settled();
-    this.#collect();
-    return refusal;
+    this.#collectTraceEvents();
+    return rejection;
   }
 
   /** Returns the current state for display. */
@@ -155,12 +155,12 @@ export class Stage {
       nowMs: this.#time.nowMs,
       mode: this.#flights.mode,
       isQuiet: this.isQuiet,
-      nodes: this.#cluster.nodes.map((node) => nodeView(node, this.#onlooker)),
+      nodes: this.#cluster.nodes.map((node) => nodeView(node, this.#viewContext)),
       chain: [...links.values()]
         .map(({ configuration }) => configurationView(configuration))
         .toSorted((a, b) => a.epoch - b.epoch),
       progress: this.#progress(),
-      frames: this.#flights.list.map((flight) => frameView(flight, this.#onlooker)),
+      frames: this.#flights.list.map((flight) => frameView(flight, this.#viewContext)),
       walls: this.#flights.walls,
       operations: this.#clients.operations,
       changes: this.#changes.changes,
@@ -171,25 +171,27 @@ export class Stage {
 
   /** Returns the history of all steps so far. */
   chronicle(): Chronicle {
-    const paths = this.#flights.fates.map(({ frame, ...fate }) => ({ ...fate, messages: this.#messagesOf(frame) }));
+    const paths = this.#flights.outcomes.map(({ frame, ...fate }) => ({ ...fate, messages: this.#messagesOf(frame) }));
     return { entries: [...this.#entries], paths };
   }
 
-  async #bear(plan: WholePlan, stream: Stream): Promise<void> {
+  async #bootstrap(plan: CompletePlan, stream: Stream): Promise<void> {
     const shared = { plan, time: this.#time, trace: this.#trace, watch: this.#watch };
-    let isBorn = false;
-    const birth = born({ ...shared, cluster: this.#cluster, stream }).then(() => (isBorn = true));
-    const ended = await this.#time.run(() => isBorn && this.isQuiet, birthMsMax);
-    if (!ended) throw new Error(`the cluster of seed ${plan.seed} did not bootstrap within ${birthMsMax} ms`);
-    await birth;
+    let isBootstrapped = false;
+    const bootstrapping = bootstrapCluster({ ...shared, cluster: this.#cluster, stream }).then(
+      () => (isBootstrapped = true),
+    );
+    const ended = await this.#time.run(() => isBootstrapped && this.isQuiet, bootstrapMsMax);
+    if (!ended) throw new Error(`the cluster of seed ${plan.seed} did not bootstrap within ${bootstrapMsMax} ms`);
+    await bootstrapping;
     this.#trace.events.splice(0);
-    this.#flights.forget();
+    this.#flights.clearOutcomes();
   }
 
-  #perform(command: Command): string | undefined {
+  #runCommand(command: Command): string | undefined {
     switch (command.kind) {
       case "network":
-        this.#flights.set(command.mode);
+        this.#flights.setMode(command.mode);
         return undefined;
       case "deliver":
         return this.#flights.deliver(command.frame);
@@ -200,16 +202,16 @@ export class Stage {
       case "heal":
         return this.#flights.heal(command.wall);
       case "wall": {
-        const problem = wallProblem(this.#flights.walls, command);
-        if (problem === undefined) this.#flights.build(command.from, command.to, command.isOneWay);
+        const problem = validatePartition(this.#flights.walls, command);
+        if (problem === undefined) this.#flights.addPartition(command.from, command.to, command.isOneWay);
         return problem;
       }
       default:
-        return this.#performAt(command);
+        return this.#runNodeCommand(command);
     }
   }
 
-  #performAt(command: Extract<Command, { readonly node: string }>): string | undefined {
+  #runNodeCommand(command: Extract<Command, { readonly node: string }>): string | undefined {
     const node = this.#cluster.nodes.find(({ name }) => name === command.node);
     if (node === undefined) return `node ${command.node} does not exist`;
     const { owner, name } = node;
@@ -223,7 +225,7 @@ export class Stage {
     switch (command.kind) {
       case "kill":
         this.#cluster.crash(node, "killed");
-        this.#flights.sweep();
+        this.#flights.dropFramesToCrashed();
         return undefined;
       case "pause":
         if (owner.paused) return `${name} is already paused`;
@@ -239,11 +241,11 @@ export class Stage {
         if (node.replica === undefined) return `${name} is starting`;
         if (this.#clients.count >= stageLimits.operations)
           return `a run can have at most ${stageLimits.operations} operations`;
-        this.#clients.operate(node, command);
+        this.#clients.startOperation(node, command);
         return undefined;
       case "change": {
         const names = this.#cluster.nodes.map((each) => each.name);
-        const problem = node.replica === undefined ? `${name} is starting` : changeProblem(names, command);
+        const problem = node.replica === undefined ? `${name} is starting` : validateChange(names, command);
         if (problem === undefined) this.#changes.change(node, command.target, command.replace);
         return problem;
       }
@@ -258,7 +260,7 @@ export class Stage {
   #messagesOf(frame: Frame): readonly MessageView[] {
     let messages = this.#messages.get(frame);
     if (messages === undefined) {
-      messages = frame.messages.map((message) => messageView(message, this.#onlooker));
+      messages = frame.messages.map((message) => messageView(message, this.#viewContext));
       this.#messages.set(frame, messages);
     }
     return messages;
@@ -270,16 +272,16 @@ export class Stage {
   }
 
   /** Adds the events of the last step to the chronicle. */
-  #collect(): void {
-    this.#flights.sweep();
+  #collectTraceEvents(): void {
+    this.#flights.dropFramesToCrashed();
     for (const { atMs, kind, where, detail } of this.#trace.events.splice(0)) {
-      if (!hidden.has(kind)) this.#entries.push({ step: this.#step, atMs, kind, where, detail });
+      if (!hiddenEventKinds.has(kind)) this.#entries.push({ step: this.#step, atMs, kind, where, detail });
     }
   }
 }
 
 /** Overrides of the seed's plan: no faults, a slow network and minimal background work. */
-const calmly = {
+const stagePlanOverrides = {
   formerDies: false,
   // Every message on a stage belongs to a round.
   forwarding: false,

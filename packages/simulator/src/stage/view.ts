@@ -5,7 +5,7 @@ import type { Member, Message, Progress } from "@quorate/replica";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
 import type { Violation } from "../watching/watch.ts";
-import { type Witness, names } from "../invariants/witness.ts";
+import { type ClusterObserver, includesStore } from "../invariants/witness.ts";
 import type { ChangeView } from "./changes.ts";
 import type { OperationView } from "./clients.ts";
 import type { NetworkMode } from "./command.ts";
@@ -122,8 +122,8 @@ export interface StageView {
 }
 
 /** Global knowledge for building views: the state of all disks and messages, and the node of each process. */
-export interface Onlooker {
-  readonly witness: Witness;
+export interface ViewContext {
+  readonly observer: ClusterObserver;
   readonly nodeOf: (process: string) => string;
 }
 
@@ -143,13 +143,13 @@ function rolesIn(members: readonly Member[]): ConfigurationView["roles"] {
 }
 
 /** Converts a node's process state and durable state for display. */
-export function nodeView(node: SimNode, onlooker: Onlooker): NodeView {
-  const { witness } = onlooker;
+export function nodeView(node: SimNode, context: ViewContext): NodeView {
+  const { observer } = context;
   const { disk, owner, replica } = node;
-  const store = witness.storeOn(disk);
+  const store = observer.storeOn(disk);
   // A disk that was wiped and not formatted yet has no store.
   const present = store?.image === disk.image ? store : undefined;
-  const latest = latestOf(witness);
+  const latest = latestConfiguration(observer);
   const isNamed = latest !== undefined && [...configurationView(latest).members].includes(node.name);
   return {
     name: node.name,
@@ -157,30 +157,30 @@ export function nodeView(node: SimNode, onlooker: Onlooker): NodeView {
     isPaused: owner.alive && owner.paused,
     store: present?.id.slice(0, 6) ?? "",
     adopted: present?.configuration && configurationView(present.configuration),
-    isStranger: isNamed && (present === undefined || !names(latest, present.id)),
+    isStranger: isNamed && (present === undefined || !includesStore(latest, present.id)),
     registers: [...disk.image.registers]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, register]) => registerView(key, register, onlooker)),
+      .map(([key, register]) => registerView(key, register, context)),
     pendingBatches: disk.pending.length,
     pendingOperations: replica?.status().pendingOperations ?? 0,
   };
 }
 
 /** Converts a frame for display. */
-export function frameView(flight: FrameInFlight, onlooker: Onlooker): FrameView {
+export function frameView(flight: FrameInFlight, context: ViewContext): FrameView {
   const { frame, ...view } = flight;
-  return { ...view, epoch: frame.epoch, messages: frame.messages.map((message) => messageView(message, onlooker)) };
+  return { ...view, epoch: frame.epoch, messages: frame.messages.map((message) => messageView(message, context)) };
 }
 
 /** Summarizes a message for display. */
-export function messageView(message: Message, { witness, nodeOf }: Onlooker): MessageView {
+export function messageView(message: Message, { observer, nodeOf }: ViewContext): MessageView {
   const { body } = message;
-  const question = message.kind === "answer" ? witness.questionOf(message.process, message.attempt) : message.body;
+  const request = message.kind === "answer" ? observer.questionOf(message.process, message.attempt) : message.body;
   const ballot = "ballot" in body ? body.ballot : "highest" in body ? body.highest : undefined;
   return {
     isAnswer: message.kind === "answer",
     what: body.kind,
-    key: question !== undefined && "key" in question ? question.key : undefined,
+    key: request !== undefined && "key" in request ? request.key : undefined,
     ballot: ballot === undefined ? undefined : ballotView(ballot, nodeOf),
     why: body.kind === "refused" ? body.why : undefined,
   };
@@ -189,9 +189,9 @@ export function messageView(message: Message, { witness, nodeOf }: Onlooker): Me
 function registerView(
   key: string,
   { promised, accepted, value }: Register,
-  { witness, nodeOf }: Onlooker,
+  { observer, nodeOf }: ViewContext,
 ): RegisterView {
-  const chosen = witness.chosen.get(key);
+  const chosen = observer.chosen.get(key);
   const envelope = value === undefined || isReserved(key) ? undefined : decodeEnvelope(value);
   return {
     key,
@@ -219,7 +219,7 @@ function ballotView({ epoch, counter, proposer }: Ballot, nodeOf: (process: stri
 }
 
 /** The latest configuration that any store adopted. */
-function latestOf({ links }: Witness): Configuration | undefined {
+function latestConfiguration({ links }: ClusterObserver): Configuration | undefined {
   let latest: Configuration | undefined;
   for (const { configuration } of links.values()) {
     if (latest === undefined || configuration.epoch > latest.epoch) latest = configuration;

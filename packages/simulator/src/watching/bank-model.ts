@@ -24,9 +24,9 @@ export function bankModel(accounts: number): Model<readonly number[], BankInput,
     name: "bank",
     initial: Array.from({ length: accounts }, () => 0),
     step: (state, input, output) => {
-      const found = placesIn(input, accounts).map((place) => state[place]);
+      const found = accountIndexesOf(input, accounts).map((account) => state[account]);
       if (output !== undefined && found.some((amount, index) => amount !== output[index])) return [];
-      return [after(state, input)];
+      return [balancesAfter(state, input)];
     },
     stateKey: (state) => state.join(" "),
     isReadOnly: ({ kind }) => kind === "sum" || kind === "look",
@@ -34,13 +34,13 @@ export function bankModel(accounts: number): Model<readonly number[], BankInput,
 }
 
 /** Returns the indexes of the accounts that an operation accesses, in ascending order. */
-export function placesIn(input: BankInput, accounts: number): readonly number[] {
+export function accountIndexesOf(input: BankInput, accounts: number): readonly number[] {
   switch (input.kind) {
     case "transfer":
     case "close":
       return [input.from, input.to].toSorted((a, b) => a - b);
     case "sum":
-      return Array.from({ length: accounts }, (_, place) => place);
+      return Array.from({ length: accounts }, (_, account) => account);
     case "deposit":
       return [input.to];
     case "look":
@@ -49,7 +49,7 @@ export function placesIn(input: BankInput, accounts: number): readonly number[] 
 }
 
 /** Returns the balances after an operation. */
-export function after(state: readonly number[], input: BankInput): readonly number[] {
+export function balancesAfter(state: readonly number[], input: BankInput): readonly number[] {
   if (input.kind === "sum" || input.kind === "look") return state;
   const next = [...state];
   const amount = input.kind === "close" ? (state[input.from] ?? 0) : input.amount;

@@ -7,7 +7,7 @@ import { textOf } from "../text.ts";
 import type { Content } from "./model.ts";
 
 /** A revision that a client observed, with the logical timestamps of its call and return. */
-export interface Fact {
+export interface ObservedRevision {
   readonly key: string;
   readonly revision: string;
   readonly call: number;
@@ -19,7 +19,7 @@ export interface Fact {
 /**
  * The state of a key in a backup snapshot, after transactions are resolved as a restored cluster would resolve them.
  */
-export interface Held {
+export interface SnapshotValue {
   readonly revision: string;
   readonly content: Content;
 }
@@ -28,29 +28,31 @@ export interface Held {
  * Resolves the registers of a backup snapshot: writes of committed transactions are included, and undecided ones are
  * not (R23).
  */
-export function settled(
+export function resolveSnapshot(
   entries: readonly CutEntry[],
   wasCollected: (key: string) => boolean,
-): ReadonlyMap<string, Held> {
+): ReadonlyMap<string, SnapshotValue> {
   const envelopes = new Map(entries.map(({ key, content }) => [key, decodeEnvelope(content)]));
-  const held = new Map<string, Held>();
+  const contents = new Map<string, SnapshotValue>();
   for (const [key, envelope] of envelopes) {
-    const finish = finishOf(key, envelope, envelopes);
-    const payload = finish?.write === undefined ? envelope.payload : finish.write.payload;
+    const update = committedUpdateOf(key, envelope, envelopes);
+    const payload = update?.write === undefined ? envelope.payload : update.write.payload;
     // A round that finds no register may write an empty one, without a revision. After garbage collection, such a
     // register represents the collected tombstone, just as a missing one does. It is not a state older than the key's
     // writes.
     if (payload === undefined && isZeroBallot(envelope.ballot) && wasCollected(key)) continue;
     const { epoch, counter, proposer } = envelope.ballot;
     const revision = `${epoch}.${counter}.${proposer}.${envelope.index}`;
-    held.set(key, { revision, content: payload && textOf(payload) });
+    contents.set(key, { revision, content: payload && textOf(payload) });
   }
-  return held;
+  return contents;
 }
 
-function finishOf(key: string, { marks }: Envelope, all: ReadonlyMap<string, Envelope>): Finish | undefined {
-  const note = marks?.hold && all.get(marks.hold.home)?.marks?.note;
-  return note?.transaction === marks?.hold?.transaction ? note?.rest.find((each) => each.key === key) : undefined;
+function committedUpdateOf(key: string, { marks }: Envelope, all: ReadonlyMap<string, Envelope>): Finish | undefined {
+  const commitRecord = marks?.hold && all.get(marks.hold.home)?.marks?.note;
+  return commitRecord?.transaction === marks?.hold?.transaction
+    ? commitRecord?.rest.find((each) => each.key === key)
+    : undefined;
 }
 
 /**
@@ -62,10 +64,10 @@ export function historyBefore<Input, Output>(
   { begun, taken }: { readonly begun: number; readonly taken: number },
 ): readonly Operation<Input, Output>[] {
   return history.flatMap((operation): Operation<Input, Output>[] => {
-    const { output: _, return: returned, ...asked } = operation;
+    const { output: _, return: returned, ...invocation } = operation;
     if (returned !== undefined && returned < begun) return [operation];
-    if (operation.outcome === "not-applied" && operation.call < begun) return [{ ...asked, outcome: "unknown" }];
-    return operation.call < taken ? [{ ...asked, outcome: "unknown" }] : [];
+    if (operation.outcome === "not-applied" && operation.call < begun) return [{ ...invocation, outcome: "unknown" }];
+    return operation.call < taken ? [{ ...invocation, outcome: "unknown" }] : [];
   });
 }
 
@@ -73,15 +75,22 @@ export function historyBefore<Input, Output>(
  * Finds a causality violation (R25): the snapshot includes a write, but not one that was acknowledged before that write
  * began.
  */
-export function causeMissing(held: ReadonlyMap<string, Held>, facts: readonly Fact[]): string | undefined {
-  const isIn = ({ key, revision }: Fact): boolean => {
-    const found = held.get(key);
+export function findCausalityViolation(
+  contents: ReadonlyMap<string, SnapshotValue>,
+  observations: readonly ObservedRevision[],
+): string | undefined {
+  const isInSnapshot = ({ key, revision }: ObservedRevision): boolean => {
+    const found = contents.get(key);
     return found !== undefined && compareRevisions(found.revision, revision) >= 0;
   };
-  const effect = facts.filter((fact) => fact.isNew && isIn(fact)).reduce((a, b) => (b.call > a.call ? b : a), first);
-  const cause = facts.find((fact) => fact.return < effect.call && held.has(fact.key) && !isIn(fact));
+  const effect = observations
+    .filter((observation) => observation.isNew && isInSnapshot(observation))
+    .reduce((a, b) => (b.call > a.call ? b : a), noObservation);
+  const cause = observations.find(
+    (observation) => observation.return < effect.call && contents.has(observation.key) && !isInSnapshot(observation),
+  );
   if (cause === undefined) return undefined;
   return `the cut includes revision ${effect.revision} of ${effect.key} but not revision ${cause.revision} of ${cause.key}, which was acknowledged before it`;
 }
 
-const first: Fact = { key: "", revision: "", call: -1, return: -1, isNew: false };
+const noObservation: ObservedRevision = { key: "", revision: "", call: -1, return: -1, isNew: false };

@@ -11,15 +11,15 @@ export class Frontiers {
   readonly #known = new Map<string, Frontier>();
 
   /** Records a revision and the frontier at which its operation began. */
-  made(key: string, revision: string, frontier: Frontier): void {
+  recordWrite(key: string, revision: string, frontier: Frontier): void {
     this.#known.set(`${revision} of ${key}`, frontier);
   }
 
   /** Describes an inconsistency in a snapshot, or returns undefined. A missing key may have been deleted. */
-  faultOf(shown: ReadonlyMap<string, string>): string | undefined {
-    for (const [key, revision] of shown) {
+  findViolation(snapshot: ReadonlyMap<string, string>): string | undefined {
+    for (const [key, revision] of snapshot) {
       for (const [other, known] of this.#known.get(`${revision} of ${key}`) ?? []) {
-        const seen = shown.get(other);
+        const seen = snapshot.get(other);
         if (other === key || seen === undefined || compareRevisions(seen, known) >= 0) continue;
         return `a snapshot has revision ${revision} of ${key}, written after revision ${known} of ${other}, but only revision ${seen} of ${other}`;
       }

@@ -6,21 +6,21 @@ import { type Input, type Output, keyModel } from "./model.ts";
 const statesMax = 2_000_000;
 
 /** A description of why a history failed the check, with an HTML timeline if a violation was found. */
-export interface Judgement {
+export interface CheckFailure {
   readonly detail: string;
   readonly timeline: (() => string) | undefined;
 }
 
 /** Checks the clients' history. Returns undefined if it is linearizable. */
-export function judge(history: readonly Operation<Input, Output>[]): Judgement | undefined {
-  return judgeBy(keyModel(history), history);
+export function checkKeyHistory(history: readonly Operation<Input, Output>[]): CheckFailure | undefined {
+  return checkAgainstModel(keyModel(history), history);
 }
 
 /**
  * Checks a backup snapshot against a history prefix with many unknown outcomes (R25). Also returns undefined if the
  * check reaches its step limit.
  */
-export function judgeCut<State, In, Out>(
+export function checkSnapshotHistory<State, In, Out>(
   model: Model<State, In, Out>,
   history: readonly Operation<In, Out>[],
 ): string | undefined {
@@ -29,17 +29,17 @@ export function judgeCut<State, In, Out>(
 }
 
 /** Checks that the bank's transactions are strictly serializable (R23). */
-export function judgeBank(
+export function checkBankHistory(
   accounts: number,
   history: readonly Operation<BankInput, BankOutput>[],
-): Judgement | undefined {
-  return judgeBy(bankModel(accounts), history);
+): CheckFailure | undefined {
+  return checkAgainstModel(bankModel(accounts), history);
 }
 
-function judgeBy<State, In, Out>(
+function checkAgainstModel<State, In, Out>(
   model: Model<State, In, Out>,
   history: readonly Operation<In, Out>[],
-): Judgement | undefined {
+): CheckFailure | undefined {
   const verdict = checkHistory(model, history, { statesMax });
   switch (verdict.kind) {
     case "linearizable":

@@ -22,25 +22,25 @@ export interface Output {
 export type Content = string | undefined;
 
 /** Returns the result of applying an operation to a content, and the new content. */
-export function applied(content: Content, input: Input): { readonly content: Content; readonly output: Output } {
+export function applyOperation(content: Content, input: Input): { readonly content: Content; readonly output: Output } {
   switch (input.kind) {
     case "read":
       return { content, output: { done: true, content } };
     case "write":
-      return wrote(`${input.tag};`);
+      return writeResult(`${input.tag};`);
     case "append":
-      return wrote(`${content ?? ""}${input.tag};`);
+      return writeResult(`${content ?? ""}${input.tag};`);
     case "put":
-      return wrote(input.value);
+      return writeResult(input.value);
     case "compare-and-set":
-      return content === input.expected ? wrote(`${input.tag};`) : { content, output: { done: false, content } };
+      return content === input.expected ? writeResult(`${input.tag};`) : { content, output: { done: false, content } };
     case "create":
-      return content === undefined ? wrote(`${input.tag};`) : { content, output: { done: false, content } };
+      return content === undefined ? writeResult(`${input.tag};`) : { content, output: { done: false, content } };
     case "delete":
       return { content: undefined, output: { done: content !== undefined, content } };
     case "increment":
       if (!isCount(content)) return { content, output: { done: false, content } };
-      return wrote(String(Number(content ?? "0") + 1));
+      return writeResult(String(Number(content ?? "0") + 1));
   }
 }
 
@@ -49,7 +49,7 @@ export function isCount(content: Content): boolean {
   return content === undefined || /^(0|-?[1-9]\d{0,14})$/.test(content);
 }
 
-function wrote(content: string): { readonly content: Content; readonly output: Output } {
+function writeResult(content: string): { readonly content: Content; readonly output: Output } {
   return { content, output: { done: true, content } };
 }
 
@@ -67,20 +67,21 @@ export function keyModel(history: readonly Operation<Input, Output>[]): Model<Co
     name: "key",
     initial: undefined,
     step: (content, input, output) => {
-      const expected = applied(content, input);
+      const expected = applyOperation(content, input);
       if (output === undefined) return "tag" in input && !isSeen(expected.content) ? [] : [expected.content];
       const fits = output.done === expected.output.done && output.content === expected.output.content;
       return fits ? [expected.content] : [];
     },
     stateKey: (content) => content ?? "",
     isReadOnly: (input, output) => input.kind === "read" || (output !== undefined && !output.done),
-    describeOperation: (input, output) => `${describe(input)} → ${output === undefined ? "?" : answerText(output)}`,
+    describeOperation: (input, output) =>
+      `${describeInput(input)} → ${output === undefined ? "?" : describeOutput(output)}`,
     describeState: (content) => content ?? "absent",
   };
 }
 
 /** Formats an operation's input. */
-export function describe(input: Input): string {
+export function describeInput(input: Input): string {
   switch (input.kind) {
     case "read":
     case "delete":
@@ -96,6 +97,6 @@ export function describe(input: Input): string {
 }
 
 /** Formats the result of an operation. */
-export function answerText({ done, content }: Output): string {
+export function describeOutput({ done, content }: Output): string {
   return `${done ? "" : "refused: "}${content ?? "absent"}`;
 }

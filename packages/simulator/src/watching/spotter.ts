@@ -11,12 +11,12 @@ import type { Frame, QuestionBody, Reply } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Situation } from "./sometimes.ts";
-import { type DurableStep, type Witness, configurationKey, names } from "../invariants/witness.ts";
+import { type DurableStep, type ClusterObserver, configurationKey, includesStore } from "../invariants/witness.ts";
 
 /** Detects coverage points (situations) in frames and durable batches. */
-export class Spotter {
+export class CoverageTracker {
   readonly reached: Set<Situation> = new Set();
-  readonly #witness: Witness;
+  readonly #observer: ClusterObserver;
   /** The stores that acknowledged an accept, by requesting process and attempt. */
   readonly #accepts = new Map<string, Map<number, StoreId[]>>();
   /** The ballot that each quorum read last observed. */
@@ -24,37 +24,42 @@ export class Spotter {
   readonly #addressed = new WeakMap<Frame, string>();
   /** The ballots for which a prepare was sent. */
   readonly #prepared = new Set<string>();
-  #lastAsked: QuestionBody | undefined;
+  #lastRequest: QuestionBody | undefined;
   /** The keys whose register was garbage-collected. */
   readonly #collected = new Set<string>();
 
-  constructor(witness: Witness) {
-    this.#witness = witness;
+  constructor(observer: ClusterObserver) {
+    this.#observer = observer;
   }
 
   reach(situation: Situation): void {
     this.reached.add(situation);
   }
 
-  durable({ store, writes, links, before }: DurableStep): void {
-    for (const [key, was, is] of writes) {
-      if (is === undefined && was?.value === undefined) this.reach("a promise without a value was dropped");
-      if (is?.value === undefined && was?.value !== undefined) {
+  onDurable({ store, writes, links, before }: DurableStep): void {
+    for (const [key, previous, current] of writes) {
+      if (current === undefined && previous?.value === undefined) this.reach("a promise without a value was dropped");
+      if (current?.value === undefined && previous?.value !== undefined) {
         this.reach("a tombstone was collected");
         this.#collected.add(key);
       }
-      if (was === undefined && is?.value !== undefined && this.#collected.has(key)) {
+      if (previous === undefined && current?.value !== undefined && this.#collected.has(key)) {
         this.reach("a register was re-created after collection");
       }
       const isJoint = store.configuration?.kind === "joint";
-      if (isJoint && is?.value !== undefined && is.accepted.epoch < before.epoch && key !== configurationKey) {
-        this.#copied(store, was, is);
+      if (
+        isJoint &&
+        current?.value !== undefined &&
+        current.accepted.epoch < before.epoch &&
+        key !== configurationKey
+      ) {
+        this.#onCopiedValue(store, previous, current);
       }
       if (
         isJoint &&
         key !== configurationKey &&
-        is?.value !== undefined &&
-        isOldTombstone(is.value, is.accepted.epoch)
+        current?.value !== undefined &&
+        isOldTombstone(current.value, current.accepted.epoch)
       ) {
         this.reach("a tombstone was copied into a new configuration");
       }
@@ -63,11 +68,11 @@ export class Spotter {
     const first = links[0]?.configuration;
     if (first !== undefined && before.epoch > 0 && first.epoch > before.epoch + 1) {
       this.reach(
-        names(first, store.id) ? "a member jumped across a gap in the chain" : "a store was retired by a jump",
+        includesStore(first, store.id) ? "a member jumped across a gap in the chain" : "a store was retired by a jump",
       );
     }
     for (const { configuration } of links) {
-      const parent = this.#witness.links.get(configuration.epoch - 1)?.configuration;
+      const parent = this.#observer.links.get(configuration.epoch - 1)?.configuration;
       this.reach(`a ${configuration.kind} configuration was adopted`);
       if (parent !== undefined && isFailover(parent, configuration)) this.reach("a voter was suspended by a failover");
       if (parent === undefined || configuration.kind !== "stable" || parent.kind !== "joint") continue;
@@ -76,9 +81,9 @@ export class Spotter {
         if (suspendedIn(parent) !== undefined) this.reach("a return was aborted");
         continue;
       }
-      this.#roles(parent);
+      this.#recordRoleChanges(parent);
       const old = new Set(parent.old.map((member) => member.store));
-      this.#shape(parent.new.filter(({ store }) => !old.has(store)).length, parent);
+      this.#recordSizeChange(parent.new.filter(({ store }) => !old.has(store)).length, parent);
       if (parent.new.every((member) => !old.has(member.store))) this.reach("a set was replaced by a disjoint one");
       if (parent.old.length === 1 && parent.new.length > 1) this.reach("a cluster grew from one");
       if (parent.new.length === 1 && parent.old.length > 1) this.reach("a cluster shrank to one");
@@ -86,9 +91,13 @@ export class Spotter {
   }
 
   /** Records the coverage points of a value that was copied from an older epoch. */
-  #copied({ id, configuration }: DurableStep["store"], was: Register | undefined, { accepted, value }: Register): void {
+  #onCopiedValue(
+    { id, configuration }: DurableStep["store"],
+    previous: Register | undefined,
+    { accepted, value }: Register,
+  ): void {
     if (value !== undefined && isTombstone(value)) this.reach("a tombstone was taken over as it was");
-    if (was !== undefined && compareBallots(was.promised, accepted) > 0) {
+    if (previous !== undefined && compareBallots(previous.promised, accepted) > 0) {
       this.reach("a copy was taken over past a promise");
     }
     if (configuration?.kind === "joint" && storesIn(configuration.old).includes(id)) {
@@ -97,7 +106,7 @@ export class Spotter {
   }
 
   /** Recognizes the changes of roles in a committed membership change. */
-  #roles(joint: Joint): void {
+  #recordRoleChanges(joint: Joint): void {
     const suspended = suspendedIn(joint);
     if (suspended !== undefined) {
       const stays = storesIn(joint.new).includes(suspended.store);
@@ -112,7 +121,7 @@ export class Spotter {
     else if (joint.new.length === 3) this.reach("a witness was replaced by a voter");
   }
 
-  #shape(added: number, { old, new: members }: Extract<Configuration, { readonly kind: "joint" }>): void {
+  #recordSizeChange(added: number, { old, new: members }: Extract<Configuration, { readonly kind: "joint" }>): void {
     const removed = old.length - (members.length - added);
     const counts = ["none", "one", "two"] as const;
     const [plus, minus] = [counts[added], counts[removed]];
@@ -123,42 +132,42 @@ export class Spotter {
     else if (plus === minus) this.reach(`a change replaced ${plus}`);
   }
 
-  sent(frame: Frame): void {
+  onSent(frame: Frame): void {
     for (const message of frame.messages) {
       if (message.kind === "question") {
-        this.#asked(message.body, frame.epoch);
+        this.#onRequest(message.body, frame.epoch);
         continue;
       }
-      const question = this.#witness.questionOf(message.process, message.attempt);
-      if (question !== undefined) this.#answered(frame, message, question);
+      const request = this.#observer.questionOf(message.process, message.attempt);
+      if (request !== undefined) this.#onResponse(frame, message, request);
     }
   }
 
-  arrived(frame: Frame, process: string): void {
+  onArrived(frame: Frame, process: string): void {
     const first = this.#addressed.get(frame);
     if (first === undefined) this.#addressed.set(frame, process);
     else if (first !== process) this.reach("a late copy arrived at a later process");
-    if (first !== undefined && this.#witness.links.has(frame.epoch + 1)) {
+    if (first !== undefined && this.#observer.links.has(frame.epoch + 1)) {
       this.reach("a late copy arrived after an epoch had ended");
     }
   }
 
-  #asked(body: QuestionBody, epochOfFrame: number): void {
+  #onRequest(body: QuestionBody, epochOfFrame: number): void {
     if (body.kind === "fill" && body.copies.ballots.some(({ epoch }) => epoch === epochOfFrame)) {
       this.reach("a copy of the joint epoch was offered");
     }
     if (body.kind === "collect") this.reach("a collection was asked for");
     if (body.kind !== "prepare" && body.kind !== "accept") return;
     // The same request object is sent to all members.
-    if (body === this.#lastAsked) return;
-    this.#lastAsked = body;
+    if (body === this.#lastRequest) return;
+    this.#lastRequest = body;
     const { counter, proposer } = body.ballot;
     const name = `${body.key} ${counter} ${proposer}`;
     if (body.kind === "prepare") this.#prepared.add(name);
     else if (!this.#prepared.has(name)) this.reach("an operation took one round trip");
   }
 
-  #storesThatAnswered(process: string, attempt: number): StoreId[] {
+  #storesThatResponded(process: string, attempt: number): StoreId[] {
     let attempts = this.#accepts.get(process);
     if (attempts === undefined) this.#accepts.set(process, (attempts = new Map()));
     let stores = attempts.get(attempt);
@@ -166,13 +175,13 @@ export class Spotter {
     return stores;
   }
 
-  #answered(frame: Frame, { process, attempt, body }: Reply, question: QuestionBody): void {
+  #onResponse(frame: Frame, { process, attempt, body }: Reply, request: QuestionBody): void {
     switch (body.kind) {
       case "accepted": {
-        const stores = this.#storesThatAnswered(process, attempt);
+        const stores = this.#storesThatResponded(process, attempt);
         if (stores.includes(frame.from.store)) this.reach("an accept was answered twice");
         else stores.push(frame.from.store);
-        if (question.kind === "accept" && question.next !== undefined && !body.nextPromised) {
+        if (request.kind === "accept" && request.next !== undefined && !body.nextPromised) {
           this.reach("an accept was accepted without its next promise");
         }
         return;
@@ -183,11 +192,11 @@ export class Spotter {
         }
         return;
       case "observed":
-        if (question.kind === "confirm") this.reach("a read was told what its asker did not hold");
-        return this.#found(`${process} ${attempt}`, body.accepted, frame.epoch);
+        if (request.kind === "confirm") this.reach("a read was told what its asker did not hold");
+        return this.#recordReadBallot(`${process} ${attempt}`, body.accepted, frame.epoch);
       case "confirmed":
         this.reach("a read was confirmed");
-        if (question.kind === "confirm") this.#found(`${process} ${attempt}`, question.ballot, frame.epoch);
+        if (request.kind === "confirm") this.#recordReadBallot(`${process} ${attempt}`, request.ballot, frame.epoch);
         return;
       case "kept":
         this.reach("a collection was refused");
@@ -215,7 +224,7 @@ export class Spotter {
   }
 
   /** Records the last accepted ballot that a store returned to a reader. */
-  #found(reading: string, accepted: Ballot, epoch: number): void {
+  #recordReadBallot(reading: string, accepted: Ballot, epoch: number): void {
     if (!isZeroBallot(accepted) && accepted.epoch < epoch) this.reach("a quorum read fell back because of the epoch");
     const ballot = formatBallot(accepted);
     const known = this.#observed.get(reading);

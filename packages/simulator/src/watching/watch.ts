@@ -1,12 +1,12 @@
 import type { Configuration, Frame } from "@quorate/replica";
 import type { Disk, DurableBatch } from "../world/disk.ts";
 import { allInvariants } from "../invariants/index.ts";
-import type { Invariant, Told } from "../invariants/invariant.ts";
+import type { Invariant, ClientResult } from "../invariants/invariant.ts";
 import type { Endpoint } from "../world/network.ts";
-import { Spotter } from "./spotter.ts";
+import { CoverageTracker } from "./spotter.ts";
 import type { Situation } from "./sometimes.ts";
 import type { Trace } from "../trace.ts";
-import { Witness } from "../invariants/witness.ts";
+import { ClusterObserver } from "../invariants/witness.ts";
 
 /** An invariant violation: the invariant, the protocol rules behind it, what was observed, and the virtual time. */
 export interface Violation {
@@ -18,11 +18,11 @@ export interface Violation {
 }
 
 /** Observes every event of a run: checks the invariants, counts faults and records situations. */
-export class Watch {
-  readonly witness: Witness = new Witness();
+export class InvariantMonitor {
+  readonly witness: ClusterObserver = new ClusterObserver();
   readonly faults: Map<string, number> = new Map();
   readonly #invariants: readonly Invariant[];
-  readonly #spotter: Spotter = new Spotter(this.witness);
+  readonly #coverage: CoverageTracker = new CoverageTracker(this.witness);
   readonly #trace: Trace;
   readonly #now: () => number;
   #violation: Violation | undefined;
@@ -39,7 +39,7 @@ export class Watch {
 
   /** The situations that were reached. */
   get situations(): ReadonlySet<Situation> {
-    return this.#spotter.reached;
+    return this.#coverage.reached;
   }
 
   durable(disk: Disk, batch: DurableBatch): void {
@@ -59,8 +59,9 @@ export class Watch {
     );
     const step = this.witness.durable(disk, batch);
     if (step === undefined) return;
-    this.#spotter.durable(step);
-    for (const invariant of this.#invariants) this.#judge(invariant, invariant.onDurable?.(step, this.witness));
+    this.#coverage.onDurable(step);
+    for (const invariant of this.#invariants)
+      this.#reportIfViolated(invariant, invariant.onDurable?.(step, this.witness));
   }
 
   sent(frame: Frame, from: Endpoint, to: string, isOlder: boolean): void {
@@ -70,40 +71,42 @@ export class Watch {
       from.node,
       length,
       () => `to ${to}: ${describeFrame(frame)}`,
-      () => dataOf(frame, to),
+      () => traceDataOf(frame, to),
     );
     this.witness.asked(frame);
-    this.#spotter.sent(frame);
-    for (const invariant of this.#invariants) this.#judge(invariant, invariant.onSent?.(frame, this.witness, isOlder));
+    this.#coverage.onSent(frame);
+    for (const invariant of this.#invariants)
+      this.#reportIfViolated(invariant, invariant.onSent?.(frame, this.witness, isOlder));
     for (const message of frame.messages) {
       if (message.kind !== "answer" || message.body.kind !== "accepted") continue;
-      const question = this.witness.questionOf(message.process, message.attempt);
-      if (question?.kind === "accept") this.witness.accepted(question.key, question.ballot, frame.from.store);
+      const request = this.witness.questionOf(message.process, message.attempt);
+      if (request?.kind === "accept") this.witness.accepted(request.key, request.ballot, frame.from.store);
     }
   }
 
   arrived(frame: Frame, to: Endpoint, disk: Disk): void {
     const text = () => `from ${frame.from.node}: ${describeFrame(frame)}`;
-    this.#trace.note("arrive", to.node, frame.epoch, text, () => dataOf(frame, to.address));
-    this.#spotter.arrived(frame, to.owner.name);
+    this.#trace.note("arrive", to.node, frame.epoch, text, () => traceDataOf(frame, to.address));
+    this.#coverage.onArrived(frame, to.owner.name);
     const store = this.witness.storeOn(disk);
     if (store === undefined) return;
     for (const invariant of this.#invariants) invariant.onArrived?.(frame, store);
   }
 
   reconfigured(configuration: Configuration): void {
-    for (const each of this.#invariants) this.#judge(each, each.onReconfigured?.(configuration, this.witness));
+    for (const each of this.#invariants)
+      this.#reportIfViolated(each, each.onReconfigured?.(configuration, this.witness));
   }
 
-  told(told: Told): void {
+  told(told: ClientResult): void {
     if (told.isNew && told.revision !== undefined && !told.revision.endsWith(".0")) {
       this.reach("several operations shared a round");
     }
-    for (const invariant of this.#invariants) this.#judge(invariant, invariant.onTold?.(told));
+    for (const invariant of this.#invariants) this.#reportIfViolated(invariant, invariant.onClientResult?.(told));
   }
 
   reach(situation: Situation): void {
-    this.#spotter.reach(situation);
+    this.#coverage.reach(situation);
   }
 
   fault(kind: string, where: string): void {
@@ -113,21 +116,21 @@ export class Watch {
   }
 
   /** Reports a violation found outside the registered invariants. Only the first violation is kept. */
-  accuse(invariant: string, rule: string, detail: string): void {
+  reportViolation(invariant: string, rule: string, detail: string): void {
     if (this.#violation !== undefined) return;
     this.#violation = { invariant, rule, detail, atMs: this.#now() };
     this.#trace.note("violation", invariant, 0, () => detail);
   }
 
-  #judge({ name, rule }: Invariant, problem: string | undefined): void {
-    if (problem !== undefined) this.accuse(name, rule, problem);
+  #reportIfViolated({ name, rule }: Invariant, problem: string | undefined): void {
+    if (problem !== undefined) this.reportViolation(name, rule, problem);
   }
 }
 
 function describeBatch({ writes, meta }: DurableBatch): string {
   const keys = writes.map(([key, , after]) => {
     const ballot = after && `${after.promised.epoch}.${after.promised.counter}/${after.accepted.counter}`;
-    return `${printable(key)}=${ballot ?? "removed"}`;
+    return `${printableKey(key)}=${ballot ?? "removed"}`;
   });
   return [...keys, ...meta.map(([name]) => name)].join(" ");
 }
@@ -136,7 +139,7 @@ function describeBatch({ writes, meta }: DurableBatch): string {
 function describeFrame({ epoch, messages }: Frame): string {
   const texts = messages.map((message) => {
     const { body, attempt } = message;
-    const key = "key" in body ? ` ${printable(body.key)}` : "";
+    const key = "key" in body ? ` ${printableKey(body.key)}` : "";
     const ballot = "ballot" in body ? ` ${body.ballot.epoch}.${body.ballot.counter}` : "";
     const why = body.kind === "refused" ? ` ${body.why}` : "";
     return `${body.kind}#${attempt}${key}${ballot}${why}`;
@@ -145,7 +148,7 @@ function describeFrame({ epoch, messages }: Frame): string {
 }
 
 /** Returns a frame's data for the trace, with each value replaced by its length. */
-function dataOf({ messages, ...header }: Frame, to: string): unknown {
+function traceDataOf({ messages, ...header }: Frame, to: string): unknown {
   const bodies = messages.map((message) => {
     const { value, ...body } = { value: undefined, ...message.body } as { readonly value?: Uint8Array };
     return { ...message, body: { ...body, valueBytes: value?.length } };
@@ -153,6 +156,6 @@ function dataOf({ messages, ...header }: Frame, to: string): unknown {
   return { ...header, address: to, messages: bodies };
 }
 
-function printable(key: string): string {
+function printableKey(key: string): string {
   return key.replace("\u0000", "");
 }

@@ -1,7 +1,7 @@
 import type { Register, StoreBatch } from "@quorate/replica";
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { Disk, DiskStore, type Write, copyOf } from "./disk.ts";
+import { Disk, DiskStore, type Write, copyImage } from "./disk.ts";
 import { type Faults, noFaults } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { Owner, VirtualTime } from "./virtual-time.ts";
@@ -12,11 +12,11 @@ function batchOf(...keys: readonly string[]): StoreBatch {
 }
 
 /** Returns a stream whose `below` always returns its maximum if `hit` is true, and 0 otherwise. */
-function always(hit: boolean): Stream {
+function constantStream(hit: boolean): Stream {
   return { ...streamOf(1), below: (sides) => (hit ? sides - 1 : 0) };
 }
 
-function open(faults: Partial<Faults> = {}) {
+function openDisk(faults: Partial<Faults> = {}) {
   const written: (readonly Write[])[] = [];
   const [time, owner] = [new VirtualTime(), new Owner("n1")];
   const disk = new Disk("n1", (_, { writes }) => written.push(writes));
@@ -40,7 +40,7 @@ function open(faults: Partial<Faults> = {}) {
 
 describe("simulated disk", () => {
   it("stores a batch only when its write resolves", async () => {
-    const { disk, store, pass } = open();
+    const { disk, store, pass } = openDisk();
     let sequence = 0;
     store.write(batchOf("k")).then(
       (written) => (sequence = written),
@@ -55,15 +55,15 @@ describe("simulated disk", () => {
     [false, 0],
     [true, 2],
   ])("loses or keeps an unsynced batch atomically in a crash (kept: %s)", (isKept, size) => {
-    const { disk, store, written } = open();
+    const { disk, store, written } = openDisk();
     void store.write(batchOf("k", "l"));
-    expect(disk.crash(always(isKept))).toBe(isKept);
+    expect(disk.crash(constantStream(isKept))).toBe(isKept);
     expect(disk.image.registers.size).toBe(size);
     expect(written).toHaveLength(isKept ? 1 : 0);
   });
 
   it("completes writes and erasures in the order they were issued", async () => {
-    const { disk, store, pass } = open({ slowSync: 1 });
+    const { disk, store, pass } = openDisk({ slowSync: 1 });
     void store.write(batchOf("k"));
     void store.erase();
     expect(disk.pending).toHaveLength(2);
@@ -72,7 +72,7 @@ describe("simulated disk", () => {
   });
 
   it("ignores writes and erasures from a crashed process", async () => {
-    const { disk, store, owner, pass } = open();
+    const { disk, store, owner, pass } = openDisk();
     owner.alive = false;
     void store.write(batchOf("k"));
     void store.erase();
@@ -81,7 +81,7 @@ describe("simulated disk", () => {
   });
 
   it("reports each written register with its previous and new state", async () => {
-    const { store, written, pass } = open();
+    const { store, written, pass } = openDisk();
     void store.write(batchOf("k"));
     await pass(100);
     void store.write({ ...batchOf(), registers: [["k", undefined]] });
@@ -95,7 +95,7 @@ describe("simulated disk", () => {
     ["eio", "input/output error"],
     ["fullDisk", "no space left"],
   ] as const)("rejects all later calls after the write fault %s", async (kind, message) => {
-    const { store, pass } = open({ [kind]: 1 });
+    const { store, pass } = openDisk({ [kind]: 1 });
     const errors: unknown[] = [];
     store.write(batchOf("k")).catch((error: unknown) => errors.push(error));
     await pass(10);
@@ -105,14 +105,14 @@ describe("simulated disk", () => {
   });
 
   it.each(["get", "list"] as const)("injects an I/O error into %s, and rejects later writes", async (how) => {
-    const { store } = open({ eio: 1 });
+    const { store } = openDisk({ eio: 1 });
     const read = how === "get" ? store.get(["k"]) : store.list(undefined, 10);
     await expect(read).rejects.toThrow("input/output error");
     await expect(store.write(batchOf("k"))).rejects.toThrow("input/output error");
   });
 
   it("with writeDeath, kills the process before the write resolves", async () => {
-    const { store, seen, pass } = open({ writeDeath: 1 });
+    const { store, seen, pass } = openDisk({ writeDeath: 1 });
     let isAnswered = false;
     store.write(batchOf("k")).then(
       () => (isAnswered = true),
@@ -124,7 +124,7 @@ describe("simulated disk", () => {
   });
 
   it("fails to open after a torn batch, and fails to read a damaged record", async () => {
-    const { disk, store, again } = open();
+    const { disk, store, again } = openDisk();
     disk.loss = "torn";
     await expect(store.open()).rejects.toThrow("gap");
     disk.loss = "misdirected";
@@ -137,7 +137,7 @@ describe("simulated disk", () => {
   });
 
   it("lists registers in pages, in key order", async () => {
-    const { disk, store } = open();
+    const { disk, store } = openDisk();
     disk.apply(batchOf("b", "a", "c"));
     const first = await store.list(undefined, 2);
     expect([first.entries.map(([key]) => key), first.last]).toEqual([["a", "b"], false]);
@@ -146,9 +146,9 @@ describe("simulated disk", () => {
   });
 
   it("leaves a copied image unaffected by later writes, and is empty after a wipe", () => {
-    const { disk } = open();
+    const { disk } = openDisk();
     disk.apply(batchOf("a"));
-    const before = copyOf(disk.image);
+    const before = copyImage(disk.image);
     disk.apply(batchOf("b"));
     expect([before.sequence, before.registers.size, disk.image.registers.size]).toEqual([1, 1, 2]);
     disk.wipe();

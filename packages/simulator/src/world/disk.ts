@@ -98,7 +98,7 @@ export class Disk {
 }
 
 /** Copies an image for a later rollback. Registers and bytes are immutable, so they are shared. */
-export function copyOf({ registers, meta, ...numbers }: Image): Image {
+export function copyImage({ registers, meta, ...numbers }: Image): Image {
   return { ...numbers, registers: new Map(registers), meta: new Map(meta) };
 }
 
@@ -107,7 +107,7 @@ function emptyImage(): Image {
 }
 
 /** The result of I/O that a crashed process starts while finishing its task: it never completes. */
-function never(): Promise<never> {
+function pendingForever(): Promise<never> {
   return new Promise(() => {});
 }
 
@@ -136,40 +136,40 @@ export class DiskStore implements AcceptorStore {
   async open(): Promise<StoreHead> {
     const { disk } = this.#options;
     this.#options.time.stir();
-    if (disk.loss === "torn") throw this.#broken("the sequence of batches has a gap");
-    if (disk.loss === "corrupt" && disk.badKeys.size === 0) throw this.#broken("a table fails its check");
+    if (disk.loss === "torn") throw this.#markFailed("the sequence of batches has a gap");
+    if (disk.loss === "corrupt" && disk.badKeys.size === 0) throw this.#markFailed("a table fails its check");
     const { sequence, registersTotal, counter, meta, level } = disk.image;
     return { sequence, registers: registersTotal, counter, meta: new Map(meta), level };
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
     const { disk, time } = this.#options;
-    this.#check();
+    this.#throwIfFailed();
     time.stir();
-    this.#mayFail();
+    this.#maybeInjectReadError();
     const bad = keys.find((key) => disk.badKeys.has(key));
-    if (bad !== undefined) throw this.#broken(`the record of ${JSON.stringify(bad)} is of another key or damaged`);
+    if (bad !== undefined) throw this.#markFailed(`the record of ${JSON.stringify(bad)} is of another key or damaged`);
     return keys.map((key) => disk.image.registers.get(key));
   }
 
   async list(after: string | undefined, entriesMax: number): Promise<StorePage> {
-    return this.#listed(this.#options.disk.image.registers, after, entriesMax);
+    return this.#listPage(this.#options.disk.image.registers, after, entriesMax);
   }
 
   snapshot(): StoreSnapshot {
     const registers = new Map(this.#options.disk.image.registers);
     return {
-      list: async (after, entriesMax) => this.#listed(registers, after, entriesMax),
+      list: async (after, entriesMax) => this.#listPage(registers, after, entriesMax),
       close: () => Promise.resolve(),
     };
   }
 
-  #listed(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number): StorePage {
+  #listPage(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number): StorePage {
     const { disk, time } = this.#options;
-    this.#check();
+    this.#throwIfFailed();
     time.stir();
-    this.#mayFail();
-    if (disk.badKeys.size > 0) throw this.#broken("a record of the listing is damaged");
+    this.#maybeInjectReadError();
+    if (disk.badKeys.size > 0) throw this.#markFailed("a record of the listing is damaged");
     const keys = [...registers.keys()].toSorted(compareKeys);
     const above = after === undefined ? keys : keys.filter((key) => compareKeys(key, after) > 0);
     const entries = above.slice(0, entriesMax).map((key) => [key, registers.get(key) as Register] as const);
@@ -179,24 +179,24 @@ export class DiskStore implements AcceptorStore {
   write(batch: StoreBatch): Promise<number> {
     const { owner, stream, syncMs, faults, onFault } = this.#options;
     if (this.#error !== undefined) return Promise.reject(this.#error);
-    if (!owner.alive) return never();
+    if (!owner.alive) return pendingForever();
     const { slowSync, eio, fullDisk } = faults();
-    if (stream.chance(fullDisk)) return this.#reject("full-disk", "no space left on the device", undefined);
-    if (stream.chance(eio)) return this.#reject("eio", "input/output error", batch);
+    if (stream.chance(fullDisk)) return this.#failWrite("full-disk", "no space left on the device", undefined);
+    if (stream.chance(eio)) return this.#failWrite("eio", "input/output error", batch);
     const isSlow = stream.chance(slowSync);
     if (isSlow) onFault("slow-sync");
-    return this.#durably(batch, isSlow ? stream.between(20, 400) : stream.between(Math.min(1, syncMs), syncMs));
+    return this.#syncAfter(batch, isSlow ? stream.between(20, 400) : stream.between(Math.min(1, syncMs), syncMs));
   }
 
   async erase(): Promise<void> {
     const { owner, stream, syncMs } = this.#options;
     if (this.#error !== undefined) throw this.#error;
-    if (!owner.alive) return never();
-    await this.#durably("erase", stream.between(0, syncMs));
+    if (!owner.alive) return pendingForever();
+    await this.#syncAfter("erase", stream.between(0, syncMs));
   }
 
   /** Makes a write durable after a delay. The process may die before that, or immediately after. */
-  #durably(what: StoreBatch | "erase", delayMs: number): Promise<number> {
+  #syncAfter(what: StoreBatch | "erase", delayMs: number): Promise<number> {
     const { disk, time, owner, stream, faults, onFault, die } = this.#options;
     const death = stream.chance(faults().writeDeath) ? stream.pick(["before-sync", "after-sync"] as const) : undefined;
     disk.pending.push(what);
@@ -211,12 +211,12 @@ export class DiskStore implements AcceptorStore {
         onFault("death-after-sync");
         die("after its batch was durable, before any answer");
       };
-      time.after(this.#turnAfter(delayMs), settle, owner);
+      time.after(this.#scheduleSync(delayMs), settle, owner);
     });
   }
 
   /** Returns the delay until a write that takes `delayMs` is durable, after all earlier writes. */
-  #turnAfter(delayMs: number): number {
+  #scheduleSync(delayMs: number): number {
     const { disk, time } = this.#options;
     disk.busyUntilMs = Math.max(disk.busyUntilMs, time.nowMs + delayMs);
     return disk.busyUntilMs - time.nowMs;
@@ -228,29 +228,29 @@ export class DiskStore implements AcceptorStore {
   }
 
   /** The batch may have reached the disk despite the error. */
-  #reject(kind: string, detail: string, batch: StoreBatch | undefined): Promise<never> {
+  #failWrite(kind: string, detail: string, batch: StoreBatch | undefined): Promise<never> {
     const { disk, time, owner, onFault } = this.#options;
     onFault(kind);
     if (batch !== undefined) disk.pending.push(batch);
-    const error = this.#broken(detail);
+    const error = this.#markFailed(detail);
     return new Promise((_, reject) => {
       time.after(0, () => reject(error), owner);
     });
   }
 
   /** Injects I/O errors into reads, as into writes. */
-  #mayFail(): void {
+  #maybeInjectReadError(): void {
     const { stream, faults, onFault } = this.#options;
     if (!stream.chance(faults().eio)) return;
     onFault("eio");
-    throw this.#broken("input/output error");
+    throw this.#markFailed("input/output error");
   }
 
-  #check(): void {
+  #throwIfFailed(): void {
     if (this.#error !== undefined) throw this.#error;
   }
 
-  #broken(detail: string): Error {
+  #markFailed(detail: string): Error {
     this.#error ??= new Error(`${this.#options.disk.node}: ${detail}`);
     return this.#error;
   }

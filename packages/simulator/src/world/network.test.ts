@@ -18,7 +18,7 @@ interface Peer {
   readonly waysBack: Link[];
 }
 
-function open(faults: Partial<Faults> = {}, delayMs: number = 1) {
+function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
   const time = new VirtualTime();
   const deaths: string[] = [];
   const network = new Network({
@@ -52,7 +52,7 @@ const many = Array.from({ length: 40 }, (_, index) => index);
 
 describe("simulated network", () => {
   it("delivers frames in order, and sends a reply to the sending process instead of its successor", async () => {
-    const { join, pass } = open({}, 20);
+    const { join, pass } = openNetwork({}, 20);
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
     expect(b.received).toEqual([]);
@@ -67,7 +67,7 @@ describe("simulated network", () => {
   it("drops, duplicates and reorders frames according to the fault probabilities", async () => {
     const results: number[][] = [];
     for (const faults of [{ loss: 1 }, { duplicate: 1 }, { reorder: 0.5 }]) {
-      const { join, pass } = open(faults);
+      const { join, pass } = openNetwork(faults);
       const [a, b] = [join("a"), join("b")];
       for (const number of many) a.transport.connect("b").send(frameOf(number));
       await pass(200_000);
@@ -81,7 +81,7 @@ describe("simulated network", () => {
   });
 
   it("delivers late duplicates to the process that then has the address, and holds some until deliverKept", async () => {
-    const { join, pass, network } = open({ late: 1, loss: 1 });
+    const { join, pass, network } = openNetwork({ late: 1, loss: 1 });
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
     b.owner.alive = false;
@@ -98,7 +98,7 @@ describe("simulated network", () => {
   });
 
   it("blocks one direction of a link until the network heals", async () => {
-    const { network, join, pass } = open();
+    const { network, join, pass } = openNetwork();
     const [a, b] = [join("a"), join("b")];
     network.cut("a", "b");
     a.transport.connect("b").send(frameOf(1));
@@ -112,7 +112,7 @@ describe("simulated network", () => {
   });
 
   it("drops frames that the receiver's older protocol version cannot read", async () => {
-    const { network, join, pass } = open();
+    const { network, join, pass } = openNetwork();
     const a = join("a");
     const received: number[] = [];
     const old = network.connect("old", "old", new Owner("old"), 3);
@@ -126,7 +126,7 @@ describe("simulated network", () => {
   });
 
   it("adds the configured delay to a slow link", async () => {
-    const { network, join, pass } = open();
+    const { network, join, pass } = openNetwork();
     const [a, b] = [join("a"), join("b")];
     network.slow("a", "b", 300);
     a.transport.connect("b").send(frameOf(1));
@@ -137,7 +137,7 @@ describe("simulated network", () => {
   });
 
   it("delivers a thrifty broadcast to only half of the peers", async () => {
-    const { join, pass } = open({ thrifty: 1 });
+    const { join, pass } = openNetwork({ thrifty: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name);
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name).send(frameOf(1));
@@ -146,7 +146,7 @@ describe("simulated network", () => {
   });
 
   it("sends only the first frames of a broadcast during which the sender crashes", async () => {
-    const { join, pass, deaths } = open({ broadcastDeath: 1 });
+    const { join, pass, deaths } = openNetwork({ broadcastDeath: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name).send(frameOf(1));
     await pass(100);

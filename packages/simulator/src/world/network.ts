@@ -20,7 +20,7 @@ export class Endpoint {
   receive: FrameReceiver | undefined;
   readonly links: Map<string, Link> = new Map();
   readonly waysBack: Map<Endpoint, Link> = new Map();
-  readonly #ways = new Map<string, string>();
+  readonly #directions = new Map<string, string>();
   /** The current broadcast: its turn, the addresses that it must not reach, and how many more frames it may send. */
   turn = -1;
   muted: readonly string[] = [];
@@ -35,9 +35,9 @@ export class Endpoint {
 
   /** The key `from>to` of a direction. Cached, because every frame needs it. */
   wayTo(address: string): string {
-    let way = this.#ways.get(address);
-    if (way === undefined) this.#ways.set(address, (way = `${this.address}>${address}`));
-    return way;
+    let direction = this.#directions.get(address);
+    if (direction === undefined) this.#directions.set(address, (direction = `${this.address}>${address}`));
+    return direction;
   }
 }
 
@@ -70,15 +70,15 @@ export interface NetworkOptions {
   readonly die: (endpoint: Endpoint, why: string) => void;
 }
 
-function halfOf<Item>(items: readonly Item[]): readonly Item[] {
+function firstHalfOf<Item>(items: readonly Item[]): readonly Item[] {
   return items.slice(0, Math.floor(items.length / 2));
 }
 
 /** The fraction of delayed duplicates that are held until the end of the run, and their maximum number. */
-const keptShare = 0.3;
-const keptMax = 200;
+const heldDuplicateShare = 0.3;
+const heldDuplicatesMax = 200;
 /** The time it takes to deliver all held duplicates. */
-export const keptMsMax = 100;
+export const heldDeliveryMsMax = 100;
 
 /**
  * A network that silently drops, duplicates, delays and reorders frames, and has partitions. Frames are immutable, so
@@ -94,7 +94,7 @@ export class Network {
   readonly #slow = new Map<string, number>();
   readonly #lastAtMs = new Map<string, number>();
   /** The duplicates held until the end of the run. */
-  #kept: (() => void)[] = [];
+  #heldDuplicates: (() => void)[] = [];
 
   constructor(options: NetworkOptions) {
     this.#options = options;
@@ -115,7 +115,7 @@ export class Network {
         const link: Link = {
           send: (frame) => this.#send(frame, endpoint, to, undefined),
           get protocol() {
-            return spokenBetween(endpoint, endpoints.get(to));
+            return negotiatedProtocol(endpoint, endpoints.get(to));
           },
         };
         endpoint.links.set(to, link);
@@ -150,54 +150,54 @@ export class Network {
 
   /** Delivers the held duplicates within {@link heldDeliveryMsMax}. Returns false if there are none. */
   deliverKept(): boolean {
-    const kept = this.#kept;
-    this.#kept = [];
-    for (const deliver of kept) {
+    const heldDuplicates = this.#heldDuplicates;
+    this.#heldDuplicates = [];
+    for (const deliver of heldDuplicates) {
       this.#options.onFault("very-late-duplicate");
       deliver();
     }
-    return kept.length > 0;
+    return heldDuplicates.length > 0;
   }
 
   #send(frame: Frame, from: Endpoint, address: string, process: Endpoint | undefined): void {
     const { faults, stream, onFault, onSent, time } = this.#options;
     time.stir();
-    if (!from.owner.alive || !this.#passes(frame, from, address)) return;
+    if (!from.owner.alive || !this.#survivesBroadcastFaults(frame, from, address)) return;
     onSent(frame, from, address);
     for (const side of this.#isolated) {
       if (side.includes(from.address) !== side.includes(address)) return onFault("cut-frame");
     }
     const { loss, duplicate, late } = faults();
-    const way = from.wayTo(address);
+    const direction = from.wayTo(address);
     if (stream.chance(late)) {
       const deliver = (delayMs: number) => this.#deliver(frame, from, address, undefined, delayMs);
-      if (stream.chance(keptShare)) {
-        const delayMs = stream.below(keptMsMax);
-        if (this.#kept.length < keptMax) this.#kept.push(() => deliver(delayMs));
+      if (stream.chance(heldDuplicateShare)) {
+        const delayMs = stream.below(heldDeliveryMsMax);
+        if (this.#heldDuplicates.length < heldDuplicatesMax) this.#heldDuplicates.push(() => deliver(delayMs));
       } else {
         onFault("late-duplicate");
         deliver(stream.between(100, 3_000));
       }
     }
-    if (this.#cuts.has(way)) return onFault("cut-frame");
+    if (this.#cuts.has(direction)) return onFault("cut-frame");
     if (stream.chance(loss)) return onFault("loss");
     const receiver = process ?? this.#endpoints.get(address);
     if (receiver === undefined || !receiver.owner.alive) return;
-    this.#deliver(frame, from, address, receiver, this.#delayOf(way));
+    this.#deliver(frame, from, address, receiver, this.#delayOf(direction));
     if (!stream.chance(duplicate)) return;
     onFault("duplicate");
-    this.#deliver(frame, from, address, receiver, this.#delayOf(way) + stream.below(50));
+    this.#deliver(frame, from, address, receiver, this.#delayOf(direction) + stream.below(50));
   }
 
   /**
    * The frames of one flush form a broadcast, which may reach only some peers, or be cut short by the sender's crash.
    */
-  #passes({ messages }: Frame, from: Endpoint, address: string): boolean {
+  #survivesBroadcastFaults({ messages }: Frame, from: Endpoint, address: string): boolean {
     const { time, stream, faults, onFault, die } = this.#options;
     if (from.turn !== time.turn) {
       from.turn = time.turn;
       const { thrifty, broadcastDeath } = faults();
-      from.muted = stream.chance(thrifty) ? halfOf(stream.shuffled([...from.links.keys()])) : [];
+      from.muted = stream.chance(thrifty) ? firstHalfOf(stream.shuffled([...from.links.keys()])) : [];
       from.framesLeft = stream.chance(broadcastDeath) ? stream.below(3) : Number.POSITIVE_INFINITY;
     }
     if (from.framesLeft-- <= 0) {
@@ -210,17 +210,17 @@ export class Network {
     return false;
   }
 
-  #delayOf(way: string): number {
+  #delayOf(direction: string): number {
     const { time, stream, delayMs, faults, onFault } = this.#options;
-    let tookMs = 1 + stream.below(delayMs) + (this.#slow.get(way) ?? 0);
+    let tookMs = 1 + stream.below(delayMs) + (this.#slow.get(direction) ?? 0);
     if (stream.chance(faults().reorder)) {
       onFault("reorder");
       return tookMs + stream.below(4 * delayMs + 4);
     }
     // Each link is one stream, so its frames stay in order.
-    const lastMs = this.#lastAtMs.get(way) ?? 0;
+    const lastMs = this.#lastAtMs.get(direction) ?? 0;
     if (time.nowMs + tookMs < lastMs) tookMs = lastMs - time.nowMs;
-    this.#lastAtMs.set(way, time.nowMs + tookMs);
+    this.#lastAtMs.set(direction, time.nowMs + tookMs);
     return tookMs;
   }
 
@@ -243,14 +243,14 @@ export class Network {
     if (!isFrameReadableBy(to.protocol, frame)) return this.#options.onFault("unreadable-frame");
     if (!this.#options.onArrival(frame, to)) return;
     const known = to.waysBack.get(from);
-    const protocol = spokenBetween(to, from);
-    const wayBack: Link = known ?? { send: (answer) => this.#send(answer, to, from.address, from), protocol };
-    if (known === undefined) to.waysBack.set(from, wayBack);
-    to.receive?.(frame, wayBack);
+    const protocol = negotiatedProtocol(to, from);
+    const replyLink: Link = known ?? { send: (response) => this.#send(response, to, from.address, from), protocol };
+    if (known === undefined) to.waysBack.set(from, replyLink);
+    to.receive?.(frame, replyLink);
   }
 }
 
 /** The protocol version that an endpoint sees in another. An earlier release knows no version above its own. */
-function spokenBetween(self: Endpoint, other: Endpoint | undefined): number | undefined {
+function negotiatedProtocol(self: Endpoint, other: Endpoint | undefined): number | undefined {
   return other && Math.min(self.protocol, other.protocol);
 }

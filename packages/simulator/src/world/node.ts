@@ -49,7 +49,7 @@ export class SimNode {
   }
 
   /** Whether a frame reveals that this process's disk was rolled back. */
-  isBetrayedBy({ seen }: Frame): boolean {
+  detectsRollback({ seen }: Frame): boolean {
     return seen.some(({ process, durable }) => process !== this.process && durable > this.openedAt);
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Owner, VirtualTime } from "./virtual-time.ts";
 
-async function runOf(time: VirtualTime, untilMs: number = 1_000): Promise<void> {
+async function runUntil(time: VirtualTime, untilMs: number = 1_000): Promise<void> {
   await time.run(() => false, untilMs);
 }
 
@@ -14,7 +14,7 @@ describe("VirtualTime", () => {
     at(1.5, "b");
     at(5, "c");
     for (const delayMs of [9, 7, 8, 6]) at(delayMs, "d");
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual(["b@2", "a@5", "c@5", "d@6", "d@7", "d@8", "d@9"]);
   });
 
@@ -24,7 +24,7 @@ describe("VirtualTime", () => {
     time.after(1, () => cancel());
     const cancel = time.after(1, () => seen.push("cancelled"));
     time.after(2, () => seen.push("other"));
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual(["other"]);
   });
 
@@ -39,7 +39,7 @@ describe("VirtualTime", () => {
     time.after(1, () => void chain("reaction of the first"), owner);
     time.after(1, () => seen.push("second"), owner);
     time.after(1, () => time.defer(() => seen.push("deferred"), owner), owner);
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual(["reaction of the first", "second", "deferred"]);
   });
 
@@ -52,7 +52,7 @@ describe("VirtualTime", () => {
     time.defer(() => (owner.alive = true));
     await time.run(() => time.nowMs === 1, 1_000);
     time.defer(() => seen.push("deferred"), owner);
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual([]);
   });
 
@@ -63,7 +63,7 @@ describe("VirtualTime", () => {
     owner.paused = true;
     for (const name of ["a", "b"]) time.after(1, () => seen.push(`${name}@${time.nowMs}`), owner);
     time.after(50, () => time.resume(owner));
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual(["a@50", "b@50"]);
   });
 
@@ -78,7 +78,7 @@ describe("VirtualTime", () => {
     const seen: string[] = [];
     for (const name of ["a", "b", "c"]) time.after(1, () => seen.push(name), owner);
     expect(await time.run(() => seen.length === 1, 1_000)).toBe(true);
-    await runOf(time);
+    await runUntil(time);
     expect(seen).toEqual(["a", "b", "c"]);
   });
 
@@ -92,31 +92,31 @@ describe("VirtualTime", () => {
   });
 
   it("next runs one event at a time in the same order as run, and nextAtMs reports the next due time", async () => {
-    const script = (time: VirtualTime, seen: string[]) => {
+    const scheduleEvents = (time: VirtualTime, seen: string[]) => {
       const [one, other] = [new Owner("n1"), new Owner("n2")];
-      const note = (name: string) => () => void seen.push(`${name}@${time.nowMs}`);
+      const record = (name: string) => () => void seen.push(`${name}@${time.nowMs}`);
       time.after(
         3,
         () => {
-          note("a")();
-          time.defer(note("deferred"), one);
-          time.after(0, note("at once"), one);
+          record("a")();
+          time.defer(record("deferred"), one);
+          time.after(0, record("at once"), one);
         },
         one,
       );
-      time.after(3, note("b"), other);
-      time.after(3, note("c"), one);
-      time.after(9, note("cancelled"))();
-      time.after(20, note("d"), other);
+      time.after(3, record("b"), other);
+      time.after(3, record("c"), one);
+      time.after(9, record("cancelled"))();
+      time.after(20, record("d"), other);
     };
     const whole: string[] = [];
     const running = new VirtualTime();
-    script(running, whole);
-    await runOf(running);
+    scheduleEvents(running, whole);
+    await runUntil(running);
 
     const seen: string[] = [];
     const time = new VirtualTime();
-    script(time, seen);
+    scheduleEvents(time, seen);
     const lengths: number[] = [];
     const due: (number | undefined)[] = [];
     for (;;) {
@@ -164,7 +164,7 @@ describe("VirtualTime", () => {
     const time = new VirtualTime();
     let wokeAtMs: number | undefined;
     void time.sleep(7).then(() => (wokeAtMs = time.nowMs));
-    await runOf(time);
+    await runUntil(time);
     expect(wokeAtMs).toBe(7);
   });
 });

@@ -33,9 +33,9 @@ interface Timer extends Task {
  * Waits until all pending promise reactions have run. `activityCount` returns a counter of simulated I/O and timer
  * calls. Tests pass an implementation based on the event loop to verify the default one.
  */
-export type Settle = (stirs: () => number) => Promise<void>;
+export type Settle = (activityCount: () => number) => Promise<void>;
 
-const nothing: Promise<void> = Promise.resolve();
+const resolved: Promise<void> = Promise.resolve();
 
 /** The number of idle microtask turns after which the queue is considered empty. */
 const quietTurns = 36;
@@ -44,19 +44,19 @@ const quietTurns = 36;
  * The default {@link Settle}. It waits for a fixed number of microtask turns without simulated I/O or timer calls.
  * Promise chains that make no such call must be shorter than that.
  */
-export const settlePromises: Settle = (stirs) =>
+export const settlePromises: Settle = (activityCount) =>
   new Promise((resolve) => {
-    let seen = stirs();
+    let seen = activityCount();
     let quiet = 0;
     // This is the hottest path of a run, and a plain reaction allocates half as much as an await.
     const turn = () => {
-      const now = stirs();
+      const now = activityCount();
       quiet = now === seen ? quiet + 1 : 1;
       seen = now;
       if (quiet >= quietTurns) resolve();
-      else void nothing.then(turn);
+      else void resolved.then(turn);
     };
-    void nothing.then(turn);
+    void resolved.then(turn);
   });
 
 /**
@@ -71,9 +71,9 @@ export class VirtualTime {
   #nowMs = 0;
   #orders = 0;
   #turn = 0;
-  #stirs = 0;
+  #activityCount = 0;
   #events = 0;
-  readonly #readStirs = (): number => this.#stirs;
+  readonly #readActivityCount = (): number => this.#activityCount;
 
   constructor(settle: Settle = settlePromises) {
     this.#settle = settle;
@@ -95,12 +95,12 @@ export class VirtualTime {
 
   /** Records simulated I/O or a timer call, which means that more promise reactions may follow. */
   stir(): void {
-    this.#stirs++;
+    this.#activityCount++;
   }
 
   /** Runs `task` once after `delayMs`, rounded up; the returned function cancels it. */
   after(delayMs: number, task: () => void, owner?: Owner): () => void {
-    this.#stirs++;
+    this.#activityCount++;
     const atMs = this.#nowMs + Math.ceil(Math.max(0, delayMs));
     const timer: Timer = { atMs, order: this.#orders++, owner, task };
     this.#push(timer);
@@ -118,7 +118,7 @@ export class VirtualTime {
 
   /** Runs `task` after the events that are due now. */
   defer(task: () => void, owner?: Owner): void {
-    this.#stirs++;
+    this.#activityCount++;
     this.#deferred.push({ owner, task });
   }
 
@@ -126,7 +126,7 @@ export class VirtualTime {
   clockFor(owner: Owner, offsetMs: number): Clock {
     return {
       now: () => {
-        this.#stirs++;
+        this.#activityCount++;
         return this.#nowMs + offsetMs;
       },
       after: (delayMs, task) => this.after(delayMs, task, owner),
@@ -149,12 +149,12 @@ export class VirtualTime {
 
   /** Resolves when all pending promise reactions have run. */
   settled(): Promise<void> {
-    return this.#settle(this.#readStirs);
+    return this.#settle(this.#readActivityCount);
   }
 
   /** Runs events until `isOver`. Resolves with false if the events run out or `untilMs` passes first. */
   async run(isOver: () => boolean, untilMs: number): Promise<boolean> {
-    await this.#settle(this.#readStirs);
+    await this.#settle(this.#readActivityCount);
     for (;;) {
       if (isOver()) return true;
       if (this.#deferred.length > 0) {
@@ -166,7 +166,7 @@ export class VirtualTime {
       const first = this.#heap[0];
       if (first === undefined || first.atMs > untilMs) return false;
       this.#nowMs = first.atMs;
-      await this.#runAll(this.#due(), isOver);
+      await this.#runAll(this.#popDueTasks(), isOver);
     }
   }
 
@@ -183,13 +183,13 @@ export class VirtualTime {
       if (task !== undefined) {
         isAny = true;
         this.#turn++;
-        this.#runNow(task);
+        this.#tryRunTask(task);
         continue;
       }
       const atMs = this.nextAtMs;
       if (atMs === undefined || atMs > untilMs) return isAny;
       this.#nowMs = atMs;
-      this.#deferred.push(...this.#due());
+      this.#deferred.push(...this.#popDueTasks());
     }
     await this.settled();
     return true;
@@ -200,8 +200,8 @@ export class VirtualTime {
     let waiting = tasks;
     while (waiting.length > 0) {
       this.#turn++;
-      const later = waiting.filter((each) => !this.#runNow(each));
-      await this.#settle(this.#readStirs);
+      const later = waiting.filter((each) => !this.#tryRunTask(each));
+      await this.#settle(this.#readActivityCount);
       waiting = later;
       if (!isOver()) continue;
       // The next run resumes with these tasks.
@@ -211,7 +211,7 @@ export class VirtualTime {
   }
 
   /** Returns false if the task's process has already run a task in this turn. */
-  #runNow(each: Task): boolean {
+  #tryRunTask(each: Task): boolean {
     const { owner, task } = each;
     if (task === undefined) return true;
     if (owner !== undefined) {
@@ -228,7 +228,7 @@ export class VirtualTime {
     return true;
   }
 
-  #due(): readonly Task[] {
+  #popDueTasks(): readonly Task[] {
     const due: Task[] = [];
     while (this.#heap[0]?.atMs === this.#nowMs) {
       const timer = this.#pop();

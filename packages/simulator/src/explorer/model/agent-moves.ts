@@ -1,11 +1,11 @@
 import { type StoreId, sameBallot } from "@quorate/synod";
 import { Interner } from "../interner.ts";
 import type { AgentStep, ReadResult, View } from "./agent.ts";
-import { type Agent, nameOfAgent, stepsOfAgent } from "./agents.ts";
+import { type Agent, keyOfAgent, stepsOfAgent } from "./agents.ts";
 import { type Proposal, proposalOf } from "./chosen.ts";
-import type { Column } from "./column.ts";
+import type { StoreState } from "./column.ts";
 import type { Core } from "./core.ts";
-import { type Question, nameOfQuestion } from "./question.ts";
+import { type ModelRequest, keyOfRequest } from "./question.ts";
 
 /** The result of one step of an agent. */
 export interface AgentMove {
@@ -17,7 +17,7 @@ export interface AgentMove {
 }
 
 /** A request that an agent sent, and whether the agent still waits for responses. */
-export interface OnTheWay {
+export interface SentRequest {
   readonly question: number;
   readonly isOpen: boolean;
   readonly places: readonly number[];
@@ -28,35 +28,35 @@ export class AgentMoves {
   readonly #core: Core;
   readonly #stores: readonly StoreId[];
   readonly #agents: readonly Interner<Agent>[];
-  readonly #questions = new Interner<Question>(nameOfQuestion);
+  readonly #requests = new Interner<ModelRequest>(keyOfRequest);
   readonly #owners: number[] = [];
   readonly #moves = new Map<string, readonly AgentMove[]>();
-  readonly #onTheWay: (readonly OnTheWay[] | undefined)[][];
+  readonly #sentRequests: (readonly SentRequest[] | undefined)[][];
   readonly #proposals: (readonly Proposal[] | undefined)[][];
 
   constructor(core: Core, stores: readonly StoreId[], count: number) {
     this.#core = core;
     this.#stores = stores;
-    this.#agents = Array.from({ length: count }, () => new Interner<Agent>(nameOfAgent));
-    this.#onTheWay = this.#agents.map(() => []);
+    this.#agents = Array.from({ length: count }, () => new Interner<Agent>(keyOfAgent));
+    this.#sentRequests = this.#agents.map(() => []);
     this.#proposals = this.#agents.map(() => []);
   }
 
   number(index: number, agent: Agent): number {
-    return this.#interner(index).number(agent);
+    return this.#interner(index).intern(agent);
   }
 
   agent(index: number, number: number): Agent {
-    return this.#interner(index).thing(number);
+    return this.#interner(index).lookup(number);
   }
 
-  question(number: number): Question {
-    return this.#questions.thing(number);
+  question(number: number): ModelRequest {
+    return this.#requests.lookup(number);
   }
 
   /** Interns a request. `owner` is the index of the agent that sent it, or -1 for none. */
-  ask(owner: number, question: Question): number {
-    const number = this.#questions.number(question);
+  internRequest(owner: number, question: ModelRequest): number {
+    const number = this.#requests.intern(question);
     this.#owners[number] ??= owner;
     return number;
   }
@@ -66,8 +66,8 @@ export class AgentMoves {
   }
 
   /** Returns every request that the agent has sent. */
-  onTheWay(index: number, number: number): readonly OnTheWay[] {
-    const known = this.#onTheWay[index];
+  sentRequests(index: number, number: number): readonly SentRequest[] {
+    const known = this.#sentRequests[index];
     return ((known ?? [])[number] ??= this.#sentBy(this.agent(index, number)));
   }
 
@@ -83,36 +83,36 @@ export class AgentMoves {
   moves(
     index: number,
     number: number,
-    seen: string,
-    look: () => { readonly columns: readonly Column[]; readonly highest: View["highest"] },
+    viewKey: string,
+    buildView: () => { readonly columns: readonly StoreState[]; readonly highest: View["highest"] },
   ): readonly AgentMove[] {
-    const key = `${index}/${number}/${seen}`;
+    const key = `${index}/${number}/${viewKey}`;
     let moves = this.#moves.get(key);
     if (moves === undefined) {
-      moves = this.#takeSteps(index, number, look());
+      moves = this.#computeSteps(index, number, buildView());
       this.#moves.set(key, moves);
     }
     return moves;
   }
 
-  #takeSteps(
+  #computeSteps(
     index: number,
     number: number,
-    { columns, highest }: { readonly columns: readonly Column[]; readonly highest: View["highest"] },
+    { columns, highest }: { readonly columns: readonly StoreState[]; readonly highest: View["highest"] },
   ): readonly AgentMove[] {
-    const chains = new Map(columns.map(({ durable }) => [durable.state.chain.length, durable.state.chain]));
+    const histories = new Map(columns.map(({ durable }) => [durable.state.chain.length, durable.state.chain]));
     const view: View = {
       core: this.#core,
       stores: this.#stores,
-      answersTo: (question) =>
+      responsesTo: (question) =>
         columns.flatMap(({ answers }, place) =>
           answers.flatMap((given) =>
             given.question === question && given.answer !== undefined ? [{ place, answer: given.answer }] : [],
           ),
         ),
-      chains: [...chains.values()],
+      histories: [...histories.values()],
       highest,
-      ask: (question) => this.ask(index, question),
+      internRequest: (question) => this.internRequest(index, question),
       question: (asked) => this.question(asked),
     };
     const before = this.agent(index, number);
@@ -122,12 +122,12 @@ export class AgentMoves {
       // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
       if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
-      moves.set(name, { next, label, read, broken: broken ?? this.#reuseIn(agent), taken });
+      moves.set(name, { next, label, read, broken: broken ?? this.#findBallotReuse(agent), taken });
     }
     return [...moves.values()];
   }
 
-  #sentBy(agent: Agent): readonly OnTheWay[] {
+  #sentBy(agent: Agent): readonly SentRequest[] {
     return agent.sent.map((question) => ({
       question,
       isOpen: agent.open.includes(question),
@@ -136,7 +136,7 @@ export class AgentMoves {
   }
 
   /** Checks that a ballot never carries two values (R15). */
-  #reuseIn(agent: Agent): string | undefined {
+  #findBallotReuse(agent: Agent): string | undefined {
     const accepts = agent.sent.flatMap((number) => {
       const { body } = this.question(number);
       return body.kind === "accept" ? [body] : [];

@@ -1,7 +1,7 @@
 import type { Chain, Configuration } from "@quorate/membership";
 import { type Answer as Heard, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { Core } from "./core.ts";
-import type { Answer, Question } from "./question.ts";
+import type { ModelResponse, ModelRequest } from "./question.ts";
 
 /** The state that an agent can observe when it takes a step. */
 export interface View {
@@ -9,14 +9,14 @@ export interface View {
   /** The stores, by index. */
   readonly stores: readonly StoreId[];
   /** Returns the responses to a request, each with the index of the store that sent it. */
-  readonly answersTo: (question: number) => readonly { readonly place: number; readonly answer: Answer }[];
+  readonly responsesTo: (question: number) => readonly { readonly place: number; readonly answer: ModelResponse }[];
   /** Every configuration history that some store has adopted. */
-  readonly chains: readonly Chain[];
+  readonly histories: readonly Chain[];
   /** The highest ballot chosen in the data register so far. An operation that starts now must be ordered after it. */
   readonly highest: Ballot | undefined;
   /** Interns a request and returns its number. */
-  readonly ask: (question: Question) => number;
-  readonly question: (number: number) => Question;
+  readonly internRequest: (question: ModelRequest) => number;
+  readonly question: (number: number) => ModelRequest;
 }
 
 /**
@@ -26,25 +26,25 @@ export interface View {
 export type Counters = Readonly<Record<number, readonly number[]>>;
 
 /** The last ballot counter that an agent used, and its epoch. */
-export interface Drawn {
+export interface LastCounter {
   readonly epoch: number;
   readonly counter: number;
 }
 
 /** Returns the counters that are still available in an epoch. A process skips some when it sees a higher ballot. */
-export function countersLeft(counters: Counters, last: Drawn, epoch: number): readonly number[] {
+export function remainingCounters(counters: Counters, last: LastCounter, epoch: number): readonly number[] {
   return (counters[epoch] ?? []).filter((counter) => last.epoch !== epoch || counter > last.counter);
 }
 
 /**
  * Whether an agent has counters in this epoch or a later one. If not, it does not matter whether it reaches the epoch.
  */
-export function hasUseFor(counters: Counters, epoch: number): boolean {
+export function hasCountersFrom(counters: Counters, epoch: number): boolean {
   return Object.keys(counters).some((each) => Number(each) >= epoch);
 }
 
 /** The state common to all agents: every request sent, and those whose responses are still awaited. */
-export interface Asking {
+export interface RequestState {
   readonly sent: readonly number[];
   readonly open: readonly number[];
 }
@@ -68,7 +68,11 @@ export interface AgentStep<Agent> {
 }
 
 /** Returns the agent after it sends a request. From then on it waits only for that request and those in `beside`. */
-export function asking<Agent extends Asking>(agent: Agent, question: number, beside: readonly number[] = []): Agent {
+export function withRequest<Agent extends RequestState>(
+  agent: Agent,
+  question: number,
+  beside: readonly number[] = [],
+): Agent {
   const sent = agent.sent.includes(question) ? agent.sent : [...agent.sent, question].toSorted((a, b) => a - b);
   return { ...agent, sent, open: [...beside, question] };
 }
@@ -76,7 +80,7 @@ export function asking<Agent extends Asking>(agent: Agent, question: number, bes
 /** Returns every minimal quorum, as store indexes. */
 function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[])[] {
   let sets: (readonly number[])[] = [[]];
-  for (const place of placesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, place])];
+  for (const place of storeIndexesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, place])];
   const isEnough = (set: readonly number[]): boolean =>
     isQuorum(
       quorum,
@@ -89,13 +93,13 @@ function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[
  * Returns the steps that send a request. Normally it stays in the network forever. With `atOnce`, a minimal quorum
  * processes it in the same step and no other store ever does, which omits interleaved responses and late duplicates.
  */
-export function sending<Agent extends Asking>(
+export function sendSteps<Agent extends RequestState>(
   agent: Agent,
   { question, quorum, atOnce }: { readonly question: number; readonly quorum: Quorum; readonly atOnce: boolean },
   label: string,
   view: View,
 ): readonly AgentStep<Agent>[] {
-  if (!atOnce) return [{ agent: asking(agent, question, agent.open), label }];
+  if (!atOnce) return [{ agent: withRequest(agent, question, agent.open), label }];
   return smallestQuorums(view, quorum).map((places) => ({
     agent: { ...agent, open: [...agent.open, question] },
     label: `${label}, and ${places.map((place) => view.stores[place]).join(", ")} take it`,
@@ -104,17 +108,17 @@ export function sending<Agent extends Asking>(
 }
 
 /** Returns every set of responses that the agent may receive, with at most one per store. */
-export function heard<Kind extends Answer["kind"]>(
+export function possibleResponseSets<Kind extends ModelResponse["kind"]>(
   view: View,
   question: number,
   kind: Kind,
-): readonly (readonly Heard<Extract<Answer, { readonly kind: Kind }>>[])[] {
-  let sets: (readonly Heard<Extract<Answer, { readonly kind: Kind }>>[])[] = [[]];
-  const given = view.answersTo(question).filter(({ answer }) => answer.kind === kind);
+): readonly (readonly Heard<Extract<ModelResponse, { readonly kind: Kind }>>[])[] {
+  let sets: (readonly Heard<Extract<ModelResponse, { readonly kind: Kind }>>[])[] = [[]];
+  const given = view.responsesTo(question).filter(({ answer }) => answer.kind === kind);
   for (const [place, from] of view.stores.entries()) {
     const own = given.filter((each) => each.place === place);
     const more = own.flatMap(({ answer }) =>
-      sets.map((set) => [...set, { from, reply: answer as Extract<Answer, { readonly kind: Kind }> }]),
+      sets.map((set) => [...set, { from, reply: answer as Extract<ModelResponse, { readonly kind: Kind }> }]),
     );
     sets = [...sets, ...more];
   }
@@ -122,12 +126,12 @@ export function heard<Kind extends Answer["kind"]>(
 }
 
 /** Returns the indexes of the stores that can be part of a quorum. */
-export function placesOf(view: View, { groups }: Quorum): readonly number[] {
+export function storeIndexesOf(view: View, { groups }: Quorum): readonly number[] {
   return view.stores.flatMap((store, place) => (groups.some((group) => group.includes(store)) ? [place] : []));
 }
 
 /** Returns the last configuration of a history. */
-export function inForce(chain: Chain): Configuration {
+export function currentConfiguration(chain: Chain): Configuration {
   const last = chain.at(-1);
   if (last === undefined) throw new Error("an agent of a model starts in a cluster");
   return last.configuration;

@@ -1,24 +1,24 @@
 import type { AgentStep, View } from "./agent.ts";
-import { type Collector, nameOfCollector, stepsOfCollector } from "./collector.ts";
-import { type Coordinator, nameOfCoordinator } from "./coordinator-state.ts";
+import { type Collector, keyOfCollector, stepsOfCollector } from "./collector.ts";
+import { type Coordinator, keyOfCoordinator } from "./coordinator-state.ts";
 import { stepsOfCoordinator } from "./coordinator.ts";
-import { type Proposer, nameOfProposer, stepsOfProposer } from "./proposer.ts";
-import { type Reader, nameOfReader, stepsOfReader } from "./reader.ts";
+import { type Proposer, keyOfProposer, stepsOfProposer } from "./proposer.ts";
+import { type Reader, keyOfReader, stepsOfReader } from "./reader.ts";
 
 /** A process that sends requests to the stores. */
 export type Agent = Proposer | Reader | Collector | Coordinator;
 
 /** Returns a key that identifies an agent's state. */
-export function nameOfAgent(agent: Agent): string {
+export function keyOfAgent(agent: Agent): string {
   switch (agent.kind) {
     case "proposer":
-      return nameOfProposer(agent);
+      return keyOfProposer(agent);
     case "reader":
-      return nameOfReader(agent);
+      return keyOfReader(agent);
     case "collector":
-      return nameOfCollector(agent);
+      return keyOfCollector(agent);
     case "coordinator":
-      return nameOfCoordinator(agent);
+      return keyOfCoordinator(agent);
   }
 }
 

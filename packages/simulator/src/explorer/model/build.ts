@@ -2,18 +2,18 @@ import { type Chain, type ConfigurationId, type Stable, roleIn, rolesLevel } fro
 import { type Change, type Current, applyChain, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
-import type { Column } from "./column.ts";
-import { type Question, dataKey } from "./question.ts";
-import { storeOf } from "./store.ts";
-import { members } from "./members.ts";
+import type { StoreState } from "./column.ts";
+import { type ModelRequest, dataKey } from "./question.ts";
+import { createStore } from "./store.ts";
+import { membersNamed } from "./members.ts";
 import type { OperationPlan } from "./proposer.ts";
 
 /** The epoch that models start in. */
 const firstEpoch = 1;
 
 /** Returns the first configuration of a cluster, at format level 1 or at the level that allows roles. */
-export function founded(names: string, allowsRoles: boolean = false): Chain {
-  const list = members(names);
+export function initialHistory(names: string, allowsRoles: boolean = false): Chain {
+  const list = membersNamed(names);
   const configuration: Stable = {
     kind: "stable",
     epoch: firstEpoch,
@@ -22,19 +22,19 @@ export function founded(names: string, allowsRoles: boolean = false): Chain {
     ...(allowsRoles ? { level: rolesLevel, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
     members: list,
   };
-  return [{ configuration, ballot: ballotOf("0", 1) }];
+  return [{ configuration, ballot: initialBallot("0", 1) }];
 }
 
 /** Returns a ballot for the initial state, which is lower than any ballot that an agent uses. */
-function ballotOf(proposer: string, counter: number): Ballot {
+function initialBallot(proposer: string, counter: number): Ballot {
   return { epoch: firstEpoch, counter, proposer: proposer as ProposerId };
 }
 
 /** The initial state of a cluster's members. */
-export interface Founding {
-  readonly columns: readonly Column[];
+export interface InitialCluster {
+  readonly columns: readonly StoreState[];
   readonly stores: readonly StoreId[];
-  readonly founding: Question | undefined;
+  readonly initialAccept: ModelRequest | undefined;
   readonly chosen: Chosen;
 }
 
@@ -42,34 +42,38 @@ export interface Founding {
  * Builds the initial stores. Each string in `kinds` names a set of interchangeable stores. If `operation` is given,
  * every voter has accepted its result.
  */
-export function foundation(chain: Chain, kinds: readonly string[], operation: OperationPlan | undefined): Founding {
+export function buildInitialCluster(
+  chain: Chain,
+  kinds: readonly string[],
+  operation: OperationPlan | undefined,
+): InitialCluster {
   const configuration = chain.at(-1)?.configuration;
   if (configuration === undefined) throw new Error("a model starts in a cluster");
-  const ballot = ballotOf("0", 1);
+  const ballot = initialBallot("0", 1);
   const input = { envelope: undefined, floor: zeroBallot, ballot, origin: ballot.proposer, lastNumber: 0 };
   const { envelope } = applyChain(operation ? [{ change: operation.change, doubt: undefined }] : [], input);
   const value = encodeEnvelope(envelope);
   const data: Register | undefined = operation && { promised: ballot, accepted: ballot, value };
   const columns = kinds.flatMap((names, kind) =>
-    members(names).map((each): Column => {
+    membersNamed(names).map((each): StoreState => {
       const isVoter = roleIn(configuration, each.store) === "voter";
-      const store = storeOf(each, chain, isVoter ? data : undefined);
+      const store = createStore(each, chain, isVoter ? data : undefined);
       return { kind, durable: store, memory: store, held: [], answers: [], votes: [] };
     }),
   );
-  const founding: Question | undefined = operation && {
+  const initialAccept: ModelRequest | undefined = operation && {
     attempt: "0",
     configuration,
     places: [],
     body: { kind: "accept", key: dataKey, ballot, value, next: undefined },
     round: { ground: zeroBallot, stale: false, applied: [operation.name], deletes: envelope.payload === undefined },
   };
-  const stores = kinds.flatMap((names) => members(names).map(({ store }) => store));
-  return { columns, stores, founding, chosen: nothingChosen };
+  const stores = kinds.flatMap((names) => membersNamed(names).map(({ store }) => store));
+  return { columns, stores, initialAccept, chosen: nothingChosen };
 }
 
 /** Returns an operation that appends its name to the value. */
-export function appending(name: string): OperationPlan {
+export function appendOperation(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> => {
     const before = current === undefined ? [] : [...current.payload];
     return { kind: "write", payload: Uint8Array.from([...before, ...bytesOf(name)]), output: undefined };
@@ -78,7 +82,7 @@ export function appending(name: string): OperationPlan {
 }
 
 /** Returns an operation that writes its name if the key does not exist. */
-export function creating(name: string): OperationPlan {
+export function createOperation(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
     current === undefined
       ? { kind: "write", payload: Uint8Array.from(bytesOf(name)), output: true }
@@ -87,7 +91,7 @@ export function creating(name: string): OperationPlan {
 }
 
 /** Returns an operation that deletes the key. */
-export function deleting(name: string): OperationPlan {
+export function deleteOperation(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
     current === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
   return { name, change };

@@ -3,8 +3,8 @@ import { configurationKey, decodeConfiguration } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, isQuorum, isZeroBallot, sameBallot, type StoreId } from "@quorate/synod";
 import type { ReadResult } from "./agent.ts";
 import type { Core } from "./core.ts";
-import { type Question, type Round, dataKey } from "./question.ts";
-import { describeConfiguration, nameOfBallot } from "./text.ts";
+import { type ModelRequest, type Round, dataKey } from "./question.ts";
+import { describeConfiguration, ballotLabel } from "./text.ts";
 
 /** An accept request for the data register, with its request number. */
 export interface Proposal {
@@ -24,31 +24,31 @@ export interface Chosen {
 export const nothingChosen: Chosen = { proposals: [], configurations: [] };
 
 /** Returns a key that identifies a history of chosen values. */
-export function nameOfChosen({ proposals, configurations }: Chosen): string {
+export function keyOfChosen({ proposals, configurations }: Chosen): string {
   const ids = configurations.map(({ id }) => id).toSorted();
   return `${proposals.map(({ number }) => number).join()}|${ids.join()}`;
 }
 
 /** The updated history and the violation, if any. */
-export interface Judgement {
+export interface CheckResult {
   readonly chosen: Chosen;
   readonly broken: string | undefined;
 }
 
 /** The highest ballot chosen in the data register. */
-export function highestOf({ proposals }: Chosen): Ballot | undefined {
+export function highestChosenBallot({ proposals }: Chosen): Ballot | undefined {
   return proposals.at(-1)?.ballot;
 }
 
 /** Converts a request to a proposal if it is an accept for the data register. */
-export function proposalOf(number: number, { body, round }: Question): Proposal | undefined {
+export function proposalOf(number: number, { body, round }: ModelRequest): Proposal | undefined {
   return body.kind === "accept" && body.key === dataKey && round !== undefined
     ? { number, ballot: body.ballot, round }
     : undefined;
 }
 
 /** Whether these stores, having acknowledged an accept, make its value chosen. */
-export function isChosenBy(core: Core, { body, configuration }: Question, voters: readonly StoreId[]): boolean {
+export function isChosenBy(core: Core, { body, configuration }: ModelRequest, voters: readonly StoreId[]): boolean {
   const isData = body.kind === "accept" && body.key === dataKey;
   return isQuorum(isData ? dataQuorum(configuration) : core.registerQuorum(configuration), voters);
 }
@@ -58,14 +58,14 @@ export function isChosenBy(core: Core, { body, configuration }: Question, voters
  * from the previous one, or from nothing after a tombstone. No operation appears twice, and none that began after a
  * higher ballot was chosen.
  */
-export function choose(chosen: Chosen, proposal: Proposal, sent: readonly Proposal[]): Judgement {
+export function recordChosenValue(chosen: Chosen, proposal: Proposal, sent: readonly Proposal[]): CheckResult {
   if (chosen.proposals.some(({ number }) => number === proposal.number)) return { chosen, broken: undefined };
   const proposals = [...chosen.proposals, proposal].toSorted((a, b) => compareBallots(a.ballot, b.ballot));
-  return { chosen: { ...chosen, proposals }, broken: brokenIn(proposals, sent) };
+  return { chosen: { ...chosen, proposals }, broken: findChosenViolation(proposals, sent) };
 }
 
 /** Records a newly chosen configuration, and checks that each epoch has only one (R3). */
-export function chooseConfiguration(chosen: Chosen, { body }: Question): Judgement {
+export function recordChosenConfiguration(chosen: Chosen, { body }: ModelRequest): CheckResult {
   if (body.kind !== "accept" || body.key !== configurationKey) return { chosen, broken: undefined };
   const configuration = decodeConfiguration(body.value);
   const rival = chosen.configurations.find(({ epoch }) => epoch === configuration.epoch);
@@ -76,48 +76,48 @@ export function chooseConfiguration(chosen: Chosen, { body }: Question): Judgeme
 }
 
 /** Checks a completed read: its value must be chosen, and not older than any value chosen before the read began. */
-export function judgeRead(chosen: Chosen, { since, accepted }: ReadResult, sent: readonly Proposal[]): Judgement {
+export function checkRead(chosen: Chosen, { since, accepted }: ReadResult, sent: readonly Proposal[]): CheckResult {
   if (accepted === undefined) {
     const isGone =
       since === undefined ||
       chosen.proposals.some(({ ballot, round }) => round.deletes && compareBallots(ballot, since) >= 0);
     return {
       chosen,
-      broken: isGone ? undefined : `a read found the key absent after ${nameOfBallot(since)} was chosen`,
+      broken: isGone ? undefined : `a read found the key absent after ${ballotLabel(since)} was chosen`,
     };
   }
   if (since !== undefined && compareBallots(accepted, since) < 0) {
-    return { chosen, broken: `a read returned ${nameOfBallot(accepted)} after ${nameOfBallot(since)} was chosen` };
+    return { chosen, broken: `a read returned ${ballotLabel(accepted)} after ${ballotLabel(since)} was chosen` };
   }
   const proposal = sent.find(({ ballot }) => sameBallot(ballot, accepted));
   return proposal === undefined
-    ? { chosen, broken: `a read returned ${nameOfBallot(accepted)}, which was never proposed` }
-    : choose(chosen, proposal, sent);
+    ? { chosen, broken: `a read returned ${ballotLabel(accepted)}, which was never proposed` }
+    : recordChosenValue(chosen, proposal, sent);
 }
 
 /** Returns the proposals that need no more votes: the chosen ones and their ancestors. */
-export function settledBy({ proposals }: Chosen, sent: readonly Proposal[]): readonly number[] {
-  return [...new Set(proposals.flatMap((proposal) => descentOf(proposal, sent).map(({ number }) => number)))];
+export function decidedProposals({ proposals }: Chosen, sent: readonly Proposal[]): readonly number[] {
+  return [...new Set(proposals.flatMap((proposal) => ancestryOf(proposal, sent).map(({ number }) => number)))];
 }
 
-function brokenIn(proposals: readonly Proposal[], sent: readonly Proposal[]): string | undefined {
+function findChosenViolation(proposals: readonly Proposal[], sent: readonly Proposal[]): string | undefined {
   const applied: string[] = [];
   let below: Proposal | undefined;
   for (const proposal of proposals) {
-    const descent = descentOf(proposal, sent);
-    const position = descent.findIndex(({ number }) => number === below?.number);
-    const news = position < 0 ? descent : descent.slice(0, position);
-    const oldest = news.at(-1);
+    const ancestry = ancestryOf(proposal, sent);
+    const position = ancestry.findIndex(({ number }) => number === below?.number);
+    const added = position < 0 ? ancestry : ancestry.slice(0, position);
+    const oldest = added.at(-1);
     const isFresh = below?.round.deletes === true && oldest !== undefined && isZeroBallot(oldest.round.ground);
     const isAbove = oldest !== undefined && below !== undefined && compareBallots(oldest.ballot, below.ballot) > 0;
     if (below !== undefined && position < 0 && !(isFresh && isAbove)) {
-      return `${nameOfBallot(below.ballot)} and ${nameOfBallot(proposal.ballot)} are both chosen, and the later does not continue from the earlier`;
+      return `${ballotLabel(below.ballot)} and ${ballotLabel(proposal.ballot)} are both chosen, and the later does not continue from the earlier`;
     }
-    const stale = news.find(({ round }) => round.stale && round.applied.length > 0);
+    const stale = added.find(({ round }) => round.stale && round.applied.length > 0);
     if (stale !== undefined) {
-      return `${nameOfBallot(stale.ballot)} is chosen, and began after a higher ballot was chosen`;
+      return `${ballotLabel(stale.ballot)} is chosen, and began after a higher ballot was chosen`;
     }
-    applied.push(...news.flatMap(({ round }) => round.applied));
+    applied.push(...added.flatMap(({ round }) => round.applied));
     below = proposal;
   }
   const twice = applied.find((name, index) => applied.indexOf(name) < index);
@@ -125,14 +125,14 @@ function brokenIn(proposals: readonly Proposal[], sent: readonly Proposal[]): st
 }
 
 /** The proposal and those it descends from, latest first. */
-function descentOf(proposal: Proposal, sent: readonly Proposal[]): readonly Proposal[] {
-  const descent = [proposal];
+function ancestryOf(proposal: Proposal, sent: readonly Proposal[]): readonly Proposal[] {
+  const ancestry = [proposal];
   for (let last = proposal; !isZeroBallot(last.round.ground); ) {
     const { ground } = last.round;
     const before = sent.find(({ ballot }) => sameBallot(ballot, ground));
-    if (before === undefined || descent.includes(before)) break;
-    descent.push(before);
+    if (before === undefined || ancestry.includes(before)) break;
+    ancestry.push(before);
     last = before;
   }
-  return descent;
+  return ancestry;
 }

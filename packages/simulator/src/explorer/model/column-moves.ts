@@ -1,11 +1,21 @@
 import { Interner } from "../interner.ts";
-import { type Column, crash, deliver, nameOfColumn, nameOfGiven, prune, sweep, sync, withoutVotes } from "./column.ts";
+import {
+  type StoreState,
+  crash,
+  deliver,
+  keyOfStoreState,
+  keyOfSentResponse,
+  pruneResponses,
+  sweep,
+  sync,
+  withoutVotes,
+} from "./column.ts";
 import type { Core } from "./core.ts";
-import type { Question } from "./question.ts";
-import { nameOfChain } from "./text.ts";
+import type { ModelRequest } from "./question.ts";
+import { keyOfHistory } from "./text.ts";
 
 /** The result of one step of a store. `votes` are the accepts that the step acknowledged. */
-export interface ColumnMove {
+export interface StoreTransition {
   readonly next: number;
   readonly votes: readonly number[];
   readonly broken: string | undefined;
@@ -17,51 +27,51 @@ type Idle = undefined;
 /**
  * The store side of a model. Interns store states and memoizes their steps, which is valid because every step is pure.
  */
-export class ColumnMoves {
+export class StoreTransitions {
   readonly #core: Core;
   readonly #syncs: boolean;
-  readonly #columns = new Interner<Column>(nameOfColumn);
-  readonly #signs = new Interner<string>((sign) => sign);
-  readonly #delivered: (Map<number, ColumnMove | Idle> | undefined)[] = [];
-  readonly #other = new Map<string, Map<number, ColumnMove | Idle>>();
+  readonly #columns = new Interner<StoreState>(keyOfStoreState);
+  readonly #observableStates = new Interner<string>((key) => key);
+  readonly #afterDelivery: (Map<number, StoreTransition | Idle> | undefined)[] = [];
+  readonly #other = new Map<string, Map<number, StoreTransition | Idle>>();
   readonly #pruned = new Map<string, Map<number, number>>();
-  readonly #signOf = new Map<number, number>();
+  readonly #observableStateIds = new Map<number, number>();
 
   constructor(core: Core, syncs: boolean) {
     this.#core = core;
     this.#syncs = syncs;
   }
 
-  number(column: Column): number {
-    return this.#columns.number(column);
+  number(column: StoreState): number {
+    return this.#columns.intern(column);
   }
 
-  column(number: number): Column {
-    return this.#columns.thing(number);
+  column(number: number): StoreState {
+    return this.#columns.lookup(number);
   }
 
   /** Returns the transition caused by delivering a request to a store. */
-  delivered(number: number, question: number, isOpen: boolean, asked: Question): ColumnMove | Idle {
+  afterDelivery(number: number, question: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
     const index = question * 2 + (isOpen ? 1 : 0);
-    const moves = (this.#delivered[index] ??= new Map<number, ColumnMove | Idle>());
+    const moves = (this.#afterDelivery[index] ??= new Map<number, StoreTransition | Idle>());
     if (moves.has(number)) return moves.get(number);
     const before = this.column(number);
-    const move = this.#move(number, () =>
-      deliver(this.#core, before, { question: asked, number: question, isOpen }, this.#syncs),
+    const transition = this.#computeTransition(number, () =>
+      deliver(this.#core, before, { question: request, number: question, isOpen }, this.#syncs),
     );
-    moves.set(number, move);
-    return move;
+    moves.set(number, transition);
+    return transition;
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
-  own(number: number, kind: keyof typeof ownSteps): ColumnMove | Idle {
+  afterLocalStep(number: number, kind: keyof typeof localSteps): StoreTransition | Idle {
     let moves = this.#other.get(kind);
-    if (moves === undefined) this.#other.set(kind, (moves = new Map<number, ColumnMove | Idle>()));
+    if (moves === undefined) this.#other.set(kind, (moves = new Map<number, StoreTransition | Idle>()));
     if (moves.has(number)) return moves.get(number);
     const before = this.column(number);
-    const move = this.#move(number, () => ownSteps[kind](before));
-    moves.set(number, move);
-    return move;
+    const transition = this.#computeTransition(number, () => localSteps[kind](before));
+    moves.set(number, transition);
+    return transition;
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
@@ -70,7 +80,7 @@ export class ColumnMoves {
     if (known === undefined) this.#pruned.set(owner, (known = new Map<number, number>()));
     let after = known.get(number);
     if (after === undefined) {
-      after = this.#columns.number(prune(this.column(number), isOpen));
+      after = this.#columns.intern(pruneResponses(this.column(number), isOpen));
       known.set(number, after);
     }
     return after;
@@ -81,25 +91,25 @@ export class ColumnMoves {
     const before = this.column(number);
     if (before.votes.length === 0) return number;
     const after = withoutVotes(before, settled);
-    return after === before ? number : this.#columns.number(after);
+    return after === before ? number : this.#columns.intern(after);
   }
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
-  sign(number: number, asker: number, isAskers: (question: number) => boolean): number {
-    const index = number * 16 + asker;
-    let sign = this.#signOf.get(index);
-    if (sign === undefined) {
+  observableStateId(number: number, requester: number, isRequesters: (question: number) => boolean): number {
+    const index = number * 16 + requester;
+    let id = this.#observableStateIds.get(index);
+    if (id === undefined) {
       const { answers, durable } = this.column(number);
-      const given = answers.filter(({ question }) => isAskers(question)).map(nameOfGiven);
-      sign = this.#signs.number(`${nameOfChain(durable.state.chain)}|${given.toSorted().join(";")}`);
-      this.#signOf.set(index, sign);
+      const given = answers.filter(({ question }) => isRequesters(question)).map(keyOfSentResponse);
+      id = this.#observableStates.intern(`${keyOfHistory(durable.state.chain)}|${given.toSorted().join(";")}`);
+      this.#observableStateIds.set(index, id);
     }
-    return sign;
+    return id;
   }
 
-  #move(number: number, step: () => Column): ColumnMove | Idle {
+  #computeTransition(number: number, step: () => StoreState): StoreTransition | Idle {
     const before = this.column(number);
-    let after: Column;
+    let after: StoreState;
     try {
       after = step();
     } catch (error) {
@@ -107,17 +117,17 @@ export class ColumnMoves {
       return { next: number, votes: [], broken: error instanceof Error ? error.message : String(error) };
     }
     if (after === before) return undefined;
-    const next = this.#columns.number(after);
+    const next = this.#columns.intern(after);
     if (next === number) return undefined;
     return { next, votes: after.votes.filter((vote) => !before.votes.includes(vote)), broken: undefined };
   }
 }
 
-const ownSteps = {
+const localSteps = {
   /** The pending batch becomes durable. */
-  sync: (column: Column): Column => (column.memory === column.durable ? column : sync(column)),
+  sync: (column: StoreState): StoreState => (column.memory === column.durable ? column : sync(column)),
   /** The process crashes before the batch is durable. */
-  crash: (column: Column): Column => (column.memory === column.durable ? column : crash(column)),
+  crash: (column: StoreState): StoreState => (column.memory === column.durable ? column : crash(column)),
   /** Garbage collection drops a promise-only record. */
-  sweep: (column: Column): Column => sweep(column),
+  sweep: (column: StoreState): StoreState => sweep(column),
 } as const;

@@ -1,12 +1,12 @@
 import type { Core } from "./core.ts";
-import type { Answer, Question } from "./question.ts";
-import { type Store, dropPromiseOf, nameOfStore } from "./store.ts";
-import { nameOfBallot, nameOfBytes, nameOfRegister } from "./text.ts";
+import type { ModelResponse, ModelRequest } from "./question.ts";
+import { type Store, dropPromiseOf, keyOfStore } from "./store.ts";
+import { ballotLabel, keyOfBytes, keyOfRegister } from "./text.ts";
 
 /** The response to the request with this number. `answer` is undefined once it is no longer awaited. */
-export interface Given {
+export interface SentResponse {
   readonly question: number;
-  readonly answer: Answer | undefined;
+  readonly answer: ModelResponse | undefined;
   /** Whether this response acknowledges an accept. */
   readonly isVote: boolean;
 }
@@ -15,24 +15,24 @@ export interface Given {
  * All state of one store: its data, its responses to open requests, and the accepts it acknowledged. Keeping these
  * together lets interchangeable stores be permuted.
  */
-export interface Column {
+export interface StoreState {
   /** Stores of one kind are interchangeable. */
   readonly kind: number;
   readonly durable: Store;
   /** The in-memory state, which equals `durable` after a sync. */
   readonly memory: Store;
   /** Responses that must wait for the next sync (R18), oldest first. */
-  readonly held: readonly Given[];
-  readonly answers: readonly Given[];
+  readonly held: readonly SentResponse[];
+  readonly answers: readonly SentResponse[];
   /** Acknowledged accepts that are not yet known to have reached a quorum. */
   readonly votes: readonly number[];
 }
 
 /** Returns a key that identifies a store state. */
-export function nameOfColumn({ kind, durable, memory, held, answers, votes }: Column): string {
-  const stepped = memory === durable ? "" : `~${nameOfStore(memory)}~${held.map(nameOfGiven).join(";")}`;
-  const given = answers.map(nameOfGiven).toSorted().join(";");
-  return `${kind}|${nameOfStore(durable)}${stepped}|${given}|${votes.toSorted((a, b) => a - b).join(",")}`;
+export function keyOfStoreState({ kind, durable, memory, held, answers, votes }: StoreState): string {
+  const stepped = memory === durable ? "" : `~${keyOfStore(memory)}~${held.map(keyOfSentResponse).join(";")}`;
+  const given = answers.map(keyOfSentResponse).toSorted().join(";");
+  return `${kind}|${keyOfStore(durable)}${stepped}|${given}|${votes.toSorted((a, b) => a - b).join(",")}`;
 }
 
 /**
@@ -40,44 +40,49 @@ export function nameOfColumn({ kind, durable, memory, held, answers, votes }: Co
  */
 export function deliver(
   core: Core,
-  column: Column,
-  { question, number, isOpen }: { readonly question: Question; readonly number: number; readonly isOpen: boolean },
+  column: StoreState,
+  { question, number, isOpen }: { readonly question: ModelRequest; readonly number: number; readonly isOpen: boolean },
   syncs: boolean,
-): Column {
+): StoreState {
   const { store, answer } = core.stepStore(column.memory, question);
-  const isChanged = nameOfStore(store) !== nameOfStore(column.memory);
+  const isChanged = keyOfStore(store) !== keyOfStore(column.memory);
   const isVote = answer?.kind === "accepted";
-  const given: Given = { question: number, answer: isOpen ? answer : undefined, isVote };
-  const isSaid = answer !== undefined && (isOpen || isVote);
+  const given: SentResponse = { question: number, answer: isOpen ? answer : undefined, isVote };
+  const sendsResponse = answer !== undefined && (isOpen || isVote);
   if (syncs) {
     const after = isChanged ? { ...column, durable: store, memory: store } : column;
-    return isSaid ? told(after, [given]) : after;
+    return sendsResponse ? withSentResponses(after, [given]) : after;
   }
-  const isHeld = column.held.some((each) => nameOfGiven(each) === nameOfGiven(given));
+  const isHeld = column.held.some((each) => keyOfSentResponse(each) === keyOfSentResponse(given));
   // A store with unsynced writes delays every response, even to a request that writes nothing.
-  if (!isChanged && column.memory === column.durable) return isSaid ? told(column, [given]) : column;
-  if (!isChanged && (!isSaid || isHeld)) return column;
-  return { ...column, memory: isChanged ? store : column.memory, held: isSaid ? [...column.held, given] : column.held };
+  if (!isChanged && column.memory === column.durable)
+    return sendsResponse ? withSentResponses(column, [given]) : column;
+  if (!isChanged && (!sendsResponse || isHeld)) return column;
+  return {
+    ...column,
+    memory: isChanged ? store : column.memory,
+    held: sendsResponse ? [...column.held, given] : column.held,
+  };
 }
 
 /** Makes the pending batch durable and sends the responses that waited for it. */
-export function sync(column: Column): Column {
-  return told({ ...column, durable: column.memory, held: [] }, column.held);
+export function sync(column: StoreState): StoreState {
+  return withSentResponses({ ...column, durable: column.memory, held: [] }, column.held);
 }
 
 /** Crashes the process. Unsynced writes, which were never acknowledged, are lost. */
-export function crash(column: Column): Column {
+export function crash(column: StoreState): StoreState {
   return { ...column, memory: column.durable, held: [] };
 }
 
 /** Folds a promise-only record into the floor. */
-export function sweep(column: Column): Column {
+export function sweep(column: StoreState): StoreState {
   const memory = dropPromiseOf(column.memory);
   return memory === column.memory ? column : { ...column, memory, durable: memory };
 }
 
 /** Drops the responses to requests that are no longer open. */
-export function prune(column: Column, isOpen: (question: number) => boolean): Column {
+export function pruneResponses(column: StoreState, isOpen: (question: number) => boolean): StoreState {
   const answers = column.answers.filter(({ question }) => isOpen(question));
   const held = column.held.flatMap((given) => {
     if (given.answer === undefined || isOpen(given.question)) return [given];
@@ -90,37 +95,37 @@ export function prune(column: Column, isOpen: (question: number) => boolean): Co
 }
 
 /** Drops the votes for decided proposals. */
-export function withoutVotes(column: Column, settled: readonly number[]): Column {
+export function withoutVotes(column: StoreState, settled: readonly number[]): StoreState {
   const votes = column.votes.filter((question) => !settled.includes(question));
   return votes.length === column.votes.length ? column : { ...column, votes };
 }
 
-function told(column: Column, given: readonly Given[]): Column {
+function withSentResponses(column: StoreState, given: readonly SentResponse[]): StoreState {
   let { answers, votes } = column;
   for (const each of given) {
     if (each.isVote && !votes.includes(each.question)) votes = [...votes, each.question];
     // The response to a duplicate of the request may differ, and the requester may receive either.
-    const isKnown = answers.some((other) => nameOfGiven(other) === nameOfGiven(each));
+    const isKnown = answers.some((other) => keyOfSentResponse(other) === keyOfSentResponse(each));
     if (each.answer !== undefined && !isKnown) answers = [...answers, each];
   }
   return answers === column.answers && votes === column.votes ? column : { ...column, answers, votes };
 }
 
 /** Returns a key that identifies a response. */
-export function nameOfGiven({ question, answer, isVote }: Given): string {
-  return `${question}${isVote ? "!" : ":"}${answer === undefined ? "" : nameOfAnswer(answer)}`;
+export function keyOfSentResponse({ question, answer, isVote }: SentResponse): string {
+  return `${question}${isVote ? "!" : ":"}${answer === undefined ? "" : keyOfResponse(answer)}`;
 }
 
-function nameOfAnswer(answer: Answer): string {
+function keyOfResponse(answer: ModelResponse): string {
   switch (answer.kind) {
     case "promised":
-      return `${nameOfBallot(answer.accepted)}${nameOfBytes(answer.value)},${nameOfBallot(answer.floor)}`;
+      return `${ballotLabel(answer.accepted)}${keyOfBytes(answer.value)},${ballotLabel(answer.floor)}`;
     case "accepted":
       return `${answer.nextPromised}`;
     case "observed":
-      return `${nameOfBallot(answer.accepted)}${nameOfBytes(answer.value)}`;
+      return `${ballotLabel(answer.accepted)}${keyOfBytes(answer.value)}`;
     case "page":
-      return nameOfRegister(answer.record);
+      return keyOfRegister(answer.record);
     case "adopted":
       return `${answer.epoch}`;
     default:

@@ -1,7 +1,7 @@
 import { canFailOver, failOver, roleIn } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { AgentStep, View } from "./agent.ts";
-import { type Coordinator, idsOf } from "./coordinator-state.ts";
+import { type Coordinator, configurationIdsOf } from "./coordinator-state.ts";
 
 /**
  * Starts a failover to the plan's survivor, if the configuration of the plan's epoch allows one (W3, W8). The model has no
@@ -10,11 +10,11 @@ import { type Coordinator, idsOf } from "./coordinator-state.ts";
 export function failoverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { name, survivor, startEpoch } = agent.plan;
   if (survivor === undefined || agent.wanted !== undefined || agent.isDone) return [];
-  return view.chains.flatMap((chain) => {
+  return view.histories.flatMap((chain) => {
     const from = chain.at(-1)?.configuration;
     if (from?.kind !== "stable" || from.epoch !== startEpoch || !canFailOver(from.members)) return [];
     if (roleIn(from, survivor as StoreId) !== "voter") return [];
-    const to = failOver(from, survivor as StoreId, idsOf(agent).stable);
+    const to = failOver(from, survivor as StoreId, configurationIdsOf(agent).stable);
     const after: Coordinator = {
       ...agent,
       chain,

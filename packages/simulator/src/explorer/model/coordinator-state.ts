@@ -14,15 +14,15 @@ import {
 import { type Ballot, type Register, type StoreId, compareBallots, quorumOf, zeroBallot } from "@quorate/synod";
 import {
   type AgentStep,
-  type Asking,
+  type RequestState,
   type Counters,
-  type Drawn,
+  type LastCounter,
   type View,
-  asking,
-  inForce,
-  placesOf,
+  withRequest,
+  currentConfiguration,
+  storeIndexesOf,
 } from "./agent.ts";
-import { nameOfBallot, nameOfBytes, nameOfChain } from "./text.ts";
+import { ballotLabel, keyOfBytes, keyOfHistory } from "./text.ts";
 
 /** The parameters of a membership change coordinator. */
 export interface CoordinatorPlan {
@@ -64,7 +64,7 @@ export type CoordinatorRound =
   | { readonly kind: "copying"; readonly question: number };
 
 /** The coordinator of a membership change, which wraps the production state machine. */
-export interface Coordinator extends Asking {
+export interface Coordinator extends RequestState {
   readonly kind: "coordinator";
   readonly plan: CoordinatorPlan;
   readonly incarnation: number;
@@ -80,8 +80,8 @@ export interface Coordinator extends Asking {
   readonly record: Register | undefined;
   /** The broadcast requests whose responses are still awaited. */
   readonly asked: { readonly adopt?: number; readonly list?: number; readonly install?: number };
-  readonly drawnRegister: Drawn;
-  readonly drawnData: Drawn;
+  readonly drawnRegister: LastCounter;
+  readonly drawnData: LastCounter;
 }
 
 /** The coordinator's own store. It is not a member, so the coordinator waits only for quorums. */
@@ -105,7 +105,7 @@ export const limits = {
 export const allowDegraded = true;
 
 /** The volatile state of a coordinator that is not running a change, as after a crash. */
-export const nothing = {
+export const idleState = {
   change: undefined,
   isDone: false,
   wanted: undefined,
@@ -117,68 +117,71 @@ export const nothing = {
 } as const;
 
 /** Fresh ids for the configurations that this incarnation may propose. */
-export function idsOf({ plan, incarnation }: Pick<Coordinator, "plan" | "incarnation">): ConfigurationIds {
+export function configurationIdsOf({ plan, incarnation }: Pick<Coordinator, "plan" | "incarnation">): ConfigurationIds {
   const name = `${plan.name}${"'".repeat(incarnation)}`;
   return { joint: `joint-${name}`, stable: `stable-${name}`, aborted: `aborted-${name}` } as ConfigurationIds;
 }
 
 /** Returns a key that identifies a coordinator's state. */
-export function nameOfCoordinator(agent: Coordinator): string {
+export function keyOfCoordinator(agent: Coordinator): string {
   const { incarnation, chain, isDone, wanted, register, copy, record, asked, drawnRegister, drawnData } = agent;
   const numbers = [incarnation, isDone, drawnRegister.epoch, drawnRegister.counter, drawnData.epoch, drawnData.counter];
   const decision = wanted?.kind === "decide" ? `${wanted.from}>${wanted.to.id}` : wanted?.epoch;
   const rounds = [register, copy].map((round) => `${round.kind}${"question" in round ? round.question : ""}`);
-  const held = record && `${nameOfBallot(record.accepted)}${nameOfBytes(record.value)}`;
+  const held = record && `${ballotLabel(record.accepted)}${keyOfBytes(record.value)}`;
   const questions = [asked.adopt, asked.list, asked.install, "sent", ...agent.sent, "open", ...agent.open].join();
-  return `${numbers.join()}|${nameOfChain(chain)}|${nameOfChange(agent.change)}|${decision}|${rounds.join()}|${held}|${questions}`;
+  return `${numbers.join()}|${keyOfHistory(chain)}|${keyOfChange(agent.change)}|${decision}|${rounds.join()}|${held}|${questions}`;
 }
 
 /** Returns the coordinator after it sends a request, keeping its other requests open. */
-export function askingToo(agent: Coordinator, question: number): Coordinator {
-  return asking(agent, question, agent.open);
+export function withAdditionalRequest(agent: Coordinator, question: number): Coordinator {
+  return withRequest(agent, question, agent.open);
 }
 
 /** Feeds events to the membership state machine, and sends the requests that its effects call for. */
-export function told(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
-  if (agent.plan.survivor !== undefined) return failoverDecided(agent, events, view);
+export function applyEvents(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
+  if (agent.plan.survivor !== undefined) return finishFailover(agent, events, view);
   let after = agent;
   for (const event of events) {
     if (after.change === undefined) return after;
     const { state, effects } = view.core.stepChange(after.change, event, 0);
     const isNext = stepName(state) !== stepName(after.change);
-    const before = isNext ? withoutQuestions(after, state) : after;
-    after = effects.reduce<Coordinator>((each, effect) => carriedOut(each, effect, view), { ...before, change: state });
-    if (isNext && after.wanted === undefined) after = withoutRegister(after);
+    const before = isNext ? closeRequests(after, state) : after;
+    after = effects.reduce<Coordinator>((each, effect) => applyEffect(each, effect, view), {
+      ...before,
+      change: state,
+    });
+    if (isNext && after.wanted === undefined) after = cancelRegisterRound(after);
   }
-  return settled(after);
+  return finishIfAdopted(after);
 }
 
 /** Ends a failover once the next configuration is chosen, whichever it is, and sends it to every member (W2, W4). */
-function failoverDecided(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
+function finishFailover(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
   const link = events.flatMap((event) => (event.kind === "decided" ? [event.link] : [])).at(0);
   if (link === undefined || agent.wanted === undefined || link.configuration.epoch === agent.plan.startEpoch)
     return agent;
-  const { chain } = extended(agent, link);
+  const { chain } = extendHistory(agent, link);
   const stores = storesIn(membersOf(link.configuration));
-  const places = placesOf(view, quorumOf(stores));
+  const places = storeIndexesOf(view, quorumOf(stores));
   const body = { kind: "adopt", links: chain } as const;
-  const question = view.ask({
+  const question = view.internRequest({
     attempt: agent.plan.name,
-    configuration: inForce(chain),
+    configuration: currentConfiguration(chain),
     places,
     body,
     round: undefined,
   });
-  return { ...asking({ ...agent, chain }, question), ...nothing, isDone: true };
+  return { ...withRequest({ ...agent, chain }, question), ...idleState, isDone: true };
 }
 
 /** Returns the coordinator after it sends the requests that these effects call for. */
-export function carriedOutAll(agent: Coordinator, effects: readonly Effect[], view: View): Coordinator {
-  return settled(effects.reduce<Coordinator>((each, effect) => carriedOut(each, effect, view), agent));
+export function applyEffects(agent: Coordinator, effects: readonly Effect[], view: View): Coordinator {
+  return finishIfAdopted(effects.reduce<Coordinator>((each, effect) => applyEffect(each, effect, view), agent));
 }
 
 /** Appends a configuration entry to the coordinator's history. It is adopted once the state machine depends on it. */
-function extended(agent: Coordinator, link: Link): Coordinator {
+function extendHistory(agent: Coordinator, link: Link): Coordinator {
   const step = extendChain(agent.chain, [link]);
   if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations`);
   // The model has no forged entries.
@@ -190,7 +193,7 @@ function extended(agent: Coordinator, link: Link): Coordinator {
  * Closes the requests of a finished step. Only the adoption of the joint configuration stays open. A round on the
  * configuration register continues, and the next one queues behind it.
  */
-function withoutQuestions(agent: Coordinator, next: ChangeState): Coordinator {
+function closeRequests(agent: Coordinator, next: ChangeState): Coordinator {
   const { register, asked } = agent;
   const isAdopting = next.stage.kind === "joint" && ["consult", "adopt", "abort"].includes(next.stage.task.kind);
   const kept = isAdopting && asked.adopt !== undefined ? { adopt: asked.adopt } : {};
@@ -200,14 +203,14 @@ function withoutQuestions(agent: Coordinator, next: ChangeState): Coordinator {
 }
 
 /** Cancels the round on the configuration register. */
-function withoutRegister(agent: Coordinator): Coordinator {
+function cancelRegisterRound(agent: Coordinator): Coordinator {
   const { register } = agent;
   const open = "question" in register ? agent.open.filter((question) => question !== register.question) : agent.open;
   return { ...agent, open, register: { kind: "none" } };
 }
 
 /** Keeps the steps in which only the plan's deciders process a request. */
-export function amongDeciders(
+export function restrictToDeciders(
   steps: readonly AgentStep<Coordinator>[],
   { stores }: View,
 ): readonly AgentStep<Coordinator>[] {
@@ -217,19 +220,29 @@ export function amongDeciders(
 }
 
 /** Whether a broadcast request is processed in the step that sends it. */
-export function isAtOnce({ atOnce }: CoordinatorPlan, part: keyof Coordinator["asked"]): boolean {
+export function isProcessedImmediately({ atOnce }: CoordinatorPlan, part: keyof Coordinator["asked"]): boolean {
   return atOnce === "everything" || (atOnce === "all but adoption" && part !== "adopt");
 }
 
-function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator {
-  const { places } = whom(agent, view);
-  const ask = (part: keyof Coordinator["asked"], body: Parameters<View["ask"]>[0]["body"], at: readonly number[]) => {
+function applyEffect(agent: Coordinator, effect: Effect, view: View): Coordinator {
+  const { places } = memberIndexes(agent, view);
+  const broadcast = (
+    part: keyof Coordinator["asked"],
+    body: Parameters<View["internRequest"]>[0]["body"],
+    at: readonly number[],
+  ) => {
     const attempt = `${agent.plan.name}${agent.incarnation}`;
-    const question = view.ask({ attempt, configuration: inForce(agent.chain), places: at, body, round: undefined });
+    const question = view.internRequest({
+      attempt,
+      configuration: currentConfiguration(agent.chain),
+      places: at,
+      body,
+      round: undefined,
+    });
     // A retry is the same request, which stays in the network forever.
     if (agent.sent.includes(question)) return agent;
-    const isSent = !isAtOnce(agent.plan, part);
-    const after = isSent ? askingToo(agent, question) : { ...agent, open: [...agent.open, question] };
+    const isSent = !isProcessedImmediately(agent.plan, part);
+    const after = isSent ? withAdditionalRequest(agent, question) : { ...agent, open: [...agent.open, question] };
     return { ...after, asked: { ...agent.asked, [part]: question } };
   };
   switch (effect.kind) {
@@ -237,20 +250,20 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
     case "decide":
       return { ...agent, wanted: effect, register: "question" in agent.register ? agent.register : { kind: "due" } };
     case "adopt":
-      return ask("adopt", { kind: "adopt", links: extended(agent, effect.link).chain }, places.all);
+      return broadcast("adopt", { kind: "adopt", links: extendHistory(agent, effect.link).chain }, places.all);
     case "list": {
       // The state machine lists keys only after the joint configuration is adopted, including by this node.
-      const joined = agent.change?.stage.kind === "joint" ? extended(agent, agent.change.stage.link) : agent;
+      const joined = agent.change?.stage.kind === "joint" ? extendHistory(agent, agent.change.stage.link) : agent;
       return joined.chain === agent.chain
-        ? ask("list", { kind: "list", after: effect.after }, places.old)
-        : carriedOut(joined, effect, view);
+        ? broadcast("list", { kind: "list", after: effect.after }, places.old)
+        : applyEffect(joined, effect, view);
     }
     case "install":
-      return ask("install", { kind: "install", link: effect.link }, places.new);
+      return broadcast("install", { kind: "install", link: effect.link }, places.new);
     case "copy":
       return { ...agent, copy: { kind: "due" } };
     case "finish":
-      return { ...agent, ...nothing, isDone: true };
+      return { ...agent, ...idleState, isDone: true };
     // A model has only one key, whose copy is handled in coordinator-copy.ts.
     case "scan":
     case "fill":
@@ -264,27 +277,27 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
 }
 
 /** Returns the store indexes of the old members, the new members and all members of the change. */
-function whom(
+function memberIndexes(
   { change }: Coordinator,
   view: View,
 ): { readonly places: Readonly<Record<"all" | "old" | "new", readonly number[]>> } {
   const stage = change?.stage;
   const joint =
     stage?.kind === "joint" ? stage.link.configuration : stage?.kind === "leaving" ? stage.joint : undefined;
-  const at = (members: readonly Member[]): readonly number[] => placesOf(view, quorumOf(storesIn(members)));
+  const at = (members: readonly Member[]): readonly number[] => storeIndexesOf(view, quorumOf(storesIn(members)));
   if (joint === undefined) return { places: { all: [], old: [], new: [] } };
   return { places: { all: at(membersOf(joint)), old: at(joint.old), new: at(joint.new) } };
 }
 
 /** Once a majority has adopted the successor, nothing is left to decide and only timeouts remain. */
-function settled(agent: Coordinator): Coordinator {
+function finishIfAdopted(agent: Coordinator): Coordinator {
   const stage = agent.change?.stage;
   if (stage?.kind !== "leaving" || stage.step === "install" || stage.sinceMs === undefined) return agent;
-  return { ...extended(agent, stage.link), ...nothing, isDone: true };
+  return { ...extendHistory(agent, stage.link), ...idleState, isDone: true };
 }
 
 /** Returns a key for the state that determines a change's future. Responses from earlier steps are omitted. */
-function nameOfChange(change: ChangeState | undefined): string {
+function keyOfChange(change: ChangeState | undefined): string {
   if (change === undefined) return "none";
   const { stage } = change;
   const step = stepName(change);
@@ -293,10 +306,10 @@ function nameOfChange(change: ChangeState | undefined): string {
       return `${step} ${stage.joint.id} ${stage.aborting}`;
     case "joint": {
       const abort = stage.task.kind === "consult" ? stage.task.abort : undefined;
-      return `${step} ${stage.link.configuration.id} ${nameOfBallot(stage.link.ballot)} ${abort}`;
+      return `${step} ${stage.link.configuration.id} ${ballotLabel(stage.link.ballot)} ${abort}`;
     }
     case "leaving":
-      return `${step} ${stage.link.configuration.id} ${nameOfBallot(stage.link.ballot)}`;
+      return `${step} ${stage.link.configuration.id} ${ballotLabel(stage.link.ballot)}`;
     case "probing":
     case "upgrading":
     case "finished":

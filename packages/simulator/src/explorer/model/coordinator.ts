@@ -14,7 +14,7 @@ import {
   votersIn,
 } from "@quorate/membership";
 import { quorumOf } from "@quorate/synod";
-import { type AgentStep, type View, heard, inForce, sending } from "./agent.ts";
+import { type AgentStep, type View, possibleResponseSets, currentConfiguration, sendSteps } from "./agent.ts";
 import { copySteps } from "./coordinator-copy.ts";
 import { failoverSteps } from "./coordinator-failover.ts";
 import { registerSteps } from "./coordinator-register.ts";
@@ -22,47 +22,56 @@ import {
   type Coordinator,
   type CoordinatorPlan,
   allowDegraded,
-  amongDeciders,
-  askingToo,
-  carriedOutAll,
+  restrictToDeciders,
+  withAdditionalRequest,
+  applyEffects,
   higherRecord,
-  idsOf,
-  isAtOnce,
+  configurationIdsOf,
+  isProcessedImmediately,
   limits,
-  nothing,
+  idleState,
   self,
-  told,
+  applyEvents,
 } from "./coordinator-state.ts";
-import { members } from "./members.ts";
+import { membersNamed } from "./members.ts";
 import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
 /** Creates a coordinator. Unless its plan has a `startEpoch`, it is about to propose the joint configuration. */
-export function coordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
+export function createCoordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
   const drawnRegister = { epoch: 0, counter: 0 };
   const idle: Coordinator = {
     kind: "coordinator",
     plan,
     incarnation: 0,
     chain,
-    ...nothing,
+    ...idleState,
     drawnRegister,
     drawnData: drawnRegister,
     sent: [],
   };
-  return plan.startEpoch === undefined ? probed(idle) : idle;
+  return plan.startEpoch === undefined ? beginAndProbe(idle) : idle;
 }
 
 /** Starts the plan's change from the coordinator's current configuration, and answers its probes. */
-function probed(idle: Coordinator): Coordinator {
+function beginAndProbe(idle: Coordinator): Coordinator {
   const { plan, chain } = idle;
   const current = chain.at(-1);
   if (plan.target === undefined || current === undefined) return idle;
-  const wanted = members(plan.target);
+  const wanted = membersNamed(plan.target);
   const target = wanted.map(({ node, address, role }) => ({ node, address, role }));
   const level = levelOf(current.configuration);
   const request = { target, replace: [] as readonly NodeId[], dryRun: false, expectedEpoch: undefined, allowDegraded };
-  let step = beginChange({ current, request, cluster, version: 1, self, ids: idsOf(idle), limits, now: 0 });
+  let step = beginChange({
+    current,
+    request,
+    cluster,
+    version: 1,
+    self,
+    ids: configurationIdsOf(idle),
+    limits,
+    now: 0,
+  });
   const events: readonly ChangeEvent[] = [
     ...wanted.map((each): ChangeEvent => {
       const answer = {
@@ -86,17 +95,17 @@ function probed(idle: Coordinator): Coordinator {
 
 /** Every step the coordinator may take next. */
 export function stepsOfCoordinator(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  if (isWaiting(agent)) return [...start(agent, view), ...failoverSteps(agent, view)];
+  if (isWaiting(agent)) return [...startChangeSteps(agent, view), ...failoverSteps(agent, view)];
   if (agent.isDone && agent.plan.startEpoch !== undefined) return [];
   return [
     ...registerSteps(agent, view),
     ...copySteps(agent, view),
-    ...ask(agent, view),
-    ...hear(agent, view),
-    ...learn(agent, view),
-    ...abort(agent, view),
-    ...crash(agent),
-    ...resume(agent, view),
+    ...immediateBroadcastSteps(agent, view),
+    ...receiveResponseSteps(agent, view),
+    ...adoptConfigurationSteps(agent, view),
+    ...abortSteps(agent, view),
+    ...crashSteps(agent),
+    ...takeOverSteps(agent, view),
   ];
 }
 
@@ -105,53 +114,53 @@ function isWaiting({ plan, change, wanted, isDone, incarnation }: Coordinator): 
   return plan.startEpoch !== undefined && change === undefined && wanted === undefined && !isDone && incarnation === 0;
 }
 
-function start(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+function startChangeSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { name, target, startEpoch } = agent.plan;
   if (target === undefined) return [];
-  return view.chains.flatMap((chain) => {
+  return view.histories.flatMap((chain) => {
     const from = chain.at(-1)?.configuration;
     if (from?.kind !== "stable" || from.epoch !== startEpoch) return [];
-    return [{ agent: probed({ ...agent, chain }), label: `${name} starts a change to ${target}` }];
+    return [{ agent: beginAndProbe({ ...agent, chain }), label: `${name} starts a change to ${target}` }];
   });
 }
 
 /** Receives a set of responses, if it is sufficient to make progress. */
-function hear(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { asked, change, plan } = agent;
   if (change === undefined) return [];
   const step = stepName(change);
   const steps: AgentStep<Coordinator>[] = [];
-  const take = (events: readonly ChangeEvent[], record = agent.record): void => {
-    const after = told({ ...agent, record }, events, view);
+  const addStep = (events: readonly ChangeEvent[], record = agent.record): void => {
+    const after = applyEvents({ ...agent, record }, events, view);
     if (after.change !== undefined && stepName(after.change) === step) return;
     const heardFrom = events.map((event) => ("store" in event ? event.store : "")).join(", ");
     const label = `${plan.name} hears ${events[0]?.kind} from ${heardFrom}`;
     steps.push({ agent: after, label });
   };
   if (asked.adopt !== undefined) {
-    for (const answers of heard(view, asked.adopt, "adopted")) {
-      take(answers.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
+    for (const answers of possibleResponseSets(view, asked.adopt, "adopted")) {
+      addStep(answers.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
     }
   }
   if (asked.list !== undefined) {
-    for (const answers of heard(view, asked.list, "page")) {
+    for (const answers of possibleResponseSets(view, asked.list, "page")) {
       const record = answers.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
-      take(
+      addStep(
         answers.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
         record,
       );
     }
   }
   if (asked.install !== undefined) {
-    for (const answers of heard(view, asked.install, "installed")) {
-      take(answers.map(({ from }) => ({ kind: "installed", store: from })));
+    for (const answers of possibleResponseSets(view, asked.install, "installed")) {
+      addStep(answers.map(({ from }) => ({ kind: "installed", store: from })));
     }
   }
   return steps;
 }
 
 /** Requests that are not delivered one by one are processed by a minimal quorum in the same step. */
-function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+function immediateBroadcastSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { asked, change, plan } = agent;
   const stage = change?.stage;
   if (stage?.kind !== "joint" && stage?.kind !== "leaving") return [];
@@ -165,50 +174,53 @@ function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] 
   ] as const;
   return parts.flatMap(({ part, quorum, what }): readonly AgentStep<Coordinator>[] => {
     const question = asked[part];
-    if (question === undefined || !isAtOnce(plan, part) || view.answersTo(question).length > 0) return [];
+    if (question === undefined || !isProcessedImmediately(plan, part) || view.responsesTo(question).length > 0)
+      return [];
     const waiting = { ...agent, open: agent.open.filter((each) => each !== question) };
-    const all = sending(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
-    const steps = stage.kind === "leaving" ? amongDeciders(all, view) : all;
+    const all = sendSteps(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
+    const steps = stage.kind === "leaving" ? restrictToDeciders(all, view) : all;
     // The other stores may adopt the configuration at any later time.
-    return part === "adopt" ? steps.map((step) => ({ ...step, agent: askingToo(waiting, question) })) : steps;
+    return part === "adopt"
+      ? steps.map((step) => ({ ...step, agent: withAdditionalRequest(waiting, question) }))
+      : steps;
   });
 }
 
 /** The coordinator's node adopts a longer configuration history and notifies the state machine. */
-function learn(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  return view.chains
+function adoptConfigurationSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+  return view.histories
     .filter((chain) => chain.length > agent.chain.length)
     .map((chain) => {
       const events = chain.slice(agent.chain.length).map((link): ChangeEvent => ({ kind: "decided", link }));
       const isOver = agent.register.kind === "preparing" || agent.register.kind === "accepting";
       const register = isOver ? ({ kind: "due" } as const) : agent.register;
       const copy = agent.copy.kind === "none" ? agent.copy : ({ kind: "due" } as const);
-      const after = told({ ...agent, chain, register, copy }, events, view);
-      return { agent: after, label: `${agent.plan.name} adopts ${describeConfiguration(inForce(chain))}` };
+      const after = applyEvents({ ...agent, chain, register, copy }, events, view);
+      return { agent: after, label: `${agent.plan.name} adopts ${describeConfiguration(currentConfiguration(chain))}` };
     });
 }
 
-function abort(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+function abortSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   if (!agent.plan.aborts || agent.change === undefined) return [];
-  return [{ agent: told(agent, [{ kind: "abort" }], view), label: `${agent.plan.name} is told to abort` }];
+  return [{ agent: applyEvents(agent, [{ kind: "abort" }], view), label: `${agent.plan.name} is told to abort` }];
 }
 
-function crash(agent: Coordinator): readonly AgentStep<Coordinator>[] {
+function crashSteps(agent: Coordinator): readonly AgentStep<Coordinator>[] {
   const { plan, incarnation, change } = agent;
   if (change === undefined || incarnation >= plan.crashes) return [];
-  return [{ agent: { ...agent, ...nothing, incarnation: incarnation + 1 }, label: `${plan.name} dies` }];
+  return [{ agent: { ...agent, ...idleState, incarnation: incarnation + 1 }, label: `${plan.name} dies` }];
 }
 
 /** Takes over a joint phase that some store has adopted (R9). */
-function resume(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+function takeOverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { plan, change, isDone } = agent;
   if (change !== undefined || isDone) return [];
-  return view.chains.flatMap((chain) => {
+  return view.histories.flatMap((chain) => {
     const joint = chain.at(-1);
     if (joint?.configuration.kind !== "joint" || chain.length < agent.chain.length) return [];
     return (plan.aborts ? [false, true] : [false]).map((abort): AgentStep<Coordinator> => {
-      const step = resumeChange({ joint, self, ids: idsOf(agent), limits, now: 0, abort, allowDegraded });
-      const after = carriedOutAll({ ...agent, chain, change: step.state }, step.effects, view);
+      const step = resumeChange({ joint, self, ids: configurationIdsOf(agent), limits, now: 0, abort, allowDegraded });
+      const after = applyEffects({ ...agent, chain, change: step.state }, step.effects, view);
       return { agent: after, label: `${plan.name} takes over ${abort ? "to abort" : "the change"}` };
     });
   });

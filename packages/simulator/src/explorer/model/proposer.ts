@@ -3,21 +3,21 @@ import { type Change, type Doubt, type Envelope, decodeEnvelope, encodeEnvelope 
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import {
   type AgentStep,
-  type Asking,
+  type RequestState,
   type Counters,
-  type Drawn,
+  type LastCounter,
   type View,
-  asking,
-  countersLeft,
-  hasUseFor,
-  heard,
-  inForce,
+  withRequest,
+  remainingCounters,
+  hasCountersFrom,
+  possibleResponseSets,
+  currentConfiguration,
   isStale,
-  placesOf,
-  sending,
+  storeIndexesOf,
+  sendSteps,
 } from "./agent.ts";
 import { dataKey } from "./question.ts";
-import { nameOfBallot, nameOfChain, describeConfiguration } from "./text.ts";
+import { ballotLabel, keyOfHistory, describeConfiguration } from "./text.ts";
 
 /** A client operation. Its name is unique within a model. */
 export interface OperationPlan {
@@ -59,7 +59,7 @@ interface Cached {
 }
 
 /** The state of one node's proposer for the data register. */
-export interface Proposer extends Asking {
+export interface Proposer extends RequestState {
   readonly kind: "proposer";
   readonly plan: ProposerPlan;
   readonly incarnation: number;
@@ -71,34 +71,39 @@ export interface Proposer extends Asking {
   /** The index of the current operation, or of the next one if the proposer is idle. */
   readonly operation: number;
   readonly lastNumber: number;
-  readonly drawn: Drawn;
+  readonly drawn: LastCounter;
 }
 
 /** Creates a proposer that has not started a round. */
-export function proposer(plan: ProposerPlan, chain: Chain): Proposer {
-  return { kind: "proposer", plan, incarnation: 0, chain, ...fresh, operation: 0, sent: [] };
+export function createProposer(plan: ProposerPlan, chain: Chain): Proposer {
+  return { kind: "proposer", plan, incarnation: 0, chain, ...initialVolatileState, operation: 0, sent: [] };
 }
 
 /** Returns a key that identifies a proposer's state. */
-export function nameOfProposer(agent: Proposer): string {
+export function keyOfProposer(agent: Proposer): string {
   const { phase, cached, doubt, drawn } = agent;
-  const asked = phase.kind === "idle" ? "" : `${phase.kind} ${phase.question} ${nameOfBallot(phase.ballot)}`;
+  const asked = phase.kind === "idle" ? "" : `${phase.kind} ${phase.question} ${ballotLabel(phase.ballot)}`;
   const stale = phase.kind === "preparing" && phase.stale;
-  const promise = cached && `${cached.configuration} ${nameOfBallot(cached.ballot)} ${nameOfBallot(cached.ground)}`;
+  const promise = cached && `${cached.configuration} ${ballotLabel(cached.ballot)} ${ballotLabel(cached.ground)}`;
   const doubted =
     doubt &&
-    `${doubt.number} ${nameOfBallot(doubt.birth)} ${doubt.attempts.map((each) => nameOfBallot(each.ballot)).join()}`;
+    `${doubt.number} ${ballotLabel(doubt.birth)} ${doubt.attempts.map((each) => ballotLabel(each.ballot)).join()}`;
   const { incarnation, operation, lastNumber, chain, sent, open } = agent;
   const numbers = [incarnation, operation, lastNumber, drawn.epoch, drawn.counter].join();
-  return `${numbers}|${nameOfChain(chain)}|${asked}${stale}|${promise}|${doubted}|${sent.join()}|${open.join()}`;
+  return `${numbers}|${keyOfHistory(chain)}|${asked}${stale}|${promise}|${doubted}|${sent.join()}|${open.join()}`;
 }
 
 /** Every step the proposer may take next. */
 export function stepsOfProposer(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
-  return [...begin(agent, view), ...conclude(agent, view), ...learn(agent, view), ...restart(agent)];
+  return [
+    ...startRoundSteps(agent, view),
+    ...quorumResponseSteps(agent, view),
+    ...adoptConfigurationSteps(agent, view),
+    ...restartSteps(agent),
+  ];
 }
 
-const fresh = {
+const initialVolatileState = {
   phase: { kind: "idle" },
   cached: undefined,
   doubt: undefined,
@@ -108,40 +113,40 @@ const fresh = {
 } as const;
 
 /** Starts a round, abandoning the current one as after a conflict or timeout (R15). */
-function begin(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
+function startRoundSteps(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
   const { plan, cached, phase } = agent;
   if (agent.operation >= plan.operations.length) return [];
-  const configuration = inForce(agent.chain);
+  const configuration = currentConfiguration(agent.chain);
   if (phase.kind === "idle" && cached?.configuration === configuration.id) {
     const { ballot, envelope, ground } = cached;
     const round = { ballot, stale: isStale(view, ballot), floor: zeroBallot, envelope, ground };
     return propose({ ...agent, cached: undefined }, view, round);
   }
   const quorum = view.core.dataQuorum(configuration);
-  return draws(agent, view).flatMap(({ drawer, ballot }): readonly AgentStep<Proposer>[] => {
-    const question = view.ask({
+  return nextBallots(agent, view).flatMap(({ drawer, ballot }): readonly AgentStep<Proposer>[] => {
+    const question = view.internRequest({
       attempt: plan.name,
       configuration,
-      places: placesOf(view, quorum),
+      places: storeIndexesOf(view, quorum),
       body: { kind: "prepare", key: dataKey, ballot },
       round: undefined,
     });
     const preparing = { kind: "preparing", ballot, stale: isStale(view, ballot), question } as const;
     const after = { ...drawer, phase: preparing, cached: undefined, open: [] };
-    const label = `${plan.name} sends prepare ${nameOfBallot(ballot)}`;
-    return sending(after, { question, quorum, atOnce: plan.preparesAtOnce }, label, view);
+    const label = `${plan.name} sends prepare ${ballotLabel(ballot)}`;
+    return sendSteps(after, { question, quorum, atOnce: plan.preparesAtOnce }, label, view);
   });
 }
 
 /** Continues once a quorum has responded. */
-function conclude(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
+function quorumResponseSteps(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
   const { phase, plan } = agent;
-  const quorum = view.core.dataQuorum(inForce(agent.chain));
+  const quorum = view.core.dataQuorum(currentConfiguration(agent.chain));
   switch (phase.kind) {
     case "idle":
       return [];
     case "preparing":
-      return heard(view, phase.question, "promised").flatMap((answers) => {
+      return possibleResponseSets(view, phase.question, "promised").flatMap((answers) => {
         const verdict = view.core.prepareVerdict(quorum, answers);
         if (verdict.kind !== "won") return [];
         const { value, floor, accepted: ground } = verdict.found;
@@ -149,20 +154,20 @@ function conclude(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
         return propose(agent, view, { ballot: phase.ballot, stale: phase.stale, floor, envelope, ground });
       });
     case "accepting":
-      return heard(view, phase.question, "accepted").flatMap((answers) => {
+      return possibleResponseSets(view, phase.question, "accepted").flatMap((answers) => {
         const verdict = view.core.acceptVerdict(quorum, answers);
         if (verdict.kind !== "won") return [];
         const { next, envelope, ballot: ground } = phase;
-        const configuration = inForce(agent.chain).id;
+        const configuration = currentConfiguration(agent.chain).id;
         const cached =
           verdict.nextPromised && next !== undefined ? { configuration, ballot: next, envelope, ground } : undefined;
-        const label = `${plan.name} is told that ${nameOfBallot(ground)} is chosen${cached ? `, and ${nameOfBallot(next)} promised` : ""}`;
-        return [{ agent: { ...ended(agent), cached }, label }];
+        const label = `${plan.name} is told that ${ballotLabel(ground)} is chosen${cached ? `, and ${ballotLabel(next)} promised` : ""}`;
+        return [{ agent: { ...finishOperation(agent), cached }, label }];
       });
   }
 }
 
-interface Ground {
+interface BaseState {
   readonly ballot: Ballot;
   readonly stale: boolean;
   readonly floor: Ballot;
@@ -171,7 +176,7 @@ interface Ground {
 }
 
 /** Applies the operation to the value found by the prepare, and sends the accept. */
-function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep<Proposer>[] {
+function propose(agent: Proposer, view: View, found: BaseState): readonly AgentStep<Proposer>[] {
   const { plan, doubt, lastNumber } = agent;
   const operation = plan.operations[agent.operation];
   if (operation === undefined) return [];
@@ -179,22 +184,22 @@ function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep
   const input = { envelope, floor, ballot, origin: ballot.proposer, lastNumber };
   const result = view.core.applyChain([{ change: operation.change, doubt }], input);
   const [step] = result.steps;
-  const at = `${plan.name} finds ${nameOfBallot(ground)}`;
+  const at = `${plan.name} finds ${ballotLabel(ground)}`;
   // The key is absent and the operation writes nothing, so no accept is needed.
   if (envelope === undefined && !result.changed && doubt === undefined) {
-    return [{ agent: ended(agent), label: `${at} and has nothing to write` }];
+    return [{ agent: finishOperation(agent), label: `${at} and has nothing to write` }];
   }
   if (step === undefined || step.kind === "unknown") {
-    return [{ agent: ended(agent), label: `${at} and cannot tell whether ${operation.name} was applied` }];
+    return [{ agent: finishOperation(agent), label: `${at} and cannot tell whether ${operation.name} was applied` }];
   }
   const value = encodeEnvelope(result.envelope);
-  const configuration = inForce(agent.chain);
-  const nexts = plan.piggybacks ? draws(agent, view, ballot) : [];
+  const configuration = currentConfiguration(agent.chain);
+  const nexts = plan.piggybacks ? nextBallots(agent, view, ballot) : [];
   return [{ drawer: agent, ballot: undefined }, ...nexts].map(({ drawer, ballot: next }): AgentStep<Proposer> => {
-    const question = view.ask({
+    const question = view.internRequest({
       attempt: plan.name,
       configuration,
-      places: placesOf(view, view.core.dataQuorum(configuration)),
+      places: storeIndexesOf(view, view.core.dataQuorum(configuration)),
       body: { kind: "accept", key: dataKey, ballot, value, next },
       round: {
         ground,
@@ -206,20 +211,20 @@ function propose(agent: Proposer, view: View, found: Ground): readonly AgentStep
     const phase = { kind: "accepting", ballot, next, envelope: result.envelope, question } as const;
     const after = { ...drawer, phase, doubt: step.doubt, lastNumber: result.lastNumber };
     const what = result.changed ? `with ${operation.name}` : "changing nothing";
-    const label = `${at} and sends accept ${nameOfBallot(ballot)} ${what}${next ? `, next ${nameOfBallot(next)}` : ""}`;
-    return { agent: asking(after, question), label };
+    const label = `${at} and sends accept ${ballotLabel(ballot)} ${what}${next ? `, next ${ballotLabel(next)}` : ""}`;
+    return { agent: withRequest(after, question), label };
   });
 }
 
 /** Returns each ballot that the proposer may use next, higher than `above` if given. */
-function draws(
+function nextBallots(
   agent: Proposer,
   { core }: View,
   above?: Ballot,
 ): readonly { readonly drawer: Proposer; readonly ballot: Ballot }[] {
   const { plan, incarnation, chain } = agent;
-  const { epoch } = inForce(chain);
-  return countersLeft(plan.counters, agent.drawn, epoch)
+  const { epoch } = currentConfiguration(chain);
+  return remainingCounters(plan.counters, agent.drawn, epoch)
     .filter((counter) => above === undefined || counter > above.counter)
     .map((counter) => {
       const proposer = `${plan.name}${"'".repeat(incarnation)}` as ProposerId;
@@ -229,25 +234,33 @@ function draws(
 }
 
 /** Ends the current operation, so that the next can begin. */
-function ended(agent: Proposer): Proposer {
-  return { ...agent, phase: fresh.phase, doubt: undefined, operation: agent.operation + 1, open: [] };
+function finishOperation(agent: Proposer): Proposer {
+  return { ...agent, phase: initialVolatileState.phase, doubt: undefined, operation: agent.operation + 1, open: [] };
 }
 
 /** Adopts a longer configuration history. The current round ends with an unknown outcome. */
-function learn(agent: Proposer, { chains }: View): readonly AgentStep<Proposer>[] {
-  return chains
-    .filter((chain) => chain.length > agent.chain.length && hasUseFor(agent.plan.counters, inForce(chain).epoch))
+function adoptConfigurationSteps(agent: Proposer, { histories }: View): readonly AgentStep<Proposer>[] {
+  return histories
+    .filter(
+      (chain) =>
+        chain.length > agent.chain.length && hasCountersFrom(agent.plan.counters, currentConfiguration(chain).epoch),
+    )
     .map((chain) => ({
-      agent: { ...agent, chain, phase: fresh.phase, open: [] },
-      label: `${agent.plan.name} adopts ${describeConfiguration(inForce(chain))}`,
+      agent: { ...agent, chain, phase: initialVolatileState.phase, open: [] },
+      label: `${agent.plan.name} adopts ${describeConfiguration(currentConfiguration(chain))}`,
     }));
 }
 
 /** Crashes and restarts, losing the current operation and all volatile state. */
-function restart(agent: Proposer): readonly AgentStep<Proposer>[] {
+function restartSteps(agent: Proposer): readonly AgentStep<Proposer>[] {
   const { plan, incarnation, operation, phase } = agent;
   if (incarnation >= plan.restarts || operation >= plan.operations.length) return [];
   const isBusy = phase.kind !== "idle" || agent.doubt !== undefined;
-  const after = { ...agent, ...fresh, incarnation: incarnation + 1, operation: isBusy ? operation + 1 : operation };
+  const after = {
+    ...agent,
+    ...initialVolatileState,
+    incarnation: incarnation + 1,
+    operation: isBusy ? operation + 1 : operation,
+  };
   return [{ agent: after, label: `${plan.name} dies and starts again as ${plan.name}${"'".repeat(incarnation + 1)}` }];
 }

@@ -1,15 +1,15 @@
 import type { Configuration, Link } from "@quorate/membership";
 import type { AnswerBody, ControlBody, FencedBody } from "@quorate/replica/steps";
 import type { Ballot, Register } from "@quorate/synod";
-import { describeConfiguration, nameOfBallot, nameOfBytes } from "./text.ts";
+import { describeConfiguration, ballotLabel, keyOfBytes } from "./text.ts";
 
 /** The one data key of a model. */
 export const dataKey = "k";
 
-export type QuestionBody = FencedBody | ControlBody;
+export type ModelRequestBody = FencedBody | ControlBody;
 
 /** A model store's response. A page includes its records, for catch-up by copying. */
-export type Answer =
+export type ModelResponse =
   | Exclude<AnswerBody, { readonly kind: "page" }>
   | (Extract<AnswerBody, { readonly kind: "page" }> & { readonly record: Register | undefined });
 
@@ -25,58 +25,58 @@ export interface Round {
 }
 
 /** A sent request. It stays in the network forever, so each recipient may receive it late, repeatedly or never. */
-export interface Question {
+export interface ModelRequest {
   /** Identifies the sender and attempt, so that responses to different ones never mix. */
   readonly attempt: string;
   /** The sender's active configuration. */
   readonly configuration: Configuration;
   /** The indexes of the stores that it was sent to. */
   readonly places: readonly number[];
-  readonly body: QuestionBody;
+  readonly body: ModelRequestBody;
   /** Set only for an accept on the data register. */
   readonly round: Round | undefined;
 }
 
 /** Returns a key that identifies a request. */
-export function nameOfQuestion({ attempt, configuration, places, body, round }: Question): string {
-  const facts = round && `${nameOfBallot(round.ground)} ${round.stale} ${round.applied.join("+")} ${round.deletes}`;
-  return `${attempt}/${configuration.id}/${places.join("")}/${describe(body, nameOfBytes)}/${facts}`;
+export function keyOfRequest({ attempt, configuration, places, body, round }: ModelRequest): string {
+  const facts = round && `${ballotLabel(round.ground)} ${round.stale} ${round.applied.join("+")} ${round.deletes}`;
+  return `${attempt}/${configuration.id}/${places.join("")}/${describeBody(body, keyOfBytes)}/${facts}`;
 }
 
 /** Describes a request for a counterexample trace. */
-export function describeQuestion(question: Question): string {
+export function describeRequest(question: ModelRequest): string {
   const { round } = question;
   const applied = round === undefined || round.applied.length === 0 ? "" : ` with ${round.applied.join(", ")}`;
-  return `${describe(question.body, () => "")}${applied}`;
+  return `${describeBody(question.body, () => "")}${applied}`;
 }
 
-function describe(body: QuestionBody, value: (bytes: Uint8Array) => string): string {
+function describeBody(body: ModelRequestBody, value: (bytes: Uint8Array) => string): string {
   const key = "key" in body && body.key !== dataKey ? " configuration" : "";
   switch (body.kind) {
     case "prepare":
-      return `prepare${key} ${nameOfBallot(body.ballot)}`;
+      return `prepare${key} ${ballotLabel(body.ballot)}`;
     case "accept": {
-      const next = body.next === undefined ? "" : `, next ${nameOfBallot(body.next)}`;
-      return `accept${key} ${nameOfBallot(body.ballot)}${value(body.value)}${next}`;
+      const next = body.next === undefined ? "" : `, next ${ballotLabel(body.next)}`;
+      return `accept${key} ${ballotLabel(body.ballot)}${value(body.value)}${next}`;
     }
     case "confirm":
-      return `confirm ${nameOfBallot(body.ballot)}`;
+      return `confirm ${ballotLabel(body.ballot)}`;
     case "collect":
-      return `collect ${nameOfBallot(body.ballot)}`;
+      return `collect ${ballotLabel(body.ballot)}`;
     case "fill": {
       const { ballots, values } = body.copies;
-      return `copy ${ballots.map(nameOfBallot).join(" ")}${values.map(value).join("")}`;
+      return `copy ${ballots.map(ballotLabel).join(" ")}${values.map(value).join("")}`;
     }
     case "adopt":
-      return `adopt ${body.links.map(describeLink).join(" ")}`;
+      return `adopt ${body.links.map(describeEntry).join(" ")}`;
     case "install":
-      return `install ${describeLink(body.link)}`;
+      return `install ${describeEntry(body.link)}`;
     // The only other requests that a model sends are read and list, which have no distinguishing fields.
     default:
       return body.kind;
   }
 }
 
-function describeLink({ configuration, ballot }: Link): string {
-  return `${describeConfiguration(configuration)} ${configuration.id} of ${nameOfBallot(ballot)}`;
+function describeEntry({ configuration, ballot }: Link): string {
+  return `${describeConfiguration(configuration)} ${configuration.id} of ${ballotLabel(ballot)}`;
 }

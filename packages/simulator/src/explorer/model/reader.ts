@@ -1,8 +1,16 @@
 import { type Chain, unchangedSince } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
-import { type AgentStep, type Asking, type View, heard, inForce, placesOf, sending } from "./agent.ts";
+import {
+  type AgentStep,
+  type RequestState,
+  type View,
+  possibleResponseSets,
+  currentConfiguration,
+  storeIndexesOf,
+  sendSteps,
+} from "./agent.ts";
 import { dataKey } from "./question.ts";
-import { describeConfiguration, nameOfBallot, nameOfChain } from "./text.ts";
+import { describeConfiguration, ballotLabel, keyOfHistory } from "./text.ts";
 
 /**
  * The parameters of a node that performs quorum reads (R8). It does not fall back to a round if the responses are
@@ -17,7 +25,7 @@ export interface ReaderPlan {
 }
 
 /** The state of a reader: how many reads it has begun, and the read in flight. */
-export interface Reader extends Asking {
+export interface Reader extends RequestState {
   readonly kind: "reader";
   readonly plan: ReaderPlan;
   readonly chain: Chain;
@@ -26,62 +34,62 @@ export interface Reader extends Asking {
 }
 
 /** Creates a reader that has not started a read. */
-export function reader(plan: ReaderPlan, chain: Chain): Reader {
+export function createReader(plan: ReaderPlan, chain: Chain): Reader {
   return { kind: "reader", plan, chain, begun: 0, reading: undefined, sent: [], open: [] };
 }
 
 /** Returns a key that identifies a reader's state. */
-export function nameOfReader({ chain, begun, reading, sent }: Reader): string {
-  const under = reading && `${reading.question} ${nameOfBallot(reading.since)}`;
-  return `${nameOfChain(chain)}|${begun}|${under}|${sent.join()}`;
+export function keyOfReader({ chain, begun, reading, sent }: Reader): string {
+  const under = reading && `${reading.question} ${ballotLabel(reading.since)}`;
+  return `${keyOfHistory(chain)}|${begun}|${under}|${sent.join()}`;
 }
 
 /** Every step the reader may take next. */
 export function stepsOfReader(agent: Reader, view: View): readonly AgentStep<Reader>[] {
-  return [...begin(agent, view), ...conclude(agent, view), ...learn(agent, view)];
+  return [...startReadSteps(agent, view), ...quorumResponseSteps(agent, view), ...adoptConfigurationSteps(agent, view)];
 }
 
-function begin(agent: Reader, view: View): readonly AgentStep<Reader>[] {
+function startReadSteps(agent: Reader, view: View): readonly AgentStep<Reader>[] {
   const { plan, chain, begun } = agent;
   if (begun >= plan.reads) return [];
-  const configuration = inForce(chain);
+  const configuration = currentConfiguration(chain);
   const quorum = view.core.dataQuorum(configuration);
-  const question = view.ask({
+  const question = view.internRequest({
     attempt: `${plan.name}${begun}`,
     configuration,
-    places: placesOf(view, quorum),
+    places: storeIndexesOf(view, quorum),
     body: { kind: "read", key: dataKey },
     round: undefined,
   });
   const reading = { question, since: view.highest };
   // A duplicate of an old read has no effect, so only the current read stays in the network.
-  const after = { ...idle(agent), reading, begun: begun + 1 };
-  return sending(after, { question, quorum, atOnce: plan.readsAtOnce }, `${plan.name} sends a read`, view);
+  const after = { ...endRead(agent), reading, begun: begun + 1 };
+  return sendSteps(after, { question, quorum, atOnce: plan.readsAtOnce }, `${plan.name} sends a read`, view);
 }
 
-function conclude(agent: Reader, view: View): readonly AgentStep<Reader>[] {
+function quorumResponseSteps(agent: Reader, view: View): readonly AgentStep<Reader>[] {
   const { plan, chain, reading } = agent;
   if (reading === undefined) return [];
-  const configuration = inForce(chain);
+  const configuration = currentConfiguration(chain);
   const { core } = view;
-  return heard(view, reading.question, "observed").flatMap((answers): AgentStep<Reader>[] => {
+  return possibleResponseSets(view, reading.question, "observed").flatMap((answers): AgentStep<Reader>[] => {
     const verdict = core.readVerdict(core.dataQuorum(configuration), core.ballotEpoch(unchangedSince(chain)), answers);
     if (verdict.kind !== "value" && verdict.kind !== "absent") return [];
     const accepted = verdict.kind === "value" ? verdict.accepted : undefined;
-    const label = `${plan.name} returns ${accepted === undefined ? "absence" : `the value of ${nameOfBallot(accepted)}`}`;
-    return [{ agent: idle(agent), label, read: { since: reading.since, accepted } }];
+    const label = `${plan.name} returns ${accepted === undefined ? "absence" : `the value of ${ballotLabel(accepted)}`}`;
+    return [{ agent: endRead(agent), label, read: { since: reading.since, accepted } }];
   });
 }
 
-function learn(agent: Reader, { chains }: View): readonly AgentStep<Reader>[] {
-  return chains
+function adoptConfigurationSteps(agent: Reader, { histories }: View): readonly AgentStep<Reader>[] {
+  return histories
     .filter((chain) => chain.length > agent.chain.length)
     .map((chain) => ({
-      agent: { ...idle(agent), chain },
-      label: `${agent.plan.name} adopts ${describeConfiguration(inForce(chain))}`,
+      agent: { ...endRead(agent), chain },
+      label: `${agent.plan.name} adopts ${describeConfiguration(currentConfiguration(chain))}`,
     }));
 }
 
-function idle(agent: Reader): Reader {
+function endRead(agent: Reader): Reader {
   return { ...agent, reading: undefined, sent: [], open: [] };
 }

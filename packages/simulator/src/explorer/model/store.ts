@@ -12,8 +12,8 @@ import {
   vote,
 } from "@quorate/replica/steps";
 import { type ProposerId, type Register, dropPromise, zeroBallot } from "@quorate/synod";
-import { type Answer, type Question, dataKey } from "./question.ts";
-import { nameOfBallot, nameOfChain, nameOfRegister } from "./text.ts";
+import { type ModelResponse, type ModelRequest, dataKey } from "./question.ts";
+import { ballotLabel, keyOfHistory, keyOfRegister } from "./text.ts";
 
 /** The cluster id that all models use. */
 export const cluster = "cluster";
@@ -28,11 +28,11 @@ export interface Store {
 /** A store's new state and response after a request. A rejection is equivalent to no response. */
 export interface StoreStep {
   readonly store: Store;
-  readonly answer: Answer | undefined;
+  readonly answer: ModelResponse | undefined;
 }
 
 /** Creates a store that is a member if the last configuration of `chain` includes it, and blank otherwise. */
-export function storeOf({ store }: Member, chain: Chain, data: Register | undefined): Store {
+export function createStore({ store }: Member, chain: Chain, data: Register | undefined): Store {
   const last = chain.at(-1);
   const isMember = last !== undefined && memberWith(last.configuration, store) !== undefined;
   const identity = { store, cluster: isMember ? cluster : undefined, forming: undefined, reservation: undefined };
@@ -43,28 +43,31 @@ export function storeOf({ store }: Member, chain: Chain, data: Register | undefi
   };
   if (!isMember) return blank;
   const transaction = transactionOn(blank);
-  const { state } = adopt(transaction, reporters(), blank.state, { cluster, links: chain });
-  return { ...written(transaction, { ...blank, state }), data };
+  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, links: chain });
+  return { ...applyTransaction(transaction, { ...blank, state }), data };
 }
 
 /** Runs a request through the production epoch fence, acceptor and configuration adoption. */
-export function stepStore(store: Store, question: Question): StoreStep {
+export function stepStore(store: Store, question: ModelRequest): StoreStep {
   return passesFence(store, question) ? stepFenced(store, question) : { store, answer: undefined };
 }
 
 /** Whether the store may process the request (R2, R12). Throws if one epoch has two configurations (R3). */
-export function passesFence({ state }: Store, { configuration, body }: Question): boolean {
+export function passesFence({ state }: Store, { configuration, body }: ModelRequest): boolean {
   const header = { cluster, to: state.identity.store, epoch: configuration.epoch, configuration: configuration.id };
-  const refusal = new Fence(
+  const rejection = new Fence(
     () => state,
     () => true,
   ).check(header, body);
-  if (refusal instanceof Error) throw refusal;
-  return refusal === undefined;
+  if (rejection instanceof Error) throw rejection;
+  return rejection === undefined;
 }
 
 /** Processes a request that has passed the epoch fence. */
-export function stepFenced(store: Store, { configuration, body }: Pick<Question, "configuration" | "body">): StoreStep {
+export function stepFenced(
+  store: Store,
+  { configuration, body }: Pick<ModelRequest, "configuration" | "body">,
+): StoreStep {
   const transaction = transactionOn(store);
   switch (body.kind) {
     case "prepare":
@@ -74,13 +77,13 @@ export function stepFenced(store: Store, { configuration, body }: Pick<Question,
     case "collect":
     case "fill":
     case "install": {
-      const answer = vote(transaction, reporters(), configuration, body);
-      return { store: written(transaction, store), answer: granted(answer) };
+      const answer = vote(transaction, strictObservers(), configuration, body);
+      return { store: applyTransaction(transaction, store), answer: successfulResponse(answer) };
     }
     case "adopt": {
-      const { state, answer } = adopt(transaction, reporters(), store.state, { cluster, links: body.links });
-      const after = written(transaction, { ...store, state });
-      return { store: after, answer: granted(answer) };
+      const { state, answer } = adopt(transaction, strictObservers(), store.state, { cluster, links: body.links });
+      const after = applyTransaction(transaction, { ...store, state });
+      return { store: after, answer: successfulResponse(answer) };
     }
     case "list":
       return { store, answer: pageOf(store) };
@@ -90,7 +93,7 @@ export function stepFenced(store: Store, { configuration, body }: Pick<Question,
 }
 
 /** Lists the whole store: at most one key. */
-export function pageOf({ data }: Store): Answer {
+export function pageOf({ data }: Store): ModelResponse {
   const keys = data === undefined ? [] : [dataKey];
   return { kind: "page", page: { keys, last: true, total: keys.length }, record: data };
 }
@@ -102,13 +105,13 @@ export function dropPromiseOf(store: Store): Store {
 }
 
 /** Returns a key that identifies a store's state. Its identity is given by its position instead. */
-export function nameOfStore({ state, data, configuration }: Store): string {
-  const registers = `${nameOfRegister(data)}|${nameOfRegister(configuration)}`;
-  return `${nameOfChain(state.chain)}|${registers}|${nameOfBallot(state.floor)}`;
+export function keyOfStore({ state, data, configuration }: Store): string {
+  const registers = `${keyOfRegister(data)}|${keyOfRegister(configuration)}`;
+  return `${keyOfHistory(state.chain)}|${registers}|${ballotLabel(state.floor)}`;
 }
 
 /** Drops rejections, which are equivalent to no response, and pages, which `pageOf` builds instead. */
-function granted(answer: AnswerBody): Answer | undefined {
+function successfulResponse(answer: AnswerBody): ModelResponse | undefined {
   if (answer.kind === "filled" && answer.refused.length > 0) return undefined;
   return answer.kind === "refused" || answer.kind === "page" ? undefined : answer;
 }
@@ -121,14 +124,14 @@ function transactionOn({ state, data, configuration }: Store): Transaction {
   return new Transaction(new RegisterCache(0), registers, state.floor);
 }
 
-function written(transaction: Transaction, store: Store): Store {
+function applyTransaction(transaction: Transaction, store: Store): Store {
   const { floor } = transaction;
   const state = floor === store.state.floor ? store.state : { ...store.state, floor };
   return { state, data: transaction.get(dataKey), configuration: transaction.get(configurationKey) };
 }
 
 /** A store's own ballot counter does not affect its responses. No event is expected, because nothing is forged. */
-function reporters(): Parameters<typeof adopt>[1] {
+function strictObservers(): Parameters<typeof adopt>[1] {
   const observe: Observer = (event) => {
     throw new Error(`a store reported ${JSON.stringify(event)}`);
   };

@@ -6,7 +6,7 @@ import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate
 const names = new WeakMap<Uint8Array, string>();
 
 /** Converts bytes to a string with one character per byte. */
-export function nameOfBytes(bytes: Uint8Array | undefined): string {
+export function keyOfBytes(bytes: Uint8Array | undefined): string {
   if (bytes === undefined) return "-";
   const known = names.get(bytes);
   if (known !== undefined) return known;
@@ -16,24 +16,24 @@ export function nameOfBytes(bytes: Uint8Array | undefined): string {
 }
 
 /** Formats a ballot, using `-` for undefined and for the zero ballot. */
-export function nameOfBallot(ballot: Ballot | undefined): string {
+export function ballotLabel(ballot: Ballot | undefined): string {
   return ballot === undefined || isZeroBallot(ballot) ? "-" : formatBallot(ballot);
 }
 
 /** Returns a key that identifies a register's state. */
-export function nameOfRegister(register: Register | undefined): string {
+export function keyOfRegister(register: Register | undefined): string {
   if (register === undefined) return "none";
-  return `${nameOfBallot(register.promised)},${nameOfBallot(register.accepted)},${nameOfBytes(register.value)}`;
+  return `${ballotLabel(register.promised)},${ballotLabel(register.accepted)},${keyOfBytes(register.value)}`;
 }
 
-const chains = new WeakMap<Chain, string>();
+const historyKeys = new WeakMap<Chain, string>();
 
 /** Returns a key that identifies a configuration history. */
-export function nameOfChain(chain: Chain): string {
-  const known = chains.get(chain);
+export function keyOfHistory(chain: Chain): string {
+  const known = historyKeys.get(chain);
   if (known !== undefined) return known;
-  const name = chain.map(({ configuration, ballot }) => `${configuration.id}:${nameOfBallot(ballot)}`).join(">");
-  chains.set(chain, name);
+  const name = chain.map(({ configuration, ballot }) => `${configuration.id}:${ballotLabel(ballot)}`).join(">");
+  historyKeys.set(chain, name);
   return name;
 }
 

@@ -1,20 +1,32 @@
 import { directed } from "../directed.ts";
-import { appending, foundation } from "../model/build.ts";
+import { appendOperation, buildInitialCluster } from "../model/build.ts";
 import type { Chosen } from "../model/chosen.ts";
-import { type Scope, administrator, entered, four, model, replaceOne, three, o, writer, x, y } from "./scope.ts";
+import {
+  type Scope,
+  coordinatorAgent,
+  stepsToEnterJoint,
+  four,
+  buildScopeModel,
+  replaceOne,
+  three,
+  o,
+  writerAgent,
+  x,
+  y,
+} from "./scope.ts";
 
 /** S3 and S4: one of three members is replaced, by one coordinator or by two. */
-export const changing: readonly Scope[] = [
+export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S3",
     about: "membership abc to bcd, adopted by each store separately; writers in the first and last epochs",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, replaceOne, [
-        administrator({ atOnce: "all but adoption" }),
-        writer("P", { 1: [2] }, x),
-        writer("Q", { 3: [3] }, y),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent({ atOnce: "all but adoption" }),
+        writerAgent("P", { 1: [2] }, x),
+        writerAgent("Q", { 3: [3] }, y),
       ]),
   },
   {
@@ -23,7 +35,10 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, replaceOne, [administrator({ atOnce: "all but adoption" }), writer("P", { 1: [2], 3: [2] }, x)]),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent({ atOnce: "all but adoption" }),
+        writerAgent("P", { 1: [2], 3: [2] }, x),
+      ]),
   },
   {
     name: "S3 joint",
@@ -31,7 +46,11 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, replaceOne, [administrator(), writer("P", { 1: [2] }, x), writer("Q", { 2: [3], 3: [3] }, y)]),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent(),
+        writerAgent("P", { 1: [2] }, x),
+        writerAgent("Q", { 2: [3], 3: [3] }, y),
+      ]),
   },
   {
     name: "S3 resumed",
@@ -39,7 +58,11 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, replaceOne, [administrator({ crashes: 1 }), writer("P", { 1: [2] }, x), writer("Q", { 3: [3] }, y)]),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent({ crashes: 1 }),
+        writerAgent("P", { 1: [2] }, x),
+        writerAgent("Q", { 3: [3] }, y),
+      ]),
   },
   {
     name: "S3 created",
@@ -47,10 +70,10 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(
+      buildScopeModel(
         core,
         { chain: three, kinds: ["a", "bc", "d"] },
-        [administrator(), writer("P", { 1: [2] }, x), writer("Q", { 3: [3] }, y)],
+        [coordinatorAgent(), writerAgent("P", { 1: [2] }, x), writerAgent("Q", { 3: [3] }, y)],
         { sweeps: true },
       ),
   },
@@ -60,10 +83,10 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, replaceOne, [
-        administrator({ catchUp: "copies" }),
-        writer("P", { 1: [2] }, x),
-        writer("Q", { 3: [3] }, y),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent({ catchUp: "copies" }),
+        writerAgent("P", { 1: [2] }, x),
+        writerAgent("Q", { 3: [3] }, y),
       ]),
   },
   {
@@ -73,17 +96,17 @@ export const changing: readonly Scope[] = [
     ends: "fixpoint",
     system: (core) =>
       directed(
-        model(core, replaceOne, [
-          administrator({ catchUp: "copies", dataCounters: {} }),
-          writer("P", { 1: [5] }, x),
-          writer("Q", { 3: [3] }, y),
-          writer("S", { 3: [7] }, [appending("z")]),
+        buildScopeModel(core, replaceOne, [
+          coordinatorAgent({ catchUp: "copies", dataCounters: {} }),
+          writerAgent("P", { 1: [5] }, x),
+          writerAgent("Q", { 3: [3] }, y),
+          writerAgent("S", { 3: [7] }, [appendOperation("z")]),
         ]),
         [
           `P sends prepare ${core.ballotEpoch(1)}.5.P, and a, c take it`,
           `P finds 1.1.0 and sends accept ${core.ballotEpoch(1)}.5.P with x`,
           `c takes accept ${core.ballotEpoch(1)}.5.P with x`,
-          ...entered("joint(abc|bcd)@2", "a, b, d"),
+          ...stepsToEnterJoint("joint(abc|bcd)@2", "a, b, d"),
         ],
       ),
   },
@@ -93,10 +116,10 @@ export const changing: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "bound",
     system: (core) =>
-      model(core, replaceOne, [
-        administrator(),
-        administrator({ name: "D", target: undefined, registerCounters: { 1: [], 2: [4] }, aborts: true }),
-        writer("P", { 1: [2], 3: [2] }, x),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent(),
+        coordinatorAgent({ name: "D", target: undefined, registerCounters: { 1: [], 2: [4] }, aborts: true }),
+        writerAgent("P", { 1: [2], 3: [2] }, x),
       ]),
   },
   {
@@ -105,9 +128,9 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, { chain: three, kinds: ["a", "b", "c", "d"] }, [
-        administrator({ registerCounters: { 1: [2], 2: [2] }, dataCounters: {}, atOnce: "nothing" }),
-        administrator({
+      buildScopeModel(core, { chain: three, kinds: ["a", "b", "c", "d"] }, [
+        coordinatorAgent({ registerCounters: { 1: [2], 2: [2] }, dataCounters: {}, atOnce: "nothing" }),
+        coordinatorAgent({
           name: "D",
           target: "abd",
           registerCounters: { 1: [3], 2: [3] },
@@ -122,17 +145,17 @@ export const changing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(
+      buildScopeModel(
         core,
         { chain: three, kinds: ["a", "b", "c", "de"], first: o },
-        [administrator({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
-        { dead: foundation(three, ["de"], undefined).stores, isGoal: (_, chosen) => isStable(chosen) },
+        [coordinatorAgent({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
+        { dead: buildInitialCluster(three, ["de"], undefined).stores, isGoal: (_, chosen) => isStable(chosen) },
       ),
   },
 ];
 
 /** S5: membership changes that grow, shrink or completely replace the member set. */
-export const shapes: readonly Scope[] = (
+export const resizeScopes: readonly Scope[] = (
   [
     { target: "abcd", kinds: ["abc", "d"], chain: three, name: "S5 three to four", ends: "fixpoint" },
     { target: "abc", kinds: ["abc", "d"], chain: four, name: "S5 four to three", ends: "fixpoint" },
@@ -144,10 +167,10 @@ export const shapes: readonly Scope[] = (
   statesMax: 800_000,
   ends,
   system: (core) =>
-    model(core, { chain, kinds, first: o }, [
-      administrator({ target }, chain),
-      writer("P", { 1: [2] }, x, {}, chain),
-      writer("Q", { 3: [3] }, y, {}, chain),
+    buildScopeModel(core, { chain, kinds, first: o }, [
+      coordinatorAgent({ target }, chain),
+      writerAgent("P", { 1: [2] }, x, {}, chain),
+      writerAgent("Q", { 3: [3] }, y, {}, chain),
     ]),
 }));
 

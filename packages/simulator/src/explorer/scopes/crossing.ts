@@ -1,34 +1,34 @@
 import { directed } from "../directed.ts";
-import { appending, creating, deleting } from "../model/build.ts";
+import { appendOperation, createOperation, deleteOperation } from "../model/build.ts";
 import {
   type Scope,
-  administrator,
-  collecting,
+  coordinatorAgent,
+  collectorAgent,
   deletedInDoubt,
-  entered,
-  model,
+  stepsToEnterJoint,
+  buildScopeModel,
   o,
-  reading,
+  readerAgent,
   replaceOne,
   three,
-  writer,
+  writerAgent,
   x,
   y,
 } from "./scope.ts";
 
 /** S7 and S8: a membership change concurrent with garbage collection, and with quorum reads. */
-export const crossing: readonly Scope[] = [
+export const combinedScopes: readonly Scope[] = [
   {
     name: "S7",
     about: "membership abc to bcd while a deleted key is garbage collected and re-created",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, { chain: three, kinds: ["a", "bc", "d"], first: deleting("o") }, [
-        administrator(),
-        writer("P", { 1: [4] }, [creating("x")]),
-        writer("Q", { 3: [3] }, [creating("y")]),
-        collecting({ 1: [3], 3: [2] }, true),
+      buildScopeModel(core, { chain: three, kinds: ["a", "bc", "d"], first: deleteOperation("o") }, [
+        coordinatorAgent(),
+        writerAgent("P", { 1: [4] }, [createOperation("x")]),
+        writerAgent("Q", { 3: [3] }, [createOperation("y")]),
+        collectorAgent({ 1: [3], 3: [2] }, true),
       ]),
   },
   {
@@ -38,11 +38,11 @@ export const crossing: readonly Scope[] = [
     ends: "bound",
     system: (core) =>
       directed(
-        model(core, { chain: three, kinds: ["a", "b", "c", "d"], first: deleting("o") }, [
-          administrator(),
-          writer("P", { 1: [2], 2: [6], 3: [6] }, x),
-          writer("Q", { 1: [3], 3: [5] }, [deleting("d"), creating("y")]),
-          collecting({ 1: [4] }, true),
+        buildScopeModel(core, { chain: three, kinds: ["a", "b", "c", "d"], first: deleteOperation("o") }, [
+          coordinatorAgent(),
+          writerAgent("P", { 1: [2], 2: [6], 3: [6] }, x),
+          writerAgent("Q", { 1: [3], 3: [5] }, [deleteOperation("d"), createOperation("y")]),
+          collectorAgent({ 1: [4] }, true),
         ]),
         deletedInDoubt,
       ),
@@ -53,11 +53,11 @@ export const crossing: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, replaceOne, [
-        administrator({ catchUp: "copies", dataCounters: {} }),
-        writer("P", { 1: [2] }, x),
-        writer("Q", { 2: [3], 3: [3] }, y),
-        reading(1, true),
+      buildScopeModel(core, replaceOne, [
+        coordinatorAgent({ catchUp: "copies", dataCounters: {} }),
+        writerAgent("P", { 1: [2] }, x),
+        writerAgent("Q", { 2: [3], 3: [3] }, y),
+        readerAgent(1, true),
       ]),
   },
   {
@@ -67,12 +67,12 @@ export const crossing: readonly Scope[] = [
     ends: "fixpoint",
     system: (core) =>
       directed(
-        model(core, { chain: three, kinds: ["a", "b", "c", "de"], first: o }, [
-          administrator({ target: "cde", catchUp: "copies", dataCounters: {} }),
-          writer("P", { 1: [5] }, x),
-          writer("Q", { 1: [9] }, y),
-          reading(1, true),
-          writer("S", { 3: [3] }, [appending("z")]),
+        buildScopeModel(core, { chain: three, kinds: ["a", "b", "c", "de"], first: o }, [
+          coordinatorAgent({ target: "cde", catchUp: "copies", dataCounters: {} }),
+          writerAgent("P", { 1: [5] }, x),
+          writerAgent("Q", { 1: [9] }, y),
+          readerAgent(1, true),
+          writerAgent("S", { 3: [3] }, [appendOperation("z")]),
         ]),
         [
           "P sends prepare 1.5.P, and a, b take it",
@@ -81,7 +81,7 @@ export const crossing: readonly Scope[] = [
           "Q sends prepare 1.9.Q, and b, c take it",
           "Q finds 1.1.0 and sends accept 1.9.Q with y",
           "c takes accept 1.9.Q with y",
-          ...entered("joint(abc|cde)@2", "a, b, d, e"),
+          ...stepsToEnterJoint("joint(abc|cde)@2", "a, b, d, e"),
           "C lists, and a, b take it",
           "C hears paged from a, b",
           "C sends a copy of 1.5.P to the new members",
@@ -98,14 +98,14 @@ export const crossing: readonly Scope[] = [
     ends: "fixpoint",
     system: (core) =>
       directed(
-        model(core, { chain: three, kinds: ["a", "c", "b", "d", "e"], first: o }, [
-          administrator({ target: "bde", catchUp: "copies", dataCounters: {} }),
-          writer("P", { 2: [3] }, x),
-          writer("Q", { 2: [7] }, y),
-          reading(1, true),
+        buildScopeModel(core, { chain: three, kinds: ["a", "c", "b", "d", "e"], first: o }, [
+          coordinatorAgent({ target: "bde", catchUp: "copies", dataCounters: {} }),
+          writerAgent("P", { 2: [3] }, x),
+          writerAgent("Q", { 2: [7] }, y),
+          readerAgent(1, true),
         ]),
         [
-          ...entered("joint(abc|bde)@2", "a, b, d"),
+          ...stepsToEnterJoint("joint(abc|bde)@2", "a, b, d"),
           "c takes adopt stable(abc)@1 c1 of 1.1.0 joint(abc|bde)@2 joint-C of 1.2.C0",
           "P adopts joint(abc|bde)@2",
           "Q adopts joint(abc|bde)@2",

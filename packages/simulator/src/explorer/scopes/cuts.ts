@@ -1,10 +1,10 @@
-import type { CutScope } from "../cuts.ts";
+import type { SnapshotScope } from "../cuts.ts";
 
 /**
  * Scopes for a backup snapshot of three stores during concurrent writes (R25), each explored to a fixpoint. By
  * symmetry, the choice of the two stores to read does not matter.
  */
-export const cutScopes: readonly (CutScope & {
+export const snapshotScopes: readonly (SnapshotScope & {
   readonly name: string;
   readonly about: string;
   readonly statesMax: number;

@@ -1,10 +1,14 @@
-import { changing, shapes } from "./changing.ts";
-import { crossing } from "./crossing.ts";
+import { membershipChangeScopes, resizeScopes } from "./changing.ts";
+import { combinedScopes } from "./crossing.ts";
 import type { Scope } from "./scope.ts";
-import { steady } from "./steady.ts";
-import { witness } from "./witness.ts";
+import { fixedMembershipScopes } from "./steady.ts";
+import { witnessScopes } from "./witness.ts";
 
 /** The scopes of the register protocol, S1 to S8 and W, sorted by name. */
-export const scopes: readonly Scope[] = [...steady, ...changing, ...shapes, ...crossing, ...witness].toSorted((a, b) =>
-  a.name < b.name ? -1 : 1,
-);
+export const scopes: readonly Scope[] = [
+  ...fixedMembershipScopes,
+  ...membershipChangeScopes,
+  ...resizeScopes,
+  ...combinedScopes,
+  ...witnessScopes,
+].toSorted((a, b) => (a.name < b.name ? -1 : 1));

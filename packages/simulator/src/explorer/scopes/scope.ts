@@ -1,13 +1,13 @@
 import type { Chain } from "@quorate/membership";
 import type { Counters } from "../model/agent.ts";
 import type { Agent } from "../model/agents.ts";
-import { appending, foundation, founded } from "../model/build.ts";
-import { collector } from "../model/collector.ts";
+import { appendOperation, buildInitialCluster, initialHistory } from "../model/build.ts";
+import { createCollector } from "../model/collector.ts";
 import type { CoordinatorPlan } from "../model/coordinator-state.ts";
-import { coordinator } from "../model/coordinator.ts";
+import { createCoordinator } from "../model/coordinator.ts";
 import type { Core } from "../model/core.ts";
-import { type OperationPlan, type ProposerPlan, proposer } from "../model/proposer.ts";
-import { reader } from "../model/reader.ts";
+import { type OperationPlan, type ProposerPlan, createProposer } from "../model/proposer.ts";
+import { createReader } from "../model/reader.ts";
 import { type RegisterModel, type RegisterState, registerSystem } from "../model/register-system.ts";
 import type { System } from "../system.ts";
 
@@ -24,37 +24,37 @@ export interface Scope {
 }
 
 /** The cluster that most scopes start with. */
-export const three: Chain = founded("abc");
+export const three: Chain = initialHistory("abc");
 /** A cluster of four. */
-export const four: Chain = founded("abcd");
+export const four: Chain = initialHistory("abcd");
 /** The operation that writes the initial value. */
-export const o: OperationPlan = appending("o");
+export const o: OperationPlan = appendOperation("o");
 
 /** Builds a scope's model from the defaults and the given overrides. */
-export function model(
+export function buildScopeModel(
   core: Core,
   { chain, kinds, first }: { readonly chain: Chain; readonly kinds: readonly string[]; readonly first?: OperationPlan },
   agents: readonly Agent[],
-  more: Partial<RegisterModel> = {},
+  overrides: Partial<RegisterModel> = {},
 ): System<RegisterState> {
-  const usual = { core, crashes: false, sweeps: false, dead: [] };
-  return registerSystem({ ...usual, ...foundation(chain, kinds, first), agents, ...more });
+  const defaults = { core, crashes: false, sweeps: false, dead: [] };
+  return registerSystem({ ...defaults, ...buildInitialCluster(chain, kinds, first), agents, ...overrides });
 }
 
 /** A writing node. By default, stores process its prepares in the step that sends them. */
-export function writer(
+export function writerAgent(
   name: string,
   counters: Counters,
   operations: readonly OperationPlan[],
-  more: Partial<ProposerPlan> = {},
+  overrides: Partial<ProposerPlan> = {},
   chain: Chain = three,
 ): Agent {
-  const usual = { kind: "proposer", piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
-  return proposer({ ...usual, name, counters, operations, ...more }, chain);
+  const defaults = { kind: "proposer", piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
+  return createProposer({ ...defaults, name, counters, operations, ...overrides }, chain);
 }
 
 /** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
-export function administrator(more: Partial<CoordinatorPlan> = {}, chain: Chain = three): Agent {
+export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}, chain: Chain = three): Agent {
   const plan: CoordinatorPlan = {
     kind: "coordinator",
     name: "C",
@@ -65,35 +65,35 @@ export function administrator(more: Partial<CoordinatorPlan> = {}, chain: Chain 
     atOnce: "everything",
     crashes: 0,
     aborts: false,
-    ...more,
+    ...overrides,
   };
-  return coordinator(plan, chain);
+  return createCoordinator(plan, chain);
 }
 
 /** Returns a member that garbage-collects the key. */
-export function collecting(counters: Counters, preparesAtOnce: boolean): Agent {
-  return collector({ kind: "collector", name: "G", counters, preparesAtOnce }, three);
+export function collectorAgent(counters: Counters, preparesAtOnce: boolean): Agent {
+  return createCollector({ kind: "collector", name: "G", counters, preparesAtOnce }, three);
 }
 
 /** Returns a node that performs quorum reads. */
-export function reading(reads: number, readsAtOnce: boolean): Agent {
-  return reader({ kind: "reader", name: "R", reads, readsAtOnce }, three);
+export function readerAgent(reads: number, readsAtOnce: boolean): Agent {
+  return createReader({ kind: "reader", name: "R", reads, readsAtOnce }, three);
 }
 
 /** The initial cluster for a change that replaces one of three members. */
-export const replaceOne: Parameters<typeof model>[1] = { chain: three, kinds: ["a", "bc", "d"], first: o };
+export const replaceOne: Parameters<typeof buildScopeModel>[1] = { chain: three, kinds: ["a", "bc", "d"], first: o };
 /** Delivers each message to each store as a separate step. */
 export const oneByOne: Partial<ProposerPlan> = { preparesAtOnce: false };
 /** One writer's only operation. */
-export const x: readonly OperationPlan[] = [appending("x")];
+export const x: readonly OperationPlan[] = [appendOperation("x")];
 /** Another writer's only operation. */
-export const y: readonly OperationPlan[] = [appending("y")];
+export const y: readonly OperationPlan[] = [appendOperation("y")];
 
 /**
  * Returns the step labels of the default coordinator's change, up to the adoption of the joint configuration by a
  * quorum.
  */
-export function entered(joint: string, adopters: string): readonly string[] {
+export function stepsToEnterJoint(joint: string, adopters: string): readonly string[] {
   return [
     "C sends prepare configuration 1.2.C0, and a, b take it",
     `C finds c1 and sends accept configuration 1.2.C0 of ${joint} joint-C, and a, b take it`,

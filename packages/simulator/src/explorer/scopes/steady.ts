@@ -1,18 +1,29 @@
 import { directed } from "../directed.ts";
-import { appending, creating, deleting } from "../model/build.ts";
-import { type Scope, collecting, deletedInDoubt, model, oneByOne, reading, three, writer, x, y } from "./scope.ts";
+import { appendOperation, createOperation, deleteOperation } from "../model/build.ts";
+import {
+  type Scope,
+  collectorAgent,
+  deletedInDoubt,
+  buildScopeModel,
+  oneByOne,
+  readerAgent,
+  three,
+  writerAgent,
+  x,
+  y,
+} from "./scope.ts";
 
 /** S1, S2 and S6: one configuration, in which a key is written, read, deleted and collected. */
-export const steady: readonly Scope[] = [
+export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S1",
     about: "two writers, three appends and three stores with the one-round-trip cache, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"] }, [
-        writer("P", { 1: [2, 4] }, [...x, appending("z")], { ...oneByOne, piggybacks: true }),
-        writer("Q", { 1: [3, 5] }, y, { ...oneByOne, piggybacks: true }),
+      buildScopeModel(core, { chain: three, kinds: ["abc"] }, [
+        writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true }),
+        writerAgent("Q", { 1: [3, 5] }, y, { ...oneByOne, piggybacks: true }),
       ]),
   },
   {
@@ -21,10 +32,10 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"] }, [
-        writer("P", { 1: [2] }, x, oneByOne),
-        writer("Q", { 1: [3] }, y, oneByOne),
-        reading(2, false),
+      buildScopeModel(core, { chain: three, kinds: ["abc"] }, [
+        writerAgent("P", { 1: [2] }, x, oneByOne),
+        writerAgent("Q", { 1: [3] }, y, oneByOne),
+        readerAgent(2, false),
       ]),
   },
   {
@@ -33,10 +44,10 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(
+      buildScopeModel(
         core,
         { chain: three, kinds: ["abc"] },
-        [writer("P", { 1: [2] }, x, oneByOne), writer("Q", { 1: [3] }, y, oneByOne)],
+        [writerAgent("P", { 1: [2] }, x, oneByOne), writerAgent("Q", { 1: [3] }, y, oneByOne)],
         { sweeps: true },
       ),
   },
@@ -46,12 +57,12 @@ export const steady: readonly Scope[] = [
     statesMax: 2_000_000,
     ends: "bound",
     system: (core) =>
-      model(
+      buildScopeModel(
         core,
         { chain: three, kinds: ["abc"] },
         [
-          writer("P", { 1: [2, 4] }, [...x, appending("z")], { ...oneByOne, piggybacks: true, restarts: 1 }),
-          writer("Q", { 1: [3] }, y, oneByOne),
+          writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true, restarts: 1 }),
+          writerAgent("Q", { 1: [3] }, y, oneByOne),
         ],
         { crashes: true },
       ),
@@ -62,9 +73,14 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"] }, [writer("P", { 1: [2] }, x), writer("Q", { 1: [3] }, y)], {
-        crashes: true,
-      }),
+      buildScopeModel(
+        core,
+        { chain: three, kinds: ["abc"] },
+        [writerAgent("P", { 1: [2] }, x), writerAgent("Q", { 1: [3] }, y)],
+        {
+          crashes: true,
+        },
+      ),
   },
   {
     name: "S6",
@@ -72,10 +88,10 @@ export const steady: readonly Scope[] = [
     statesMax: 2_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"], first: creating("o") }, [
-        writer("P", { 1: [2, 4] }, [deleting("d"), creating("x")], oneByOne),
-        writer("Q", { 1: [3] }, [creating("y")], oneByOne),
-        collecting({ 1: [3] }, false),
+      buildScopeModel(core, { chain: three, kinds: ["abc"], first: createOperation("o") }, [
+        writerAgent("P", { 1: [2, 4] }, [deleteOperation("d"), createOperation("x")], oneByOne),
+        writerAgent("Q", { 1: [3] }, [createOperation("y")], oneByOne),
+        collectorAgent({ 1: [3] }, false),
       ]),
   },
   {
@@ -84,10 +100,10 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"], first: deleting("o") }, [
-        writer("P", { 1: [7] }, [creating("x")]),
-        writer("Q", { 1: [8] }, [creating("y")]),
-        collecting({ 1: [5] }, true),
+      buildScopeModel(core, { chain: three, kinds: ["abc"], first: deleteOperation("o") }, [
+        writerAgent("P", { 1: [7] }, [createOperation("x")]),
+        writerAgent("Q", { 1: [8] }, [createOperation("y")]),
+        collectorAgent({ 1: [5] }, true),
       ]),
   },
   {
@@ -96,13 +112,13 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(
+      buildScopeModel(
         core,
-        { chain: three, kinds: ["abc"], first: deleting("o") },
+        { chain: three, kinds: ["abc"], first: deleteOperation("o") },
         [
-          writer("P", { 1: [4, 7] }, [creating("x"), deleting("d")]),
-          writer("Q", { 1: [6, 8] }, [creating("y")]),
-          collecting({ 1: [5] }, true),
+          writerAgent("P", { 1: [4, 7] }, [createOperation("x"), deleteOperation("d")]),
+          writerAgent("Q", { 1: [6, 8] }, [createOperation("y")]),
+          collectorAgent({ 1: [5] }, true),
         ],
         { sweeps: true },
       ),
@@ -113,10 +129,10 @@ export const steady: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, { chain: three, kinds: ["abc"], first: deleting("o") }, [
-        writer("P", { 1: [2, 6] }, x),
-        writer("Q", { 1: [3, 5] }, [deleting("d"), creating("y")]),
-        collecting({ 1: [4] }, true),
+      buildScopeModel(core, { chain: three, kinds: ["abc"], first: deleteOperation("o") }, [
+        writerAgent("P", { 1: [2, 6] }, x),
+        writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
+        collectorAgent({ 1: [4] }, true),
       ]),
   },
   {
@@ -126,10 +142,10 @@ export const steady: readonly Scope[] = [
     ends: "fixpoint",
     system: (core) =>
       directed(
-        model(core, { chain: three, kinds: ["a", "b", "c"], first: deleting("o") }, [
-          writer("P", { 1: [2, 6] }, x),
-          writer("Q", { 1: [3, 5] }, [deleting("d"), creating("y")]),
-          collecting({ 1: [4] }, true),
+        buildScopeModel(core, { chain: three, kinds: ["a", "b", "c"], first: deleteOperation("o") }, [
+          writerAgent("P", { 1: [2, 6] }, x),
+          writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
+          collectorAgent({ 1: [4] }, true),
         ]),
         deletedInDoubt,
       ),

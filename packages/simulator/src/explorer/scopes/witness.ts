@@ -1,20 +1,20 @@
 import type { Chain } from "@quorate/membership";
 import type { Counters } from "../model/agent.ts";
 import type { Agent } from "../model/agents.ts";
-import { appending, deleting, founded } from "../model/build.ts";
-import { collector } from "../model/collector.ts";
+import { appendOperation, deleteOperation, initialHistory } from "../model/build.ts";
+import { createCollector } from "../model/collector.ts";
 import type { CoordinatorPlan } from "../model/coordinator-state.ts";
 import type { OperationPlan } from "../model/proposer.ts";
-import { reader } from "../model/reader.ts";
-import { type Scope, administrator, model, o, writer, x, y } from "./scope.ts";
+import { createReader } from "../model/reader.ts";
+import { type Scope, coordinatorAgent, buildScopeModel, o, writerAgent, x, y } from "./scope.ts";
 
 /** The voters a and b, and the witness w. */
-const pair: Chain = founded("abw", true);
-const trio: Chain = founded("abc", true);
+const pair: Chain = initialHistory("abw", true);
+const trio: Chain = initialHistory("abc", true);
 const start = { chain: pair, kinds: ["a", "b", "w"], first: o };
 
 /** A voter that fails over to itself from the configuration of `epoch`. */
-function failover(
+function failoverAgent(
   survivor: string,
   epoch: number,
   counter: number,
@@ -22,38 +22,41 @@ function failover(
   chain = pair,
 ): Agent {
   const plan = { name: `F${survivor}`, target: undefined, survivor, startEpoch: epoch, dataCounters: {} };
-  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, deciders: `${survivor}w`, ...more }, chain);
+  return coordinatorAgent(
+    { ...plan, registerCounters: { [epoch]: [counter] }, deciders: `${survivor}w`, ...more },
+    chain,
+  );
 }
 
 /** The coordinator of a membership change from the configuration of `epoch`, which copies the data. */
-function change(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}, chain = pair): Agent {
+function changeAgent(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}, chain = pair): Agent {
   const registerCounters = { [epoch]: [2], [epoch + 1]: [2] };
-  return administrator(
+  return coordinatorAgent(
     { target, startEpoch: epoch, registerCounters, deciders: "aw", dataCounters: {}, catchUp: "copies", ...more },
     chain,
   );
 }
 
-function write(name: string, counters: Counters, operations: readonly OperationPlan[]): Agent {
-  return writer(name, counters, operations, {}, pair);
+function witnessWriter(name: string, counters: Counters, operations: readonly OperationPlan[]): Agent {
+  return writerAgent(name, counters, operations, {}, pair);
 }
 
-const read = (): Agent => reader({ kind: "reader", name: "R", reads: 1, readsAtOnce: true }, pair);
+const witnessReader = (): Agent => createReader({ kind: "reader", name: "R", reads: 1, readsAtOnce: true }, pair);
 
 /** W: two voters and a witness (W1 to W7). */
-export const witness: readonly Scope[] = [
+export const witnessScopes: readonly Scope[] = [
   {
     name: "W failover",
     about: "either voter fails over; a write before, a write after, and a read in either epoch",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [
-        failover("a", 1, 2),
-        failover("b", 1, 3),
-        write("P", { 1: [2] }, x),
-        write("Q", { 2: [3] }, y),
-        read(),
+      buildScopeModel(core, start, [
+        failoverAgent("a", 1, 2),
+        failoverAgent("b", 1, 3),
+        witnessWriter("P", { 1: [2] }, x),
+        witnessWriter("Q", { 2: [3] }, y),
+        witnessReader(),
       ]),
   },
   {
@@ -62,7 +65,10 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [failover("a", 1, 2, { atOnce: "nothing" }), failover("b", 1, 3, { atOnce: "nothing" })]),
+      buildScopeModel(core, start, [
+        failoverAgent("a", 1, 2, { atOnce: "nothing" }),
+        failoverAgent("b", 1, 3, { atOnce: "nothing" }),
+      ]),
   },
   {
     name: "W rivals",
@@ -70,12 +76,12 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [
-        failover("a", 1, 2),
-        write("P", { 1: [2] }, x),
-        write("Q", { 1: [3] }, y),
-        read(),
-        write("S", { 2: [2] }, [appending("z")]),
+      buildScopeModel(core, start, [
+        failoverAgent("a", 1, 2),
+        witnessWriter("P", { 1: [2] }, x),
+        witnessWriter("Q", { 1: [3] }, y),
+        witnessReader(),
+        witnessWriter("S", { 2: [2] }, [appendOperation("z")]),
       ]),
   },
   {
@@ -84,12 +90,12 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [
-        failover("a", 1, 2),
-        write("P", { 2: [2], 3: [2] }, x),
-        change("abw", 2, { aborts: true, dataCounters: { 3: [4] } }),
-        failover("b", 4, 2),
-        write("Q", { 5: [3] }, y),
+      buildScopeModel(core, start, [
+        failoverAgent("a", 1, 2),
+        witnessWriter("P", { 2: [2], 3: [2] }, x),
+        changeAgent("abw", 2, { aborts: true, dataCounters: { 3: [4] } }),
+        failoverAgent("b", 4, 2),
+        witnessWriter("Q", { 5: [3] }, y),
       ]),
   },
   {
@@ -98,12 +104,12 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [
-        failover("a", 1, 2),
-        write("P", { 2: [2] }, [deleting("d")]),
-        collector({ kind: "collector", name: "G", counters: { 2: [4] }, preparesAtOnce: true }, pair),
-        change("abw", 2),
-        write("Q", { 4: [3] }, y),
+      buildScopeModel(core, start, [
+        failoverAgent("a", 1, 2),
+        witnessWriter("P", { 2: [2] }, [deleteOperation("d")]),
+        createCollector({ kind: "collector", name: "G", counters: { 2: [4] }, preparesAtOnce: true }, pair),
+        changeAgent("abw", 2),
+        witnessWriter("Q", { 4: [3] }, y),
       ]),
   },
   {
@@ -112,12 +118,12 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
-        failover("a", 1, 2),
-        write("P", { 2: [2] }, x),
-        change("acw", 2),
-        failover("c", 4, 2),
-        write("Q", { 5: [3] }, y),
+      buildScopeModel(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
+        failoverAgent("a", 1, 2),
+        witnessWriter("P", { 2: [2] }, x),
+        changeAgent("acw", 2),
+        failoverAgent("c", 4, 2),
+        witnessWriter("Q", { 5: [3] }, y),
       ]),
   },
   {
@@ -126,11 +132,11 @@ export const witness: readonly Scope[] = [
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
-      model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
-        failover("b", 1, 3),
-        change("abc", 1, { deciders: "acw" }),
-        write("P", { 1: [2] }, x),
-        write("Q", { 3: [3] }, y),
+      buildScopeModel(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
+        failoverAgent("b", 1, 3),
+        changeAgent("abc", 1, { deciders: "acw" }),
+        witnessWriter("P", { 1: [2] }, x),
+        witnessWriter("Q", { 3: [3] }, y),
       ]),
   },
   {
@@ -139,11 +145,11 @@ export const witness: readonly Scope[] = [
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, { chain: trio, kinds: ["a", "b", "c", "w"], first: o }, [
-        change("abw", 1, { deciders: "acw" }, trio),
-        failover("b", 3, 2, {}, trio),
-        writer("P", { 1: [2] }, x, {}, trio),
-        writer("Q", { 4: [3] }, y, {}, trio),
+      buildScopeModel(core, { chain: trio, kinds: ["a", "b", "c", "w"], first: o }, [
+        changeAgent("abw", 1, { deciders: "acw" }, trio),
+        failoverAgent("b", 3, 2, {}, trio),
+        writerAgent("P", { 1: [2] }, x, {}, trio),
+        writerAgent("Q", { 4: [3] }, y, {}, trio),
       ]),
   },
 ];
