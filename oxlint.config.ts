@@ -2,7 +2,7 @@ import type { OxlintConfig, OxlintOverride } from "oxlint";
 import { type Folder, folders, testImports } from "./tools/layout.ts";
 
 /** Patterns in which every import is forbidden except relative ones and the given packages. */
-function everythingBut(names: readonly string[]): string[] {
+function forbidAllExcept(names: readonly string[]): string[] {
   const allowed = names.flatMap((name) => (name === "node:*" ? [name, "node:*/**"] : [name, `${name}/**`]));
   return ["*", "@*/*", "!.", "!..", "!./**", "!../**", ...allowed.map((name) => `!${name}`)];
 }
@@ -11,7 +11,7 @@ function everythingBut(names: readonly string[]): string[] {
 const depthMax = 3;
 
 /** Matches imports of higher layers, and of the files directly in `src`, from `depth` folders below a layer. */
-function above(
+function higherLayerPattern(
   { layers = [] }: Folder,
   layer: string,
   depth: number,
@@ -30,7 +30,7 @@ const unpublished = { regex: "^@quorate/services/.*/", message: "Import an entry
 function importRule(
   folder: Folder,
   more: readonly string[],
-  layering?: ReturnType<typeof above>,
+  layering?: ReturnType<typeof higherLayerPattern>,
 ): NonNullable<OxlintOverride["rules"]> {
   const types = folder.importsTypes ?? [];
   const limited = Object.entries(folder.importsOnly ?? {}).filter(() => !more.includes("node:*"));
@@ -45,7 +45,7 @@ function importRule(
           { regex: "^\\.\\.?/(.*/)?(src|dist)/", message: "Import another package by its name." },
           ...(more.length === 0 ? [unpublished] : []),
           ...(layering === undefined ? [] : [layering]),
-          { group: everythingBut(allowed), message },
+          { group: forbidAllExcept(allowed), message },
         ],
         paths: [
           ...types.map((name) => ({
@@ -85,7 +85,7 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
   ...(folder.layers ?? []).flatMap((layer) =>
     Array.from({ length: depthMax + 1 }, (_, depth) => ({
       files: [`${folder.path}/src/${layer}/${"*/".repeat(depth)}*.ts`],
-      rules: importRule(folder, [], above(folder, layer, depth)),
+      rules: importRule(folder, [], higherLayerPattern(folder, layer, depth)),
     })),
   ),
   {

@@ -12,19 +12,19 @@ export type Parsed<Options extends ParseArgsOptionsConfig> = ReturnType<
 >["values"];
 
 /** Parses the flags of a command line. Throws a {@link UsageError} for an unknown flag or a positional argument. */
-export function parsed<const Options extends ParseArgsOptionsConfig>(
+export function parseFlags<const Options extends ParseArgsOptionsConfig>(
   args: readonly string[],
   options: Options,
 ): Parsed<Options> {
   try {
-    return parseArgs({ args: withNegatives(args, options), options, allowPositionals: false }).values;
+    return parseArgs({ args: joinNegativeValues(args, options), options, allowPositionals: false }).values;
   } catch (error) {
     throw new UsageError(error instanceof Error ? error.message : String(error));
   }
 }
 
 /** Treats a negative number after a string flag as its value, so that the flag's own validation reports it. */
-function withNegatives(args: readonly string[], options: ParseArgsOptionsConfig): string[] {
+function joinNegativeValues(args: readonly string[], options: ParseArgsOptionsConfig): string[] {
   const joined: string[] = [];
   for (const arg of args) {
     const before = joined.at(-1);
@@ -36,7 +36,12 @@ function withNegatives(args: readonly string[], options: ParseArgsOptionsConfig)
 }
 
 /** Parses a flag value as an integer from `min` to `max`. Throws a {@link UsageError} otherwise. */
-export function integer(flag: string, text: string, min: number, max: number = Number.MAX_SAFE_INTEGER): number {
+export function parseIntegerFlag(
+  flag: string,
+  text: string,
+  min: number,
+  max: number = Number.MAX_SAFE_INTEGER,
+): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
@@ -44,14 +49,14 @@ export function integer(flag: string, text: string, min: number, max: number = N
 }
 
 /** Returns a flag value. Throws a {@link UsageError} if it is empty. */
-export function text(flag: string, value: string, what: string): string {
+export function requireNonEmpty(flag: string, value: string, what: string): string {
   if (value === "") throw new UsageError(`${flag} must not be empty; specify ${what}`);
   return value;
 }
 
 /** Parses `--jobs`, the number of threads. */
-export function jobsOf(value: string | undefined): number {
-  return integer("--jobs", value ?? "2", 1, 256);
+export function parseJobs(value: string | undefined): number {
+  return parseIntegerFlag("--jobs", value ?? "2", 1, 256);
 }
 
 /**

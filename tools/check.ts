@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { type Ended, inParallel, killAll, run, runPnpm } from "./run.ts";
+import { type RunResult, inParallel, killAll, run, runPnpm } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { runTests } from "./test-run.ts";
 import { root } from "./workspace.ts";
@@ -11,9 +11,10 @@ import { root } from "./workspace.ts";
 process.chdir(root);
 const minutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
 const bin = (name: string): string => join(root, "node_modules/.bin", name);
-const script = (name: string) => (): Promise<Ended> => run(process.execPath, [join(root, "tools", name)], minutes(8));
+const script = (name: string) => (): Promise<RunResult> =>
+  run(process.execPath, [join(root, "tools", name)], minutes(8));
 
-const checks: Readonly<Record<string, () => Promise<Ended>>> = {
+const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
   types: () => run(bin("tsc"), ["-p", "tsconfig.test.json"], minutes(3)),
   lint: () => run(bin("oxlint"), [], minutes(3)),
   format: () => run(bin("biome"), ["format", "--max-diagnostics=200", "."], minutes(3)),
@@ -34,26 +35,26 @@ interface Count {
   readonly failed: number;
 }
 
-function seconds(startedAtMs: number): string {
+function formatElapsed(startedAtMs: number): string {
   return `${((performance.now() - startedAtMs) / 1000).toFixed(1)} s`;
 }
 
-async function check(name: string, body: () => Promise<Ended>): Promise<Count> {
+async function runCheck(name: string, body: () => Promise<RunResult>): Promise<Count> {
   const startedAtMs = performance.now();
   const { code, output } = await body();
   if (code === 0) {
-    console.log(`ok    ${name} (${seconds(startedAtMs)})`);
+    console.log(`ok    ${name} (${formatElapsed(startedAtMs)})`);
     return { passed: 1, failed: 0 };
   }
-  console.log(`FAIL  ${name} (${seconds(startedAtMs)}, exit code ${code})\n${output}`);
+  console.log(`FAIL  ${name} (${formatElapsed(startedAtMs)}, exit code ${code})\n${output}`);
   return { passed: 0, failed: 1 };
 }
 
-async function tests(): Promise<Count> {
+async function runTestSuite(): Promise<Count> {
   const startedAtMs = performance.now();
   console.log(`run   tests (SEED=${seed})`);
   const { passed, failed, skipped, failures } = await runTests(isLong ? "long" : "quick", seed);
-  const summary = `tests (SEED=${seed}, ${passed} passed, ${failed} failed, ${skipped} skipped, ${seconds(startedAtMs)})`;
+  const summary = `tests (SEED=${seed}, ${passed} passed, ${failed} failed, ${skipped} skipped, ${formatElapsed(startedAtMs)})`;
   console.log(failed === 0 ? `ok    ${summary}` : `FAIL  ${summary}\n${failures.join("\n")}`);
   return { passed, failed };
 }
@@ -71,23 +72,23 @@ if (unknown.length > 0) {
   process.exit(64);
 }
 const inSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
-const wanted = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
+const isSelected = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
 
 const counts = [
   // Build first, because the tests and half of the checks need its output.
-  ...(wanted("build") ? [await check("build", () => runPnpm(["run", "build"], minutes(5)))] : []),
+  ...(isSelected("build") ? [await runCheck("build", () => runPnpm(["run", "build"], minutes(5)))] : []),
   ...(await inParallel(
     2,
     Object.entries(checks)
-      .filter(([name]) => wanted(name))
+      .filter(([name]) => isSelected(name))
       .map(
         ([name, body]) =>
           () =>
-            check(name, body),
+            runCheck(name, body),
       ),
   )),
   // The tests do not run in parallel with the checks, because many of them wait for real processes.
-  ...(wanted("tests") ? [await tests()] : []),
+  ...(isSelected("tests") ? [await runTestSuite()] : []),
 ];
 const passed = counts.reduce((sum, count) => sum + count.passed, 0);
 const failed = counts.reduce((sum, count) => sum + count.failed, 0);

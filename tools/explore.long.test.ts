@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "./arguments.ts";
 import { readArguments } from "./explore/arguments.ts";
-import { isCutShort, problemOf, runs, verdictOf } from "./explore/runs.ts";
+import { isCutShort, problemOf, runs, formatVerdict } from "./explore/runs.ts";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
@@ -64,12 +64,12 @@ describe("the summary of model-checking runs", () => {
   if (s1 === undefined || wrong === undefined || repaired === undefined) throw new Error("a scope has another name");
 
   it("names what was checked, and which runs were cut short", () => {
-    expect(verdictOf([[s1, false]])).toBe("no violation in the production code");
-    expect(verdictOf([[wrong, false]])).toBe("the known bug in the 2016 engine was found");
-    expect(verdictOf([[repaired, false]])).toBe("no violation in the repaired 2016 engine");
-    expect(verdictOf([[wrong, true]])).toBe("cut short by --states: 2016");
+    expect(formatVerdict([[s1, false]])).toBe("no violation in the production code");
+    expect(formatVerdict([[wrong, false]])).toBe("the known bug in the 2016 engine was found");
+    expect(formatVerdict([[repaired, false]])).toBe("no violation in the repaired 2016 engine");
+    expect(formatVerdict([[wrong, true]])).toBe("cut short by --states: 2016");
     expect(
-      verdictOf([
+      formatVerdict([
         [s1, true],
         [wrong, false],
       ]),

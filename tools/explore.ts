@@ -4,13 +4,13 @@ import { readArguments, usage } from "./explore/arguments.ts";
 import {
   type ExploreReport,
   type ExploreRun,
-  head,
+  tableHeader,
   isCutShort,
   problemOf,
-  rowOf,
+  formatRow,
   runs,
-  scriptOf,
-  verdictOf,
+  formatCounterexample,
+  formatVerdict,
 } from "./explore/runs.ts";
 
 // `npm run explore`: model-checks the production protocol code, running each scope in its own thread.
@@ -30,7 +30,7 @@ await runCommand("explore", usage, async (args) => {
 });
 
 async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: number | undefined): Promise<number> {
-  console.log(head);
+  console.log(tableHeader);
   const waiting = [...chosen];
   let states = 0;
   const problems: string[] = [];
@@ -39,9 +39,9 @@ async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: nu
   const worker = async (): Promise<void> => {
     for (let run = waiting.shift(); run !== undefined; run = waiting.shift()) {
       const statesMax = bound ?? run.statesMax;
-      const report = await explored(run, statesMax);
-      console.log(rowOf(run, report, statesMax));
-      if (report.exploration.violation !== undefined) console.log(scriptOf(run, report.exploration));
+      const report = await exploreInWorker(run, statesMax);
+      console.log(formatRow(run, report, statesMax));
+      if (report.exploration.violation !== undefined) console.log(formatCounterexample(run, report.exploration));
       states += report.exploration.states;
       const problem = problemOf(run, report.exploration, statesMax);
       if (problem === undefined) good.push([run, isCutShort(run, report.exploration, statesMax)]);
@@ -50,14 +50,14 @@ async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: nu
   };
   await Promise.all(Array.from({ length: jobs }, worker));
   const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
-  const verdict = problems.length === 0 ? verdictOf(good) : `${problems.length} failed`;
+  const verdict = problems.length === 0 ? formatVerdict(good) : `${problems.length} failed`;
   const count = chosen.length === 1 ? "1 scope" : `${chosen.length} scopes`;
   console.log(`${states.toLocaleString("en")} states in ${count}, ${seconds} s: ${verdict}`);
   for (const problem of problems) console.log(problem);
   return problems.length === 0 ? 0 : 1;
 }
 
-function explored({ name }: ExploreRun, statesMax: number): Promise<ExploreReport> {
+function exploreInWorker({ name }: ExploreRun, statesMax: number): Promise<ExploreReport> {
   return new Promise((resolve, reject) => {
     const workerData = { name, statesMax };
     const thread = new Worker(new URL("explore/worker.ts", import.meta.url), { workerData, resourceLimits });

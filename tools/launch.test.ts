@@ -26,7 +26,10 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function started(script: string): { readonly child: ChildProcess; readonly ended: Promise<[number | null, string]> } {
+function startScript(script: string): {
+  readonly child: ChildProcess;
+  readonly ended: Promise<[number | null, string]>;
+} {
   const child = spawn(process.execPath, [launcher, join(folder, script)], { stdio: ["ignore", "pipe", "inherit"] });
   let output = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
@@ -64,13 +67,13 @@ describe("the launcher", () => {
   });
 
   it("forwards a signal to the script, which determines the exit code", async () => {
-    const { child, ended } = started("wait.mjs");
+    const { child, ended } = startScript("wait.mjs");
     child.on("ready", () => child.kill("SIGTERM"));
     expect(await ended).toEqual([42, "ready\nterm\n"]);
   });
 
   it("delivers a signal once when the terminal and npm both send it", async () => {
-    const { child, ended } = started("wait.mjs");
+    const { child, ended } = startScript("wait.mjs");
     child.on("ready", () => {
       child.kill("SIGTERM");
       // The second copy arrives after the first was delivered.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { inParallel, run } from "./run.ts";
 
-function isThere(pid: number): boolean {
+function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -19,7 +19,7 @@ describe("running a command", () => {
     const ended = await run("sh", ["-c", "sleep 60 & echo $!; wait"], { deadlineMs: 300 });
     expect([ended.code, ended.output]).toEqual([124, expect.stringContaining("killed after 300 ms")]);
     // The descendant is killed immediately, but exists until its new parent has reaped it.
-    await expect.poll(() => isThere(Number(ended.stdout)), { timeout: 5_000 }).toBe(false);
+    await expect.poll(() => isAlive(Number(ended.stdout)), { timeout: 5_000 }).toBe(false);
   });
 
   it("does not wait for a descendant that left the process group and keeps the pipes open", async () => {

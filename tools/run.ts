@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { root, readManifest } from "./workspace.ts";
 
 /** The result of a command: its exit code (124 on timeout), and its interleaved stdout and stderr. */
-export interface Ended {
+export interface RunResult {
   readonly code: number;
   readonly output: string;
   readonly stdout: string;
@@ -21,7 +21,7 @@ export interface RunOptions {
 const running = new Set<ChildProcess>();
 
 /** Runs a command in a new process group and waits for it. Any process left in the group is then killed. */
-export function run(command: string, args: readonly string[], options: RunOptions): Promise<Ended> {
+export function run(command: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd: options.cwd ?? root,
@@ -75,7 +75,7 @@ export async function outputOf(command: string, args: readonly string[]): Promis
 }
 
 /** Runs the pinned pnpm. */
-export function runPnpm(args: readonly string[], options: RunOptions): Promise<Ended> {
+export function runPnpm(args: readonly string[], options: RunOptions): Promise<RunResult> {
   const pnpm = readManifest(".").packageManager ?? "pnpm";
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
 }

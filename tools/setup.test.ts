@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Ended, run } from "./run.ts";
+import { type RunResult, run } from "./run.ts";
 import { root } from "./workspace.ts";
 
 const upToDate = "Scope: all 16 workspace projects\nLockfile is up to date, resolution step is skipped\n";
 
 /** Runs the setup with a fake `npx` that prints this output and exits with this code. */
-async function setupWith(output: string, code: number): Promise<Ended> {
+async function setupWith(output: string, code: number): Promise<RunResult> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-setup-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "npx"), `#!/bin/sh\ncat <<'END'\n${output}END\nexit ${code}\n`, { mode: 0o755 });

@@ -7,8 +7,8 @@ import { FileError, UsageError } from "./arguments.ts";
 import { run } from "./run.ts";
 import { readArguments } from "./simulate/arguments.ts";
 import { writeTrace } from "./simulate/one.ts";
-import { conclusionOf, endingText, findingText, findingsOf, reportOf } from "./simulate/report.ts";
-import { countOf, loadProgress, noProgress, saveProgress, slicesOf, withRange } from "./simulate/state.ts";
+import { conclusionOf, endingText, findingText, sortedFindings, formatReport } from "./simulate/report.ts";
+import { countRemaining, loadProgress, noProgress, saveProgress, slicesOf, withRange } from "./simulate/state.ts";
 import { root } from "./workspace.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
@@ -72,13 +72,13 @@ describe("the saved progress of a simulation", () => {
       [58, 60],
     ]);
     expect([...slicesOf([10, 25], progress.done, 8)]).toEqual([]);
-    expect(countOf([5, 60], progress.done)).toBe(25);
+    expect(countRemaining([5, 60], progress.done)).toBe(25);
   });
 
   it("slices the full range of seeds lazily", () => {
     const all = [0, Number.MAX_SAFE_INTEGER] as const;
     expect(slicesOf(all, [[0, 50]], 25).next().value).toEqual([50, 75]);
-    expect(countOf(all, [[0, 50]])).toBe(Number.MAX_SAFE_INTEGER - 50);
+    expect(countRemaining(all, [[0, 50]])).toBe(Number.MAX_SAFE_INTEGER - 50);
   });
 
   it("round-trips through a file", () => {
@@ -89,16 +89,16 @@ describe("the saved progress of a simulation", () => {
     expect(loadProgress(file)).toEqual(progress);
   });
 
-  const kept = (part: object) => JSON.stringify({ ...noProgress, ...part });
+  const progressJson = (part: object) => JSON.stringify({ ...noProgress, ...part });
   it.each([
     ["", "it holds no JSON object"],
     ["null", "it holds no JSON object"],
     ["[]", "it holds no JSON object"],
     ['{"done":', "it holds no JSON object"],
-    [kept({ format: 1 }), "its format is 1, not 2"],
-    [kept({ done: [[5, 3]] }), '"done" is no list of ranges'],
+    [progressJson({ format: 1 }), "its format is 1, not 2"],
+    [progressJson({ done: [[5, 3]] }), '"done" is no list of ranges'],
     [
-      kept({
+      progressJson({
         done: [
           [1, 5],
           [4, 9],
@@ -106,11 +106,11 @@ describe("the saved progress of a simulation", () => {
       }),
       '"done" is no list of ranges',
     ],
-    [kept({ done: [["1", 5]] }), '"done" is no list of ranges'],
-    [kept({ summary: undefined }), 'it has no "summary"'],
-    [kept({ summary: { ...emptySummary, seeds: "9" } }), '"summary.seeds" is "9"'],
-    [kept({ summary: { ...emptySummary, faults: { loss: null } } }), '"summary.faults" is {"loss":null}'],
-    [kept({ summary: { ...emptySummary, findings: [{}] } }), '"summary.findings" is [{}]'],
+    [progressJson({ done: [["1", 5]] }), '"done" is no list of ranges'],
+    [progressJson({ summary: undefined }), 'it has no "summary"'],
+    [progressJson({ summary: { ...emptySummary, seeds: "9" } }), '"summary.seeds" is "9"'],
+    [progressJson({ summary: { ...emptySummary, faults: { loss: null } } }), '"summary.faults" is {"loss":null}'],
+    [progressJson({ summary: { ...emptySummary, findings: [{}] } }), '"summary.findings" is [{}]'],
   ])("is rejected if the file contains %s", (content, problem) => {
     const file = join(folder, "wrong.json");
     writeFileSync(file, content);
@@ -140,7 +140,7 @@ describe("the exit code of a multi-seed run", () => {
 describe("the report of a multi-seed run", () => {
   it("sorts violations by seed, regardless of thread timing", () => {
     const findings = [7, 4, 12].map((seed) => ({ ...finding, seed }));
-    expect(findingsOf({ ...emptySummary, findings }).map(({ seed }) => seed)).toEqual([4, 7, 12]);
+    expect(sortedFindings({ ...emptySummary, findings }).map(({ seed }) => seed)).toEqual([4, 7, 12]);
   });
 
   it("indents every line of a violation's details", () => {
@@ -159,10 +159,10 @@ describe("the report of a multi-seed run", () => {
   });
 
   it("lists ten unreached situations for a short run, and all of them for a long one", () => {
-    const short = reportOf({ ...emptySummary, seeds: 4_999 });
+    const short = formatReport({ ...emptySummary, seeds: 4_999 });
     expect(short.match(/never: /g)).toHaveLength(10);
     expect(short).toContain(`  and ${allSituations.length - 10} more\n`);
-    expect(reportOf({ ...emptySummary, seeds: 5_000 }).match(/never: /g)).toHaveLength(allSituations.length);
+    expect(formatReport({ ...emptySummary, seeds: 5_000 }).match(/never: /g)).toHaveLength(allSituations.length);
   });
 });
 

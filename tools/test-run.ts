@@ -46,24 +46,24 @@ export function countTests(text: string | undefined, code: number, skipsFail = f
   const failed = report.numFailedTests + unloaded.length;
   const passed = report.numPassedTests;
   // Errors outside any test, and a run that found no test, count as one failure of the entire run.
-  const asWhole = failed === 0 && (code !== 0 || !report.success || passed === 0) ? 1 : 0;
-  const failures = asWhole === 1 ? broken.failures : report.testResults.flatMap(failuresIn);
+  const runFailures = failed === 0 && (code !== 0 || !report.success || passed === 0) ? 1 : 0;
+  const failures = runFailures === 1 ? broken.failures : report.testResults.flatMap(failuresOf);
   const skipped = report.numPendingTests + report.numTodoTests;
-  if (!skipsFail) return { passed, failed: failed + asWhole, skipped, failures };
+  if (!skipsFail) return { passed, failed: failed + runFailures, skipped, failures };
   return {
     passed,
-    failed: failed + asWhole + skipped,
+    failed: failed + runFailures + skipped,
     skipped: 0,
-    failures: [...failures, ...report.testResults.flatMap(skipsIn)],
+    failures: [...failures, ...report.testResults.flatMap(skippedTestsOf)],
   };
 }
 
-function skipsIn({ name, assertionResults }: FileReport): readonly string[] {
+function skippedTestsOf({ name, assertionResults }: FileReport): readonly string[] {
   const skipped = assertionResults.filter(({ status }) => status !== "passed" && status !== "failed");
   return skipped.map(({ fullName }) => `${name}: ${fullName} (skipped, which CI does not allow)`);
 }
 
-function failuresIn({ name, status, assertionResults }: FileReport): readonly string[] {
+function failuresOf({ name, status, assertionResults }: FileReport): readonly string[] {
   if (status === "failed" && assertionResults.length === 0) return [`${name} (did not load)`];
   return assertionResults.filter((test) => test.status === "failed").map(({ fullName }) => `${name}: ${fullName}`);
 }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { preview } from "vite";
-import { FileError, UsageError, integer, parsed, runCommand } from "./arguments.ts";
+import { FileError, UsageError, parseIntegerFlag, parseFlags, runCommand } from "./arguments.ts";
 import { root } from "./workspace.ts";
 
 const usage = `Usage: npm run visualizer [-- options]
@@ -12,7 +12,7 @@ Builds the visualizer, prints its URL and serves it until Ctrl-C.`;
 const host = "127.0.0.1";
 
 await runCommand("visualizer", usage, async (args) => {
-  const { port = "4173" } = parsed(args, { port: { type: "string" } });
+  const { port = "4173" } = parseFlags(args, { port: { type: "string" } });
   const folder = join(root, "apps/visualizer");
   if (!existsSync(join(folder, "dist/web/index.html")))
     throw new FileError("the visualizer is not built; run npm run visualizer");
@@ -21,7 +21,7 @@ await runCommand("visualizer", usage, async (args) => {
     configFile: false,
     logLevel: "error",
     build: { outDir: "dist/web" },
-    preview: { host, port: integer("--port", port, 0, 65_535), strictPort: true },
+    preview: { host, port: parseIntegerFlag("--port", port, 0, 65_535), strictPort: true },
   }).catch((error: unknown) => {
     throw new UsageError(`cannot listen on --port ${port}: ${error instanceof Error ? error.message : String(error)}`);
   });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Ended, run } from "../../tools/run.ts";
+import { type RunResult, run } from "../../tools/run.ts";
 import { eventually } from "../cluster/support/bed.ts";
 import { layOut } from "./support/image.ts";
 import { needDebian } from "./support/programs.ts";
@@ -13,7 +13,7 @@ const image = `localhost/quorate:rehearsal-${process.pid}`;
 const folder = mkdtempSync(join(tmpdir(), "quorate-image-"));
 const containers: string[] = [];
 
-async function command(name: string, ...args: readonly string[]): Promise<Ended> {
+async function command(name: string, ...args: readonly string[]): Promise<RunResult> {
   const ended = await run(name, args, { deadlineMs: 120_000 });
   expect(ended.code, `${name} ${args.join(" ")}\n${ended.output}`).toBe(0);
   return ended;

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
 import type { AnyMachine } from "@quorate/machine";
-import { type RelayHandler, type Replica, defaultReplicaLimits, withPrefix } from "@quorate/replica";
+import { type PeerChannelHandler, type Replica, defaultReplicaLimits, withPrefix } from "@quorate/replica";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import {
   RpcServer,
@@ -139,7 +139,7 @@ export class Nodes {
   }
 
   /** Wraps the handler to count forwarded transactions, and to check that no node serves a write twice. */
-  #withDuplicateCheck(onRelay: RelayHandler): RelayHandler {
+  #withDuplicateCheck(onRelay: PeerChannelHandler): PeerChannelHandler {
     return (request, origin, deadline) => {
       if (isSurvey(request) || isAnnouncement(request) || isDeliveryRequest(request))
         return onRelay(request, origin, deadline);

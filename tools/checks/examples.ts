@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Ended, run } from "../run.ts";
+import { type RunResult, run } from "../run.ts";
 import { root } from "../workspace.ts";
 
 /** A runnable example of a README: a fenced block whose info string is `ts run` or `sh run`. */
@@ -40,21 +40,21 @@ export function importedPackages(example: Example): readonly string[] {
 }
 
 /** The environment of an example. Imports resolve from `cwd`, and `binaries` is a folder that comes first on PATH. */
-export interface Place {
+export interface ExampleEnvironment {
   readonly cwd: string;
   readonly binaries: string;
   readonly nodeArguments: readonly string[];
 }
 
 /** Runs an example. It fails with a non-zero exit code, or times out after 90 s. */
-export function runExample(example: Example, place: Place): Promise<Ended> {
+export function runExample(example: Example, environment: ExampleEnvironment): Promise<RunResult> {
   const options = {
-    cwd: place.cwd,
+    cwd: environment.cwd,
     deadlineMs: 90_000,
-    env: { PATH: `${place.binaries}:${process.env["PATH"] ?? ""}`, INIT_CWD: place.cwd },
+    env: { PATH: `${environment.binaries}:${process.env["PATH"] ?? ""}`, INIT_CWD: environment.cwd },
     input: example.code,
   };
   return example.language === "sh"
     ? run("bash", ["-euo", "pipefail", "-s"], options)
-    : run(process.execPath, [...place.nodeArguments, "--input-type=module-typescript", "-"], options);
+    : run(process.execPath, [...environment.nodeArguments, "--input-type=module-typescript", "-"], options);
 }

@@ -19,7 +19,7 @@ export function folderCycles(sources: ReadonlyMap<string, string>): readonly str
       graph.set(from, (graph.get(from) ?? new Map<string, string>()).set(to, `${file} imports ${target}`));
     }
   }
-  return cyclesIn(graph).map((imports) => `folder cycle:\n  ${imports.join("\n  ")}`);
+  return findCycles(graph).map((imports) => `folder cycle:\n  ${imports.join("\n  ")}`);
 }
 
 /** Returns the two entries of the deepest common folder that contain these files. */
@@ -30,7 +30,7 @@ function siblingsOf(one: string, other: string): readonly [string, string] {
 }
 
 /** Returns one cycle for each back edge of a depth-first search. */
-function cyclesIn(graph: Graph): readonly (readonly string[])[] {
+function findCycles(graph: Graph): readonly (readonly string[])[] {
   const cycles: (readonly string[])[] = [];
   const visited = new Set<string>();
   const visit = (entry: string, path: readonly string[], imports: readonly string[]): void => {

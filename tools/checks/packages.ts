@@ -9,7 +9,7 @@ import { root } from "../workspace.ts";
 
 const options = { deadlineMs: 60_000 };
 
-async function problems(tarball: string): Promise<string> {
+async function checkTarball(tarball: string): Promise<string> {
   const tool = (name: string): string => join(root, "node_modules/.bin", name);
   const linted = await run(tool("publint"), [tarball, "--strict"], options);
   const typed = await run(tool("attw"), [tarball, "--profile", "esm-only", "--no-emoji"], options);
@@ -31,7 +31,7 @@ try {
   const found = await inParallel(
     2,
     tarballs.map((tarball) => async () => {
-      const text = await problems(tarball);
+      const text = await checkTarball(tarball);
       console.log(`${basename(tarball)}: ${text === "" ? "ok" : `\n${text}`}`);
       return text;
     }),

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { findMarks, manifestProblems, pathProblems, referenceProblems } from "./tidy.ts";
+import { findForbiddenPatterns, manifestProblems, pathProblems, referenceProblems } from "./tidy.ts";
 
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
 describe("the tidy check", () => {
   it("reports forbidden patterns with their file and line", () => {
     const mark = ["TO", "DO"].join("");
-    expect(findMarks("a.ts", `fine\n// ${mark}: later`)).toEqual([
+    expect(findForbiddenPatterns("a.ts", `fine\n// ${mark}: later`)).toEqual([
       `a.ts:2: // ${mark}: later: resolve it or file an issue`,
     ]);
-    expect(findMarks("a.ts", ["it", "only(1)"].join("."))).toHaveLength(1);
-    expect(findMarks("a.ts", ["a", "localeCompare(b)"].join("."))).toHaveLength(1);
-    expect(findMarks("a.ts", "todos(); framework/home/x")).toEqual([]);
+    expect(findForbiddenPatterns("a.ts", ["it", "only(1)"].join("."))).toHaveLength(1);
+    expect(findForbiddenPatterns("a.ts", ["a", "localeCompare(b)"].join("."))).toHaveLength(1);
+    expect(findForbiddenPatterns("a.ts", "todos(); framework/home/x")).toEqual([]);
   });
 
   it("reports source paths in the docs that do not exist", () => {

@@ -8,7 +8,7 @@ import { readManifest, root, type WorkspacePackage, workspacePackages } from "..
 
 // Checks that no other tool covers: the workspace structure, the READMEs, and forbidden patterns in files.
 
-const marks: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
+const forbiddenPatterns: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
   { pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/, advice: "resolve it or file an issue" },
   { pattern: /\b(describe|it|test)\.only\(/, advice: "remove .only" },
   { pattern: /\.localeCompare\(/, advice: "use < instead, which does not depend on the locale" },
@@ -16,11 +16,11 @@ const marks: readonly { readonly pattern: RegExp; readonly advice: string }[] = 
 ];
 
 /** Finds the forbidden patterns in one file, as "file:line: text: advice". */
-export function findMarks(file: string, text: string): readonly string[] {
+export function findForbiddenPatterns(file: string, text: string): readonly string[] {
   return text
     .split("\n")
     .flatMap((line, index) =>
-      marks
+      forbiddenPatterns
         .filter(({ pattern }) => pattern.test(line))
         .map(({ advice }) => `${file}:${index + 1}: ${line.trim().slice(0, 80)}: ${advice}`),
     );
@@ -80,7 +80,7 @@ function isPresent(path: string): boolean {
   return existsSync(join(root, path));
 }
 
-function problems(): readonly string[] {
+function findProblems(): readonly string[] {
   const all = workspacePackages();
   const repository = readManifest(".");
   const texts = globSync(
@@ -98,7 +98,7 @@ function problems(): readonly string[] {
     ...(repository.scripts?.["pnpm"]?.endsWith(` ${repository.packageManager}`)
       ? []
       : ["package.json: the script pnpm and packageManager name different versions"]),
-    ...[...sources].flatMap(([file, text]) => findMarks(file, text)),
+    ...[...sources].flatMap(([file, text]) => findForbiddenPatterns(file, text)),
     ...pages
       .filter((file) => file.startsWith("docs/"))
       .flatMap((file) => pathProblems(file, readText(file) ?? "", isPresent)),
@@ -117,7 +117,7 @@ function problems(): readonly string[] {
 }
 
 if (import.meta.main) {
-  const found = problems();
+  const found = findProblems();
   for (const problem of found) console.log(problem);
   process.exitCode = found.length === 0 ? 0 : 1;
 }

@@ -1,4 +1,4 @@
-import { integer, jobsOf, parsed, text, UsageError } from "../arguments.ts";
+import { parseIntegerFlag, parseJobs, parseFlags, requireNonEmpty, UsageError } from "../arguments.ts";
 
 /** The options of `npm run explore`. */
 export interface ExploreArguments {
@@ -22,23 +22,23 @@ Exit codes: 0 if all scopes passed, 1 if an invariant is violated or a scope no 
 
 /** Parses the command line. Throws a {@link UsageError} naming the invalid flag and value. */
 export function readArguments(args: readonly string[], names: readonly string[]): ExploreArguments {
-  const values = parsed(args, {
+  const values = parseFlags(args, {
     scope: { type: "string", multiple: true },
     states: { type: "string" },
     jobs: { type: "string" },
     list: { type: "boolean" },
   });
-  const chosen = new Set(values.scope?.flatMap((scope) => namesOf(scope, names)) ?? names);
+  const chosen = new Set(values.scope?.flatMap((scope) => matchScopes(scope, names)) ?? names);
   return {
     scopes: names.filter((name) => chosen.has(name)),
-    states: values.states === undefined ? undefined : integer("--states", values.states, 1),
-    jobs: jobsOf(values.jobs),
+    states: values.states === undefined ? undefined : parseIntegerFlag("--states", values.states, 1),
+    jobs: parseJobs(values.jobs),
     list: values.list ?? false,
   };
 }
 
-function namesOf(wanted: string, names: readonly string[]): readonly string[] {
-  const start = text("--scope", wanted, "a scope name from --list");
+function matchScopes(wanted: string, names: readonly string[]): readonly string[] {
+  const start = requireNonEmpty("--scope", wanted, "a scope name from --list");
   if (names.includes(start)) return [start];
   const found = names.filter((name) => name.startsWith(start));
   if (found.length > 0) return found;

@@ -111,7 +111,7 @@ export function isCutShort({ statesMax }: ExploreRun, { ended }: Exploration, bo
 }
 
 /** The summary of the runs that passed, naming those that `--states` cut short. */
-export function verdictOf(ended: readonly (readonly [run: ExploreRun, isShort: boolean])[]): string {
+export function formatVerdict(ended: readonly (readonly [run: ExploreRun, isShort: boolean])[]): string {
   const cutShort = ended.flatMap(([{ name }, isShort]) => (isShort ? [name] : []));
   // Do not report a known bug as found if its run was cut short.
   const good = new Set(ended.flatMap(([run, isShort]) => (isShort && run.isWrong ? [] : [run.good])));
@@ -119,7 +119,7 @@ export function verdictOf(ended: readonly (readonly [run: ExploreRun, isShort: b
 }
 
 /** Formats the table row of a run with the given state limit. */
-export function rowOf(run: ExploreRun, { exploration, seconds }: ExploreReport, bound: number): string {
+export function formatRow(run: ExploreRun, { exploration, seconds }: ExploreReport, bound: number): string {
   const { name } = run;
   const { states, transitions, depth, ended } = exploration;
   const numbers = [states, transitions, depth].map((each) => each.toLocaleString("en").padStart(12)).join("");
@@ -129,10 +129,10 @@ export function rowOf(run: ExploreRun, { exploration, seconds }: ExploreReport, 
 }
 
 /** The header row of the table. */
-export const head = `${"scope".padEnd(nameWidth)}${["states", "transitions", "depth"].map((each) => each.padStart(12)).join("")}  ended`;
+export const tableHeader = `${"scope".padEnd(nameWidth)}${["states", "transitions", "depth"].map((each) => each.padStart(12)).join("")}  ended`;
 
 /** Formats a counterexample as numbered steps. */
-export function scriptOf({ name }: ExploreRun, { violation }: Exploration): string {
+export function formatCounterexample({ name }: ExploreRun, { violation }: Exploration): string {
   if (violation === undefined) return "";
   const steps = violation.steps.map((step, index) => `${String(index + 1).padStart(4)}  ${step}`);
   return [`${name}: ${violation.reason}`, ...steps].join("\n");

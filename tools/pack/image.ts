@@ -5,7 +5,7 @@ import { outputOf } from "../run.ts";
 import { root } from "../workspace.ts";
 
 /** The directory of the program and its dependencies in the image. */
-const home = "opt/quorate";
+const installDirectory = "opt/quorate";
 
 /**
  * Prepares a build context from which any container builder can create the image offline: the packed program, its
@@ -17,7 +17,7 @@ export async function layOutImage(tarball: string, context: string): Promise<voi
       `the container image must be built on Linux because it copies the local Node.js binary, got ${process.platform}`,
     );
   const image = join(context, "root");
-  await layOutProgram(tarball, join(image, home));
+  await layOutProgram(tarball, join(image, installDirectory));
   await copyNode(join(image, "usr/local/bin/node"), image);
   cpSync(join(root, "deploy/image"), context, { recursive: true });
   const pod = join(image, "opt/quorate-pod");
@@ -31,14 +31,14 @@ export async function layOutImage(tarball: string, context: string): Promise<voi
 }
 
 /** Copies the running Node.js binary, and its shared libraries to the paths from which it loads them. */
-async function copyNode(place: string, image: string): Promise<void> {
-  mkdirSync(dirname(place), { recursive: true });
+async function copyNode(destination: string, image: string): Promise<void> {
+  mkdirSync(dirname(destination), { recursive: true });
   const node = realpathSync(process.execPath);
   try {
-    linkSync(node, place);
+    linkSync(node, destination);
   } catch {
     // Hard links cannot cross file systems.
-    copyFileSync(node, place);
+    copyFileSync(node, destination);
   }
   const libraries = await outputOf("ldd", [process.execPath]);
   const paths = [...libraries.matchAll(/(?:=> |^\s*)(\/\S+) \(0x/gm)].map(([, path = ""]) => path);

@@ -10,7 +10,7 @@ export async function layOutProgram(tarball: string, folder: string): Promise<vo
   const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const modules = join(folder, "node_modules");
   for (const name of Object.keys(manifest.dependencies ?? {})) {
-    if (!existsSync(join(modules, name))) copyPackage(inWorkspace(name), name, modules, modules);
+    if (!existsSync(join(modules, name))) copyPackage(findInWorkspace(name), name, modules, modules);
   }
 }
 
@@ -20,9 +20,9 @@ export async function layOutProgram(tarball: string, folder: string): Promise<vo
  * it.
  */
 function copyPackage(path: string, name: string, common: string, own: string): void {
-  const place = join(existsSync(join(common, name)) ? own : common, name);
-  if (existsSync(place)) return;
-  cpSync(path, place, { recursive: true, dereference: true, filter: (file) => isUsed(file, path) });
+  const destination = join(existsSync(join(common, name)) ? own : common, name);
+  if (existsSync(destination)) return;
+  cpSync(path, destination, { recursive: true, dereference: true, filter: (file) => isUsed(file, path) });
   const { dependencies = {}, optionalDependencies = {} } = JSON.parse(
     readFileSync(join(path, "package.json"), "utf8"),
   ) as Manifest;
@@ -31,8 +31,8 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   for (const needed of [...Object.keys(dependencies), ...installed]) {
     const found = realpathSync(join(beside, needed));
     const known = join(common, needed, "package.json");
-    if (existsSync(known) && versionIn(known) === versionIn(join(found, "package.json"))) continue;
-    copyPackage(found, needed, common, join(place, "node_modules"));
+    if (existsSync(known) && readVersion(known) === readVersion(join(found, "package.json"))) continue;
+    copyPackage(found, needed, common, join(destination, "node_modules"));
   }
 }
 
@@ -45,11 +45,11 @@ function isUsed(file: string, path: string): boolean {
   return folder !== "node_modules" && !/\.(d\.[cm]?ts|map)$/.test(file);
 }
 
-function versionIn(manifest: string): string {
+function readVersion(manifest: string): string {
   return (JSON.parse(readFileSync(manifest, "utf8")) as Manifest).version;
 }
 
-function inWorkspace(name: string): string {
+function findInWorkspace(name: string): string {
   const places = workspacePackages().map(({ path }) => join(root, path, "node_modules", name));
   const found = places.find((place) => existsSync(place));
   if (found === undefined) throw new Error(`${name} is not installed in any workspace package; run npm run setup`);

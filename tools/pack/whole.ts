@@ -35,7 +35,7 @@ try {
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
-  for (const one of packages.values()) console.log(await packWhole(one, packages));
+  for (const one of packages.values()) console.log(await packSelfContained(one, packages));
   if (values.branch !== undefined) console.log(await commitProgram(values.branch));
   if (values.program === true) {
     rmSync(join(target, "program"), { recursive: true, force: true });
@@ -51,14 +51,14 @@ try {
   rmSync(work, { recursive: true });
 }
 
-async function packWhole({ manifest }: Unpacked, packages: ReadonlyMap<string, Unpacked>): Promise<string> {
-  const needed = withNeeded(manifest.name, packages);
+async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<string, Unpacked>): Promise<string> {
+  const needed = withDependencies(manifest.name, packages);
   const staging = mkdtempSync(join(work, "whole-"));
   for (const [name, one] of needed) {
-    const place = join(staging, name === manifest.name ? "package" : join("package/node_modules", name));
-    cpSync(one.folder, place, { recursive: true });
+    const destination = join(staging, name === manifest.name ? "package" : join("package/node_modules", name));
+    cpSync(one.folder, destination, { recursive: true });
     // npm treats the dependencies of a bundled package as bundled too, and does not install their executables.
-    writeFileSync(join(place, "package.json"), JSON.stringify({ ...one.manifest, dependencies: {} }));
+    writeFileSync(join(destination, "package.json"), JSON.stringify({ ...one.manifest, dependencies: {} }));
   }
   // Some package managers do not inspect bundled packages, so their external dependencies are listed here.
   const dependencies = Object.assign({}, ...[...needed.values()].map((one) => one.manifest.dependencies));
@@ -98,7 +98,7 @@ async function commitProgram(branch: string): Promise<string> {
 }
 
 /** The package and its transitive workspace dependencies. */
-function withNeeded(name: string, packages: ReadonlyMap<string, Unpacked>): ReadonlyMap<string, Unpacked> {
+function withDependencies(name: string, packages: ReadonlyMap<string, Unpacked>): ReadonlyMap<string, Unpacked> {
   const needed = new Map<string, Unpacked>();
   const add = (next: string): void => {
     const found = packages.get(next);

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { type Message, type ProposerId, copyBriefly } from "../../packages/replica/src/index.ts";
+import { type Message, type ProposerId, copyShortLived } from "../../packages/replica/src/index.ts";
 import { frameWith, sampleMessages } from "../../packages/replica/src/testing/index.ts";
 import { decodeFrame } from "../../packages/transport-grpc/src/codec/decode.ts";
 import { encodeFrame } from "../../packages/transport-grpc/src/codec/encode.ts";
@@ -93,7 +93,7 @@ function acceptsOf({ messages, processes }: protos.FrameReceived): object {
     return keys.map((key, row) => {
       const ballot = { epoch, counter: Number(counters[row]), proposer };
       const next = nexts[row] === "0" ? undefined : { epoch, counter: Number(nexts[row]), proposer };
-      const body = { kind: "accept", key, ballot, value: copyBriefly(values[row] ?? Buffer.of()), next };
+      const body = { kind: "accept", key, ballot, value: copyShortLived(values[row] ?? Buffer.of()), next };
       return { kind: "question", attempt: attempt + row, body };
     });
   });

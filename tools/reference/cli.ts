@@ -14,7 +14,7 @@ function descendantsOf(command: Command): readonly Command[] {
   return command.commands.flatMap((child) => [child, ...descendantsOf(child)]);
 }
 
-function sentence(text: string): string {
+function formatSentence(text: string): string {
   return prose(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);
 }
 
@@ -43,7 +43,7 @@ function section(command: Command, globalFlags: ReadonlySet<string>): readonly s
   ];
   return [
     heading,
-    sentence(command.description()),
+    formatSentence(command.description()),
     `Usage: ${code(help.commandUsage(command))}`,
     table(["Argument or flag", "Description"], parameters),
     epilogueOf(command),
@@ -63,7 +63,7 @@ export function cliPage(): string {
     "# Command-line reference",
     table(
       ["Subcommand", "Description"],
-      program.commands.map((command) => [link(command), sentence(command.summary() || command.description())]),
+      program.commands.map((command) => [link(command), formatSentence(command.summary() || command.description())]),
     ),
     "## Global flags",
     "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",

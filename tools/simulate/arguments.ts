@@ -1,4 +1,4 @@
-import { integer, jobsOf, parsed, text, UsageError } from "../arguments.ts";
+import { parseIntegerFlag, parseJobs, parseFlags, requireNonEmpty, UsageError } from "../arguments.ts";
 
 /** The options of `npm run simulate`. */
 export interface SimulateArguments {
@@ -34,7 +34,7 @@ const lastSeed = Number.MAX_SAFE_INTEGER - 1;
 
 /** Parses the command line. Throws a {@link UsageError} naming the invalid flag and value. */
 export function readArguments(args: readonly string[]): SimulateArguments {
-  const values = parsed(args, {
+  const values = parseFlags(args, {
     clients: { type: "boolean" },
     seeds: { type: "string" },
     from: { type: "string" },
@@ -44,7 +44,7 @@ export function readArguments(args: readonly string[]): SimulateArguments {
     trace: { type: "string" },
     plan: { type: "string" },
   });
-  const seed = values.seed === undefined ? undefined : integer("--seed", values.seed, 0, lastSeed);
+  const seed = values.seed === undefined ? undefined : parseIntegerFlag("--seed", values.seed, 0, lastSeed);
   for (const name of ["trace", "plan"] as const) {
     if (values[name] !== undefined && seed === undefined) throw new UsageError(`--${name} needs --seed`);
   }
@@ -56,8 +56,8 @@ export function readArguments(args: readonly string[]): SimulateArguments {
   for (const name of ["resume", "plan"] as const) {
     if (clients && values[name] !== undefined) throw new UsageError(`--${name} cannot be combined with --clients`);
   }
-  const from = integer("--from", values.from ?? "1", 0, lastSeed);
-  const seeds = integer("--seeds", values.seeds ?? "1000", 1);
+  const from = parseIntegerFlag("--from", values.from ?? "1", 0, lastSeed);
+  const seeds = parseIntegerFlag("--seeds", values.seeds ?? "1000", 1);
   if (seeds > lastSeed - from + 1) {
     throw new UsageError(`--seeds is ${seeds} from seed ${from} on; the last seed there is is ${lastSeed}`);
   }
@@ -65,15 +65,15 @@ export function readArguments(args: readonly string[]): SimulateArguments {
     clients,
     from,
     seeds,
-    jobs: jobsOf(values.jobs),
-    resume: values.resume === undefined ? undefined : text("--resume", values.resume, "the name of a file"),
+    jobs: parseJobs(values.jobs),
+    resume: values.resume === undefined ? undefined : requireNonEmpty("--resume", values.resume, "the name of a file"),
     seed,
-    trace: values.trace === undefined ? undefined : text("--trace", values.trace, "the name of a file"),
-    plan: values.plan === undefined ? {} : record(values.plan),
+    trace: values.trace === undefined ? undefined : requireNonEmpty("--trace", values.trace, "the name of a file"),
+    plan: values.plan === undefined ? {} : parsePlan(values.plan),
   };
 }
 
-function record(json: string): Readonly<Record<string, unknown>> {
+function parsePlan(json: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(json);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ...value };

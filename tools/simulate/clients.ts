@@ -4,9 +4,9 @@ import { planOf } from "../../test/simulation/plan.ts";
 import { runTwice } from "../../test/simulation/run.ts";
 import { type Summary, emptySummary, merge, violationText } from "../../test/simulation/summary.ts";
 import type { SimulateArguments } from "./arguments.ts";
-import { written } from "./one.ts";
+import { writeOrThrow } from "./one.ts";
 import { type Range, slicesOf } from "./state.ts";
-import { inWorkers } from "./threads.ts";
+import { runInWorkers } from "./threads.ts";
 
 const sliceSeeds = 10;
 const violationsMax = 10;
@@ -19,7 +19,7 @@ export function simulateClients(wanted: SimulateArguments): Promise<number> {
 }
 
 async function runOne(seed: number, file: string | undefined): Promise<number> {
-  const write = (name: string, text: string): void => written(name, () => writeFileSync(name, text));
+  const write = (name: string, text: string): void => writeOrThrow(name, () => writeFileSync(name, text));
   // An unwritable file is reported before the run.
   if (file !== undefined) for (const name of [file, `${file}.txt`]) write(name, "");
   const { trace, ...result } = await runTwice(seed, file === undefined ? 0 : traceEventsMax);
@@ -49,7 +49,7 @@ async function runRange({ from, seeds, jobs }: SimulateArguments): Promise<numbe
   const timer = setInterval(report, progressMs);
   const next = (): Range | undefined =>
     isInterrupted || summary.violations.length >= violationsMax ? undefined : slices.next().value;
-  await inWorkers<Summary>(new URL("clients-worker.ts", import.meta.url), jobs, next, (_, part) => {
+  await runInWorkers<Summary>(new URL("clients-worker.ts", import.meta.url), jobs, next, (_, part) => {
     summary = merge(summary, part);
   }).finally(() => clearInterval(timer));
   report();

@@ -2,15 +2,15 @@ import { closeSync, openSync, writeFileSync } from "node:fs";
 import { type SeedResult, planOfSeed, planWith, renderTrace, runTwice } from "@quorate/simulator";
 import { FileError, UsageError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
-import { indented } from "./report.ts";
+import { indentDetail } from "./report.ts";
 
 const traceEventsMax = 1_000_000;
 
 /** Runs one seed, prints the result, and writes its trace if requested. Resolves with the exit code. */
 export async function runOne(seed: number, { plan: difference, trace }: SimulateArguments): Promise<number> {
-  const plan = changedPlan(seed, difference);
+  const plan = planWithOverrides(seed, difference);
   if (trace !== undefined)
-    for (const file of [trace, `${trace}.txt`]) written(file, () => closeSync(openSync(file, "a")));
+    for (const file of [trace, `${trace}.txt`]) writeOrThrow(file, () => closeSync(openSync(file, "a")));
   const result = await runTwice(seed, { plan, traceEvents: trace === undefined ? 0 : traceEventsMax });
   const { violation, operations, reconfigurations, hash, virtualMs } = result;
   console.log(`plan ${JSON.stringify(result.plan)}`);
@@ -18,7 +18,7 @@ export async function runOne(seed: number, { plan: difference, trace }: Simulate
   console.log(`operations ${JSON.stringify(operations)}, reconfigurations ${JSON.stringify(reconfigurations)}`);
   if (violation !== undefined) {
     const { atMs, invariant, rule, detail } = violation;
-    console.log(`VIOLATION after ${atMs} ms: ${invariant} (${rule})\n  ${indented(detail)}`);
+    console.log(`VIOLATION after ${atMs} ms: ${invariant} (${rule})\n  ${indentDetail(detail)}`);
   }
   if (trace !== undefined) console.log(`trace written to ${writeTrace(trace, result).join(", ")}`);
   return violation === undefined ? 0 : 1;
@@ -31,11 +31,11 @@ export function writeTrace(file: string, { trace, timeline, ...result }: SeedRes
     [`${file}.txt`, renderTrace(trace)],
   ];
   if (timeline !== undefined) texts.push([`${file}.html`, timeline]);
-  for (const [name, text] of texts) written(name, () => writeFileSync(name, text));
+  for (const [name, text] of texts) writeOrThrow(name, () => writeFileSync(name, text));
   return texts.map(([name]) => name);
 }
 
-function changedPlan(seed: number, difference: SimulateArguments["plan"]): SeedResult["plan"] {
+function planWithOverrides(seed: number, difference: SimulateArguments["plan"]): SeedResult["plan"] {
   try {
     return planWith(planOfSeed(seed), difference);
   } catch (error) {
@@ -44,7 +44,7 @@ function changedPlan(seed: number, difference: SimulateArguments["plan"]): SeedR
 }
 
 /** Runs `write`, and turns its failure into a {@link FileError} for `--trace`. */
-export function written(file: string, write: () => void): void {
+export function writeOrThrow(file: string, write: () => void): void {
   try {
     write();
   } catch (error) {

@@ -1,18 +1,26 @@
 import { type Summary, runSeed, runTwice, sameTrace, shrink } from "@quorate/simulator";
 import { FileError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
-import { conclusionOf, endingText, findingText, findingsOf, progressLine, reportOf, shrunkenText } from "./report.ts";
+import {
+  conclusionOf,
+  endingText,
+  findingText,
+  sortedFindings,
+  progressLine,
+  formatReport,
+  formatMinimizedPlan,
+} from "./report.ts";
 import {
   type Progress,
   type Range,
-  countOf,
+  countRemaining,
   loadProgress,
   noProgress,
   saveProgress,
   slicesOf,
   withRange,
 } from "./state.ts";
-import { inWorkers } from "./threads.ts";
+import { runInWorkers } from "./threads.ts";
 
 const sliceSeeds = 25;
 const progressMs = 5_000;
@@ -27,17 +35,17 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
   if (resume !== undefined) saveProgress(resume, before);
   const range: Range = [from, from + seeds];
   const slices = slicesOf(range, before.done, sliceSeeds);
-  const total = before.summary.seeds + countOf(range, before.done);
+  const total = before.summary.seeds + countRemaining(range, before.done);
   const startedAtMs = performance.now();
   let progress: Progress = before;
   let saveFailure: FileError | undefined;
-  const say = () => {
+  const reportProgress = () => {
     const ran = progress.summary.seeds - before.summary.seeds;
     console.log(progressLine(progress.summary, total, (performance.now() - startedAtMs) / 1000, ran));
     if (resume !== undefined) saveFailure = failureOf(() => saveProgress(resume, progress));
     if (saveFailure !== undefined) console.error(`simulate: ${saveFailure.message}`);
   };
-  const timer = setInterval(say, progressMs);
+  const timer = setInterval(reportProgress, progressMs);
   let isStopped = false;
   process.once("SIGINT", () => (isStopped = true));
   const next = (): Range | undefined =>
@@ -45,12 +53,12 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
   if (before.summary.findings.length >= findingsMax) {
     console.log(`no seed is run: ${resume} holds ${findingsMax} violations or more already; begin with another file`);
   }
-  await inWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, next, (done, summary) => {
+  await runInWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, next, (done, summary) => {
     progress = withRange(progress, done, summary);
   }).finally(() => clearInterval(timer));
-  say();
-  console.log(reportOf(progress.summary));
-  const left = countOf(range, progress.done);
+  reportProgress();
+  console.log(formatReport(progress.summary));
+  const left = countRemaining(range, progress.done);
   for (const line of endingText(progress.summary, { left, isInterrupted: isStopped, resume })) console.log(line);
   await showFindings(progress.summary);
   const { code, lines } = conclusionOf(progress.summary, isStopped);
@@ -60,7 +68,7 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
 }
 
 async function showFindings(summary: Summary): Promise<void> {
-  const findings = findingsOf(summary);
+  const findings = sortedFindings(summary);
   for (const finding of findings) console.log(findingText(finding));
   const [first] = findings;
   if (first === undefined) return;
@@ -69,7 +77,7 @@ async function showFindings(summary: Summary): Promise<void> {
   const failed = await run(first.seed);
   if (failed.violation === undefined) return;
   const { result, runs } = await shrink(failed, shrinkRunsMax, (plan) => run(plan.seed, { plan }));
-  console.log(shrunkenText(result, runs));
+  console.log(formatMinimizedPlan(result, runs));
 }
 
 function failureOf(save: () => void): FileError | undefined {

@@ -13,14 +13,14 @@ export function progressLine(summary: Summary, total: number, seconds: number, r
 }
 
 /** Formats the summary of a run. */
-export function reportOf(summary: Summary): string {
+export function formatReport(summary: Summary): string {
   const { seeds, operations, faults, completed, aborted, findings } = summary;
-  const missing = missingOf(summary);
+  const missing = unreachedSituations(summary);
   return [
     `seeds            ${seeds}, ${(summary.virtualMs / 3_600_000).toFixed(1)} hours of virtual time`,
-    `operations       ${countsOf(operations)}; at least ${summary.operationsMin} in a seed`,
+    `operations       ${formatCounts(operations)}; at least ${summary.operationsMin} in a seed`,
     `reconfigurations ${completed} completed (${(completed / seeds).toFixed(2)} a seed), ${aborted} aborted`,
-    `faults           ${countsOf(faults)}`,
+    `faults           ${formatCounts(faults)}`,
     `situations       ${allSituations.length - missing.length} of ${allSituations.length} reached`,
     ...(seeds < enoughSeeds ? missing.slice(0, missingShown) : missing).map((situation) => `  never: ${situation}`),
     ...(seeds < enoughSeeds && missing.length > missingShown ? [`  and ${missing.length - missingShown} more`] : []),
@@ -29,7 +29,7 @@ export function reportOf(summary: Summary): string {
 }
 
 /** The violations sorted by seed, so that the order does not depend on thread timing. */
-export function findingsOf({ findings }: Summary): Summary["findings"] {
+export function sortedFindings({ findings }: Summary): Summary["findings"] {
   return findings.toSorted((a, b) => a.seed - b.seed);
 }
 
@@ -48,16 +48,16 @@ export function endingText(
 /** Formats a violation with the command that replays it. */
 export function findingText({ seed, invariant, rule, detail }: Summary["findings"][number]): string {
   const replay = `npm run simulate -- --seed ${seed} --trace seed-${seed}.json`;
-  return `VIOLATION in seed ${seed}: ${invariant} (${rule})\n  ${indented(detail)}\n  replay: ${replay}`;
+  return `VIOLATION in seed ${seed}: ${invariant} (${rule})\n  ${indentDetail(detail)}\n  replay: ${replay}`;
 }
 
 /** Indents the continuation lines of a violation's details. */
-export function indented(detail: string): string {
+export function indentDetail(detail: string): string {
   return detail.replaceAll("\n", "\n  ");
 }
 
 /** Describes the minimized plan of a failing seed, with the command that replays it. */
-export function shrunkenText({ plan, seed, violation }: SeedResult, runs: number): string {
+export function formatMinimizedPlan({ plan, seed, violation }: SeedResult, runs: number): string {
   const difference = JSON.stringify(differenceOf(planOfSeed(seed), plan));
   const replay = `npm run simulate -- --seed ${seed} --plan '${difference}' --trace seed-${seed}-small.json`;
   return `seed ${seed} shrunken in ${runs} runs to a violation after ${violation?.atMs} ms\n  replay: ${replay}`;
@@ -71,15 +71,15 @@ export function conclusionOf(
   if (summary.findings.length > 0) return { code: 1, lines: [] };
   if (isStopped) return { code: 130, lines: [] };
   if (summary.seeds < enoughSeeds) return { code: 0, lines: [] };
-  const lines = missingOf(summary).map((situation) => `never reached: ${situation}`);
+  const lines = unreachedSituations(summary).map((situation) => `never reached: ${situation}`);
   return { code: lines.length === 0 ? 0 : 1, lines };
 }
 
-function missingOf({ situations }: Summary): readonly string[] {
+function unreachedSituations({ situations }: Summary): readonly string[] {
   return allSituations.filter((situation) => situations[situation] === undefined);
 }
 
-function countsOf(counts: Readonly<Record<string, number>>): string {
+function formatCounts(counts: Readonly<Record<string, number>>): string {
   const parts = Object.entries(counts).toSorted((a, b) => b[1] - a[1]);
   return `${sumOf(counts)} (${parts.map(([name, count]) => `${count} ${name}`).join(", ")})`;
 }

@@ -22,9 +22,9 @@ export const noProgress: Progress = { format, done: [], summary: emptySummary };
 
 /** Reads the progress file, or returns {@link noProgress} if it does not exist. Throws a FileError if it is invalid. */
 export function loadProgress(file: string): Progress {
-  const text = doing(file, "read", () => (existsSync(file) ? readFileSync(file, "utf8") : undefined));
+  const text = withFileError(file, "read", () => (existsSync(file) ? readFileSync(file, "utf8") : undefined));
   if (text === undefined) return noProgress;
-  const progress = parsed(text);
+  const progress = parseJson(text);
   const problem = problemOf(progress);
   if (problem === undefined) return progress as Progress;
   throw new FileError(`${file} is no progress of simulations: ${problem}; delete it, or give --resume another file`);
@@ -32,7 +32,7 @@ export function loadProgress(file: string): Progress {
 
 /** Writes the progress file atomically. Throws a FileError on failure. */
 export function saveProgress(file: string, progress: Progress): void {
-  doing(file, "written", () => {
+  withFileError(file, "written", () => {
     writeFileSync(`${file}.new`, `${JSON.stringify(progress)}\n`);
     renameSync(`${file}.new`, file);
   });
@@ -62,13 +62,13 @@ export function* slicesOf([from, to]: Range, done: readonly Range[], size: numbe
 }
 
 /** Returns how many seeds of a range are not done. */
-export function countOf(range: Range, done: readonly Range[]): number {
+export function countRemaining(range: Range, done: readonly Range[]): number {
   let count = 0;
   for (const [from, to] of slicesOf(range, done, Number.POSITIVE_INFINITY)) count += to - from;
   return count;
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -84,7 +84,7 @@ function problemOf(content: unknown): string | undefined {
   if (!isRanges(done)) return `"done" is no list of ranges of seeds, in order and apart`;
   if (!isRecord(summary)) return `it has no "summary"`;
   for (const [name, empty] of Object.entries(emptySummary)) {
-    if (!isLike(summary[name], empty)) return `"summary.${name}" is ${JSON.stringify(summary[name])}`;
+    if (!hasSameShape(summary[name], empty)) return `"summary.${name}" is ${JSON.stringify(summary[name])}`;
   }
   return undefined;
 }
@@ -104,7 +104,7 @@ function isRanges(value: unknown): boolean {
 /**
  * Whether a summary field has the same type as in the empty summary: a count, a record of counts or a list of findings.
  */
-function isLike(value: unknown, empty: unknown): boolean {
+function hasSameShape(value: unknown, empty: unknown): boolean {
   if (typeof empty === "number") return isCount(value);
   if (!Array.isArray(empty)) return isRecord(value) && Object.values(value).every(isCount);
   const isText = (each: unknown) => typeof each === "string";
@@ -127,7 +127,7 @@ function isCount(value: unknown): value is number {
   return typeof value === "number" && Number.isFinite(value) && value >= 0;
 }
 
-function doing<Result>(file: string, what: string, act: () => Result): Result {
+function withFileError<Result>(file: string, what: string, act: () => Result): Result {
   try {
     return act();
   } catch (error) {

@@ -5,7 +5,7 @@ import type { Range } from "./state.ts";
 const resourceLimits = { maxYoungGenerationSizeMb: 64 };
 
 /** Distributes ranges of seeds to `count` threads that run `script`; rejects when one of them fails. */
-export async function inWorkers<Summary>(
+export async function runInWorkers<Summary>(
   script: URL,
   count: number,
   next: () => Range | undefined,
@@ -16,7 +16,7 @@ export async function inWorkers<Summary>(
     if (range === undefined) return;
     const thread = new Worker(script, { resourceLimits });
     try {
-      for (; range !== undefined; range = next()) onDone(range, await answerOf<Summary>(thread, range));
+      for (; range !== undefined; range = next()) onDone(range, await requestSummary<Summary>(thread, range));
     } finally {
       await thread.terminate();
     }
@@ -24,7 +24,7 @@ export async function inWorkers<Summary>(
   await Promise.all(Array.from({ length: count }, worker));
 }
 
-function answerOf<Summary>(thread: Worker, range: Range): Promise<Summary> {
+function requestSummary<Summary>(thread: Worker, range: Range): Promise<Summary> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number) => reject(new Error(`a worker ended with ${code} in seeds ${range.join(" to ")}`));
     thread.once("error", reject).once("exit", onExit);

@@ -49,7 +49,7 @@ describe("bootstrapping a single-member cluster", () => {
 
 describe("a bootstrap reservation", () => {
   const former = memberOf("former");
-  const asked = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
+  const reserveRequest = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
     kind: "reserve",
     token: "token",
     list: ["former=x", "self=y"],
@@ -57,30 +57,30 @@ describe("a bootstrap reservation", () => {
     ...change,
   });
   const anyone: Partial<Frame> = { cluster: "", to: "", epoch: 0, configuration: "" };
-  const nothing = { configuration: { epoch: 0, id: "" } } as never;
+  const noConfiguration = { configuration: { epoch: 0, id: "" } } as never;
 
-  async function reserved() {
+  async function startReserved() {
     const scripted = await startScripted();
-    const answers = scripted.ask(former, nothing, asked(), anyone);
+    const responses = scripted.request(former, noConfiguration, reserveRequest(), anyone);
     await scripted.clock.settle();
-    expect(answers).toEqual([{ kind: "reserved" }]);
+    expect(responses).toEqual([{ kind: "reserved" }]);
     return scripted;
   }
 
   it("is acknowledged only after it is durable", async () => {
-    const { ask, clock, store, replica } = await startScripted();
-    const release = store.hold("write");
-    const answers = ask(former, nothing, asked(), anyone);
+    const { request, clock, store, replica } = await startScripted();
+    const release = store.block("write");
+    const responses = request(former, noConfiguration, reserveRequest(), anyone);
     await clock.settle();
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     release();
     await clock.settle();
-    expect(answers).toEqual([{ kind: "reserved" }]);
+    expect(responses).toEqual([{ kind: "reserved" }]);
     await replica.close();
   });
 
   it("prevents the store from forming a cluster itself", async () => {
-    const { replica, clock } = await reserved();
+    const { replica, clock } = await startReserved();
     const refused = replica.form().catch((error: unknown) => error);
     await clock.settle();
     expect(await refused).toMatchObject({ reason: "STORE_MISMATCH", outcome: "not-applied" });
@@ -89,22 +89,22 @@ describe("a bootstrap reservation", () => {
   });
 
   it("can be repeated by the same bootstrapping node", async () => {
-    const { ask, clock, replica } = await reserved();
-    const answers = ask(former, nothing, asked(), anyone);
+    const { request, clock, replica } = await startReserved();
+    const responses = request(former, noConfiguration, reserveRequest(), anyone);
     await clock.settle();
-    expect(answers).toEqual([{ kind: "reserved" }]);
+    expect(responses).toEqual([{ kind: "reserved" }]);
     await replica.close();
   });
 
   it.each([
-    ["token", asked({ token: "other" })],
-    ["list", asked({ list: ["former=x", "self=y", "third=z"] })],
-    ["former", asked({ former: "store-other" as StoreId })],
+    ["token", reserveRequest({ token: "other" })],
+    ["list", reserveRequest({ list: ["former=x", "self=y", "third=z"] })],
+    ["former", reserveRequest({ former: "store-other" as StoreId })],
   ])("rejects a second request with a different %s", async (_, body) => {
-    const { ask, clock, replica } = await reserved();
-    const answers = ask(former, nothing, body, anyone);
+    const { request, clock, replica } = await startReserved();
+    const responses = request(former, noConfiguration, body, anyone);
     await clock.settle();
-    expect(answers).toMatchObject([{ kind: "refused", why: "reserved" }]);
+    expect(responses).toMatchObject([{ kind: "refused", why: "reserved" }]);
     await replica.close();
   });
 });
@@ -116,7 +116,7 @@ describe("bootstrapping from an initial member list", () => {
   });
   afterEach(() => cluster.close());
 
-  const listed = (names: readonly string[], token = "token") => ({
+  const initialCluster = (names: readonly string[], token = "token") => ({
     members: targets(names.map((name) => ({ node: name as NodeId, address: `memory://${name}` }))),
     token,
   });
@@ -126,7 +126,7 @@ describe("bootstrapping from an initial member list", () => {
     await cluster.add("b"),
     await cluster.add("c"),
   ];
-  const refusedAs = (reason: string) => ({ reason, outcome: "not-applied" });
+  const notAppliedError = (reason: string) => ({ reason, outcome: "not-applied" });
   const isProbe = ({ messages }: Frame) => messages.some(({ body }) => body.kind === "probe");
   /** Returns a function that reports whether any node has acknowledged a reservation since this call. */
   const watchReservations = () => {
@@ -141,7 +141,7 @@ describe("bootstrapping from an initial member list", () => {
 
   it("creates one cluster of all listed nodes", async () => {
     const [a, b, c] = await start();
-    const id = await a.replica.formWith(listed(names));
+    const id = await a.replica.formWith(initialCluster(names));
     for (const node of [a, b, c]) {
       expect(node.replica.status()).toMatchObject({
         cluster: id,
@@ -155,7 +155,7 @@ describe("bootstrapping from an initial member list", () => {
 
   it("waits for nodes that start later", async () => {
     const a = await cluster.add("a");
-    const forming = a.replica.formWith(listed(names));
+    const forming = a.replica.formWith(initialCluster(names));
     const isReserved = watchReservations();
     await cluster.add("b");
     await until("b is reserved", isReserved);
@@ -168,14 +168,14 @@ describe("bootstrapping from an initial member list", () => {
   it("serves no clients until it commits, and resumes after the bootstrapping node restarts", async () => {
     const [a, b, c] = await start();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
-    const first = a.replica.formWith(listed(names)).catch((error: unknown) => error);
+    const first = a.replica.formWith(initialCluster(names)).catch((error: unknown) => error);
     await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
-    await expect(put(a, "k", "early")).rejects.toMatchObject(refusedAs("NOT_READY"));
+    await expect(put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
     a.crash();
     expect(await first).toMatchObject({ reason: "NOT_READY" });
     await a.restart();
     expect(stageOf(a)).toBe("forming");
-    await expect(put(a, "k", "early")).rejects.toMatchObject(refusedAs("NOT_READY"));
+    await expect(put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
     cluster.network.filter(undefined);
     await until("all are members", () => [a, b, c].every((node) => stageOf(node) === "member"));
     await put(a, "k", "v");
@@ -188,13 +188,17 @@ describe("bootstrapping from an initial member list", () => {
   it("can be repeated after a restart, but not with a different list or token", async () => {
     const [a] = await start();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
-    void a.replica.formWith(listed(names)).catch(() => undefined);
+    void a.replica.formWith(initialCluster(names)).catch(() => undefined);
     await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     a.crash();
     await a.restart();
-    await expect(a.replica.formWith(listed(["a", "b"]))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
-    await expect(a.replica.formWith(listed(names, "other"))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
-    const again = a.replica.formWith(listed(names));
+    await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
+      notAppliedError("STORE_MISMATCH"),
+    );
+    await expect(a.replica.formWith(initialCluster(names, "other"))).rejects.toMatchObject(
+      notAppliedError("STORE_MISMATCH"),
+    );
+    const again = a.replica.formWith(initialCluster(names));
     cluster.network.filter(undefined);
     await again;
     expect(stageOf(a)).toBe("member");
@@ -203,13 +207,13 @@ describe("bootstrapping from an initial member list", () => {
   it("fails if a node is reserved for another bootstrap", async () => {
     const [a] = await start();
     const isReserved = watchReservations();
-    const first = a.replica.formWith(listed(["a", "b", "missing"])).catch((error: unknown) => error);
+    const first = a.replica.formWith(initialCluster(["a", "b", "missing"])).catch((error: unknown) => error);
     await until("b is reserved", isReserved);
     a.crash();
-    expect(await first).toMatchObject(refusedAs("NOT_READY"));
-    const other = cluster.node("c").replica.formWith(listed(["c", "b"]));
+    expect(await first).toMatchObject(notAppliedError("NOT_READY"));
+    const other = cluster.node("c").replica.formWith(initialCluster(["c", "b"]));
     await expect(other).rejects.toMatchObject({
-      ...refusedAs("STORE_MISMATCH"),
+      ...notAppliedError("STORE_MISMATCH"),
       message: expect.stringContaining("b at"),
     });
     expect(stageOf(cluster.node("c"))).toBe("blank");
@@ -218,26 +222,30 @@ describe("bootstrapping from an initial member list", () => {
   it("fails if a node already belongs to a cluster", async () => {
     const [a, b] = await start();
     await b.replica.form();
-    await expect(a.replica.formWith(listed(["a", "b"]))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
+    await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
+      notAppliedError("STORE_MISMATCH"),
+    );
     expect(stageOf(a)).toBe("blank");
   });
 
   it("never resets an existing cluster to its initial members", async () => {
     const [a, b] = await start();
-    await a.replica.formWith(listed(["a", "b"]));
+    await a.replica.formWith(initialCluster(["a", "b"]));
     const request = { target: targets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
     await a.replica.reconfigure(request, () => {}, soon());
-    await expect(a.replica.formWith(listed(["a", "b"]))).rejects.toMatchObject(refusedAs("STORE_MISMATCH"));
+    await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
+      notAppliedError("STORE_MISMATCH"),
+    );
     await until("b was removed", () => stageOf(b) === "retired");
     expect(a.replica.status().configuration).toMatchObject({ members: [{ node: "a" }] });
   });
 
   it.each([
-    ["omits the bootstrapping node", listed(["b", "c"])],
-    ["contains a node twice", listed(["a", "b", "b"])],
+    ["omits the bootstrapping node", initialCluster(["b", "c"])],
+    ["contains a node twice", initialCluster(["a", "b", "b"])],
   ])("rejects a list that %s, without changing the store", async (_, initial) => {
     const [a] = await start();
-    await expect(a.replica.formWith(initial)).rejects.toMatchObject(refusedAs("INVALID_ARGUMENT"));
+    await expect(a.replica.formWith(initial)).rejects.toMatchObject(notAppliedError("INVALID_ARGUMENT"));
     expect(stageOf(a)).toBe("blank");
   });
 });

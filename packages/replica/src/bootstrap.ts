@@ -8,7 +8,7 @@ import { stageOf } from "./content/durable-state.ts";
 import { newId } from "./content/ids.ts";
 import { OperationError } from "./api/error.ts";
 import type { Exchange } from "./rounds/exchange.ts";
-import type { AnswerBody, ControlBody } from "./api/frame.ts";
+import type { ResponseBody, ControlBody } from "./api/frame.ts";
 import type { Clock } from "./api/ports.ts";
 import type { InitialCluster, ReconfigureRequest, ReplicaOptions } from "./api/replica.ts";
 
@@ -41,7 +41,7 @@ export class Bootstrap {
   async formWith(initial: InitialCluster): Promise<string> {
     const { node, address, clock, core, isStopped } = this.#options;
     this.#checkRoles(initial.members);
-    const problem = listProblem(initial.members, { node, address });
+    const problem = validateMemberList(initial.members, { node, address });
     if (problem !== undefined) throw new OperationError("INVALID_ARGUMENT", "not-applied", problem);
     const { exchange, self, host } = core();
     if (stageOf(host.state).kind === "blank") {
@@ -51,7 +51,7 @@ export class Bootstrap {
       this.#checkForming(initial);
     }
     await this.#commit(initial);
-    return core().inForce.context().cluster;
+    return core().currentConfiguration.context().cluster;
   }
 
   /** Resumes a bootstrap that the previous process did not finish. */
@@ -59,7 +59,7 @@ export class Bootstrap {
     const { core, observe } = this.#options;
     const { forming } = core().host.state.identity;
     if (forming === undefined) return;
-    this.#commit(initialFrom(forming)).catch((error: unknown) => {
+    this.#commit(parseMemberList(forming)).catch((error: unknown) => {
       observe({ kind: "change", detail: `failed to commit the initial cluster configuration: ${String(error)}` });
     });
   }
@@ -70,7 +70,7 @@ export class Bootstrap {
     const cluster = newId(random);
     const id = newId(random) as ConfigurationId;
     const configuration = formed({ node, store: self, address }, id, firstLevel);
-    await form({ host, ballots, configuration, cluster, initial });
+    await writeFirstConfiguration({ host, ballots, configuration, cluster, initial });
     return cluster;
   }
 
@@ -89,25 +89,25 @@ export class Bootstrap {
         "cannot bootstrap a cluster: the store is already in use",
       );
     }
-    if (forming.token === initial.token && forming.list.join() === listOf(initial).join()) return;
+    if (forming.token === initial.token && forming.list.join() === canonicalMemberList(initial).join()) return;
     const detail = `this node is already bootstrapping a different cluster: ${forming.list.join(", ")} with token ${forming.token}`;
     throw new OperationError("STORE_MISMATCH", "not-applied", detail);
   }
 
   #commit(initial: InitialCluster): Promise<void> {
-    this.#committing ??= this.#committed(initial);
+    this.#committing ??= this.#addInitialMembers(initial);
     return this.#committing;
   }
 
   /** Adds all other initial members in one membership change, and retries until it is committed. */
-  async #committed(initial: InitialCluster): Promise<void> {
+  async #addInitialMembers(initial: InitialCluster): Promise<void> {
     const { clock, observe, core, change, isStopped } = this.#options;
-    const wanted = listOf(initial).join();
+    const wanted = canonicalMemberList(initial).join();
     while (!isStopped()) {
-      const { configuration } = core().inForce;
+      const { configuration } = core().currentConfiguration;
       const present = configuration?.kind === "stable" ? configuration.members : [];
-      if (listOf({ members: present, token: "" }).join() === wanted) {
-        return core().host.identify((identity) => ({ ...identity, forming: undefined }));
+      if (canonicalMemberList({ members: present, token: "" }).join() === wanted) {
+        return core().host.updateIdentity((identity) => ({ ...identity, forming: undefined }));
       }
       await change({ target: initial.members, replace: [], expectedEpoch: undefined, dryRun: false }).catch(
         (error: unknown) => {
@@ -124,7 +124,7 @@ export class Bootstrap {
 }
 
 /** Validates an initial member list: no duplicates, and it includes this node. Returns an error message, if any. */
-function listProblem(members: readonly Target[], self: Target): string | undefined {
+function validateMemberList(members: readonly Target[], self: Target): string | undefined {
   for (const part of ["node", "address"] as const) {
     const names = members.map((member) => member[part]);
     const twice = names.find((name, index) => names.indexOf(name) < index);
@@ -135,7 +135,7 @@ function listProblem(members: readonly Target[], self: Target): string | undefin
 }
 
 /** Writes the first configuration of a new single-member cluster. */
-async function form(options: {
+async function writeFirstConfiguration(options: {
   readonly host: AcceptorHost;
   readonly ballots: Ballots;
   readonly configuration: Stable;
@@ -145,20 +145,26 @@ async function form(options: {
   const { host, ballots, configuration, cluster, initial } = options;
   // The first configuration is not voted on. Its ballot has epoch 0, so every later ballot is higher.
   const link: Link = { configuration, ballot: ballots.draw(0) };
-  const forming = initial && { token: initial.token, list: listOf(initial) };
-  const answer = await host.form(cluster, link, forming);
-  if (answer.kind === "adopted") return;
-  const detail = answer.kind === "refused" && "detail" in answer ? answer.detail : answer.kind;
+  const forming = initial && { token: initial.token, list: canonicalMemberList(initial) };
+  const response = await host.formCluster(cluster, link, forming);
+  if (response.kind === "adopted") return;
+  const detail = response.kind === "refused" && "detail" in response ? response.detail : response.kind;
   throw new OperationError("STORE_MISMATCH", "not-applied", `cannot bootstrap a cluster: ${detail}`);
 }
 
 /** Returns the canonical form of an initial member list, which all nodes compare. */
-function listOf({ members }: InitialCluster): readonly string[] {
+function canonicalMemberList({ members }: InitialCluster): readonly string[] {
   return members.map(({ node, address }) => `${node}=${address}`).toSorted((a, b) => (a < b ? -1 : 1));
 }
 
 /** Parses the canonical form of an initial member list. */
-function initialFrom({ token, list }: { readonly token: string; readonly list: readonly string[] }): InitialCluster {
+function parseMemberList({
+  token,
+  list,
+}: {
+  readonly token: string;
+  readonly list: readonly string[];
+}): InitialCluster {
   const members = list.map((entry) => {
     const split = entry.indexOf("=");
     return { node: entry.slice(0, split) as NodeId, address: entry.slice(split + 1) };
@@ -178,17 +184,22 @@ async function reserveAll(options: {
   readonly isStopped: () => boolean;
 }): Promise<void> {
   const { exchange, clock, self, initial, isStopped } = options;
-  const body: ControlBody = { kind: "reserve", token: initial.token, list: listOf(initial), former: self.store };
+  const body: ControlBody = {
+    kind: "reserve",
+    token: initial.token,
+    list: canonicalMemberList(initial),
+    former: self.store,
+  };
   let missing = initial.members.filter(({ node }) => node !== self.node);
   while (missing.length > 0 && !isStopped()) {
-    const answers = await Promise.all(missing.map(({ address }) => askOnce(exchange, clock, address, body)));
-    for (const [index, answer] of answers.entries()) {
-      if (answer?.kind !== "refused") continue;
+    const responses = await Promise.all(missing.map(({ address }) => requestOnce(exchange, clock, address, body)));
+    for (const [index, response] of responses.entries()) {
+      if (response?.kind !== "refused") continue;
       const { node = "", address = "" } = missing[index] ?? {};
-      const detail = "detail" in answer ? answer.detail : answer.why;
+      const detail = "detail" in response ? response.detail : response.why;
       throw new OperationError("STORE_MISMATCH", "not-applied", `${node} at ${address} cannot join: ${detail}`);
     }
-    missing = missing.filter((_, index) => answers[index]?.kind !== "reserved");
+    missing = missing.filter((_, index) => responses[index]?.kind !== "reserved");
   }
   if (missing.length > 0) {
     throw new OperationError(
@@ -199,21 +210,21 @@ async function reserveAll(options: {
   }
 }
 
-function askOnce(
+function requestOnce(
   exchange: Exchange,
   clock: Clock,
   address: string,
   body: ControlBody,
-): Promise<AnswerBody | undefined> {
+): Promise<ResponseBody | undefined> {
   return new Promise((resolve) => {
-    const finish = (answer: AnswerBody | undefined) => {
-      forget();
+    const finish = (response: ResponseBody | undefined) => {
+      unregister();
       // A reply ends the wait immediately. Without one, it lasts until the next attempt.
-      if (answer !== undefined) cancel();
-      resolve(answer);
+      if (response !== undefined) cancel();
+      resolve(response);
     };
     const cancel = clock.after(retryMs, () => finish(undefined));
     const context = { cluster: "", epoch: 0, configuration: "" };
-    const forget = exchange.askAddress(address, context, body, (_, answer) => finish(answer));
+    const unregister = exchange.requestAddress(address, context, body, (_, response) => finish(response));
   });
 }

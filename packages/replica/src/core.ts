@@ -17,7 +17,7 @@ import { Reconfigurations } from "./membership/reconfigurations.ts";
 import { Collection } from "./collection/collection.ts";
 import {
   type DurableState,
-  adoptedIn,
+  adoptedConfiguration,
   blankState,
   identityMeta,
   readDurableState,
@@ -26,14 +26,14 @@ import {
 import { newId } from "./content/ids.ts";
 import { Exchange } from "./rounds/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
-import { RelayReceiver } from "./forwarding/relay-receiver.ts";
-import { RelaySender } from "./forwarding/relay-sender.ts";
+import { PeerChannelReceiver } from "./forwarding/relay-receiver.ts";
+import { PeerChannelSender } from "./forwarding/relay-sender.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
 import { ConfigurationInForce } from "./membership/configuration-in-force.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
 import { Outbox } from "./rounds/outbox.ts";
 import { Peers } from "./rounds/peers.ts";
-import type { Link, StoreHead } from "./api/ports.ts";
+import type { PeerConnection, StoreHead } from "./api/ports.ts";
 import { PromiseCache } from "./proposer/promise-cache.ts";
 import { Proposer } from "./proposer/proposer.ts";
 import { Learner } from "./learning/learner.ts";
@@ -41,17 +41,17 @@ import { AcceptPublisher } from "./learning/accept-publisher.ts";
 import { Lister } from "./listing/lister.ts";
 import { lockedReader } from "./listing/locked-reader.ts";
 import { Snapshots } from "./listing/snapshots.ts";
-import { beginningOfLast as lastPartOf } from "./ranges/last-part.ts";
+import { startOfLastKeys as lastPartOf } from "./ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
-import { receive } from "./frame-dispatch.ts";
+import { dispatchFrame } from "./frame-dispatch.ts";
 import { ForwardReceiver } from "./forward-receiver.ts";
 import { ConfigurationRegister } from "./membership/register.ts";
 import { Repair } from "./repair/repair.ts";
 import { usualTempo } from "./repair/throttle.ts";
 import type { ReplicaOptions } from "./api/replica.ts";
 import { subscribeToLocalWrites } from "./learning/local-write-subscription.ts";
-import { hasQuorumWithRoom } from "./acceptor/disk-space.ts";
+import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
 import { Rounds } from "./rounds/rounds.ts";
 import { WallClocks } from "./rounds/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
@@ -70,8 +70,8 @@ interface VotingParts {
   readonly host: AcceptorHost;
   readonly exchange: Exchange;
   readonly peers: Peers;
-  readonly walls: WallClocks;
-  readonly inForce: ConfigurationInForce;
+  readonly wallClocks: WallClocks;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly restartCheck: RestartCheck;
 }
 
@@ -91,21 +91,21 @@ interface ServingParts {
 
 /** All components that run rounds. */
 interface DrivingParts extends ServingParts {
-  readonly gatekeeper: Gatekeeper;
-  readonly cutter: Cutter;
+  readonly writeBarrier: Gatekeeper;
+  readonly snapshotCoordinator: Cutter;
   readonly register: ConfigurationRegister;
   readonly reconfigurations: Reconfigurations;
-  readonly watcher: Watcher;
+  readonly membershipMonitor: Watcher;
   readonly failover: FailoverMonitor;
   readonly collection: Collection;
   readonly repair: Repair;
-  readonly relay: RelaySender;
-  readonly relayReceiver: RelayReceiver;
+  readonly relay: PeerChannelSender;
+  readonly relayReceiver: PeerChannelReceiver;
 }
 
 /** The wired components of a replica for one store id. They are recreated when the store is reformatted. */
 export interface Core extends VotingParts, DrivingParts {
-  receive(frame: Frame, from: Link): void;
+  receive(frame: Frame, from: PeerConnection): void;
   stop(): void;
 }
 
@@ -145,8 +145,8 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
     // Errors are expected while the components are being stopped.
     if (!stopped) onFatal(error);
   };
-  const voting = createVoting(options, opened, fatal, () => driving);
-  const driving: DrivingParts = createDriving(options, voting, { isNew: opened.isNew, onFatal: fatal });
+  const voting = createVotingParts(options, opened, fatal, () => driving);
+  const driving: DrivingParts = createDrivingParts(options, voting, { isNew: opened.isNew, onFatal: fatal });
   const { host, outbox, ...parts } = voting;
   // This object is built once, to avoid an allocation per frame.
   const receiving = { host, outbox, ...parts, ...driving, clock: options.clock, onFatal: fatal };
@@ -154,16 +154,16 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
     host,
     ...parts,
     ...driving,
-    receive: (frame, link) => receive(receiving, frame, link),
+    receive: (frame, link) => dispatchFrame(receiving, frame, link),
     stop: () => {
       stopped = true;
       voting.restartCheck.stop();
       driving.learner.stop(notReady("this node is stopping"));
       driving.collection.stop();
       driving.repair.stop();
-      driving.watcher.stop();
+      driving.membershipMonitor.stop();
       driving.failover.stop();
-      driving.gatekeeper.stop();
+      driving.writeBarrier.stop();
       driving.relay.stop();
       driving.transactions.stop();
       driving.reconfigurations.stop();
@@ -176,7 +176,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
 }
 
 /** Builds the acceptor, the exchange with other stores, and the active configuration. */
-function createVoting(
+function createVotingParts(
   options: ReplicaOptions,
   { state, head, startHistory, isNew }: OpenedStore,
   onFatal: (error: Error) => void,
@@ -202,8 +202,8 @@ function createVoting(
     onAdopted: (link) => {
       observe({ kind: "adopted", epoch: link.configuration.epoch, joint: link.configuration.kind === "joint" });
       publisher.forget();
-      inForce.advance(link);
-      restartCheck.hear(link.configuration, inForce.context());
+      currentConfiguration.advance(link);
+      restartCheck.hear(link.configuration, currentConfiguration.context());
       const stage = stageOf(host.state);
       if (stage.kind === "retired") observe({ kind: "retired", reason: stage.removed ? "removed" : "aborted" });
     },
@@ -212,24 +212,24 @@ function createVoting(
     onWritten: (key, register) => {
       onLocalWrite(key, register);
       const { promises, collection, transactions } = driving();
-      if (register !== undefined) promises.promised(key, register.promised);
+      if (register !== undefined) promises.onLocalPromise(key, register.promised);
       collection.written(key, register);
-      transactions.written(key, register);
+      transactions.onWritten(key, register);
       publisher.written(key, register);
     },
     onProposed: (key, ballot, value) => driving().learner.proposed(key, ballot, value),
     onFollow: (body, from, answer) => publisher.follow(body, from, answer),
-    standing: () => driving().repair.standing,
-    mayBegin: () => inForce.gate?.isOpen ?? true,
-    onAnnounce: ({ progress }) => driving().watcher.hear(progress),
+    replicationLag: () => driving().repair.standing,
+    mayBegin: () => currentConfiguration.gate?.isOpen ?? true,
+    onAnnounce: ({ progress }) => driving().membershipMonitor.hear(progress),
   });
-  const { outbox, peers, exchange, walls } = createExchange(
+  const { outbox, peers, exchange, wallClocks } = createExchange(
     options,
     { self, ballots, host },
-    () => inForce.configuration,
+    () => currentConfiguration.configuration,
     () => driving().failover.isLeaving,
   );
-  const inForce: ConfigurationInForce = new ConfigurationInForce({
+  const currentConfiguration: ConfigurationInForce = new ConfigurationInForce({
     host,
     exchange,
     clock,
@@ -238,14 +238,27 @@ function createVoting(
   const restartCheck: RestartCheck = new RestartCheck({
     self,
     isNew,
-    inForce: () => adoptedIn(host.state),
+    inForce: () => adoptedConfiguration(host.state),
     exchange,
     clock,
     roundMs: limits.roundMs,
-    onHeard: () => startHistory.heard(),
+    onHeard: () => startHistory.markConfirmed(),
   });
-  if (inForce.configuration !== undefined) restartCheck.hear(inForce.configuration, inForce.context());
-  return { self, ballots, startHistory, onLocalWrite, host, outbox, exchange, peers, walls, inForce, restartCheck };
+  if (currentConfiguration.configuration !== undefined)
+    restartCheck.hear(currentConfiguration.configuration, currentConfiguration.context());
+  return {
+    self,
+    ballots,
+    startHistory,
+    onLocalWrite,
+    host,
+    outbox,
+    exchange,
+    peers,
+    wallClocks,
+    currentConfiguration,
+    restartCheck,
+  };
 }
 
 /** Builds the components that assemble and route outgoing frames. */
@@ -254,49 +267,49 @@ function createExchange(
   { self, ballots, host }: Pick<VotingParts, "self" | "ballots" | "host">,
   configuration: () => Configuration | undefined,
   isLeaving: () => boolean,
-): Pick<VotingParts, "exchange" | "peers" | "walls"> & { readonly outbox: Outbox } {
+): Pick<VotingParts, "exchange" | "peers" | "wallClocks"> & { readonly outbox: Outbox } {
   const from = { node, store: self, process: ballots.proposer };
-  const complete = (header: FrameHeader): Omit<Frame, "messages"> => {
-    const seen = header.to === "" ? [] : host.seenOf(header.to);
-    const told = { ...header, from, durable: host.durableFor(header.to), seen };
-    const leaving = isLeaving() ? { ...told, isLeaving: true as const } : told;
+  const completeHeader = (header: FrameHeader): Omit<Frame, "messages"> => {
+    const seen = header.to === "" ? [] : host.sightingsOf(header.to);
+    const base = { ...header, from, durable: host.durableBatchFor(header.to), seen };
+    const leaving = isLeaving() ? { ...base, isLeaving: true as const } : base;
     const full = host.isFull ? { ...leaving, isFull: true as const } : leaving;
-    const { wallMs, agreedMs } = walls.toTell(header.to);
+    const { wallMs, agreedMs } = wallClocks.timeFieldsFor(header.to);
     if (wallMs === undefined) return full;
     return agreedMs === undefined ? { ...full, wallMs } : { ...full, wallMs, agreedMs };
   };
-  const outbox = new Outbox({ clock, bytesMax: limits.frameBytesMax, observe, complete });
+  const outbox = new Outbox({ clock, bytesMax: limits.frameBytesMax, observe, completeHeader });
   const peers = new Peers(self);
-  const walls = new WallClocks(self, clock, configuration);
+  const wallClocks = new WallClocks(self, clock, configuration);
   const exchange = new Exchange({
     self,
     process: ballots.proposer,
     transport,
     outbox,
     clock,
-    onAnswered: (store, attempt, askedAtMs) => peers.answered(store, attempt, askedAtMs),
-    askSelf: (header, body, answer) => host.ask(header, body, node, answer),
+    onAnyResponse: (store, attempt, askedAtMs) => peers.recordResponse(store, attempt, askedAtMs),
+    sendToSelf: (header, body, answer) => host.submit(header, body, node, answer),
   });
-  return { outbox, peers, exchange, walls };
+  return { outbox, peers, exchange, wallClocks };
 }
 
 /** Builds the components that run rounds on data and on the configuration. */
-function createDriving(
+function createDrivingParts(
   options: ReplicaOptions,
   voting: VotingParts,
   { isNew, onFatal }: { readonly isNew: boolean; readonly onFatal: (error: Error) => void },
 ): DrivingParts {
   const { clock, random, limits, observe, failpoint } = options;
-  const { self, host, ballots, exchange, inForce, peers } = voting;
-  const serving = createServing(options, voting);
+  const { self, host, ballots, exchange, currentConfiguration, peers } = voting;
+  const serving = createServingParts(options, voting);
   const { rounds, proposer } = serving;
-  const register = new ConfigurationRegister({ inForce, rounds, ballots });
+  const register = new ConfigurationRegister({ inForce: currentConfiguration, rounds, ballots });
   const narrate = (detail: string) => observe({ kind: "change", detail });
   const newConfigurationId = () => newId(random) as ConfigurationId;
-  const shared = { self, inForce, register, clock, narrate, onFatal };
+  const shared = { self, inForce: currentConfiguration, register, clock, narrate, onFatal };
   const reconfigurations = new Reconfigurations({
     ...shared,
-    look: () => watcher.look(),
+    look: () => membershipMonitor.look(),
     isFull: (store) => (store === self ? host.isFull : peers.isFull(store)),
     exchange,
     proposer,
@@ -306,9 +319,9 @@ function createDriving(
   });
   const { roundMs } = limits;
   const gating = { ...shared, exchange, random, roundMs, newId: newConfigurationId };
-  const gatekeeper = new Gatekeeper({ ...gating, phaseMs: () => rounds.phaseMs });
-  const cutter = new Cutter({ ...gating, failpoint, registers: () => host.registers });
-  const watcher: Watcher = new Watcher({ ...shared, reconfigurations, random, watchMs: limits.watchMs });
+  const writeBarrier = new Gatekeeper({ ...gating, phaseMs: () => rounds.phaseMs });
+  const snapshotCoordinator = new Cutter({ ...gating, failpoint, registers: () => host.registers });
+  const membershipMonitor: Watcher = new Watcher({ ...shared, reconfigurations, random, watchMs: limits.watchMs });
   const failover = new FailoverMonitor({
     ...gating,
     reconfigurations,
@@ -316,25 +329,34 @@ function createDriving(
     isFull: () => host.isFull,
     limits: limits.failover ?? failoverLimits(roundMs),
   });
-  const background = { self, host, inForce, proposer, clock, store: options.store, onFatal };
+  const background = { self, host, inForce: currentConfiguration, proposer, clock, store: options.store, onFatal };
   const { onLocalWrite } = voting;
   const onFound = (key: string, register: Register) => {
     onLocalWrite(key, register);
-    serving.transactions.found(key, register);
+    serving.transactions.onScanned(key, register);
   };
   const collection = new Collection({ ...background, rounds, ballots, limits, onFound });
   const { repair: tempo = usualTempo, pageBytesMax } = limits;
-  const knowsDigests = ({ store }: Member) => peers.understands(store, "compare");
-  const repair = new Repair({ ...background, isNew, exchange, knowsDigests, tempo, pageBytesMax, roundMs, failpoint });
-  const relaying = createRelay(options, voting, serving);
+  const supportsDigests = ({ store }: Member) => peers.supports(store, "compare");
+  const repair = new Repair({
+    ...background,
+    isNew,
+    exchange,
+    knowsDigests: supportsDigests,
+    tempo,
+    pageBytesMax,
+    roundMs,
+    failpoint,
+  });
+  const relaying = createPeerChannel(options, voting, serving);
   return {
     ...serving,
     ...relaying,
     register,
     reconfigurations,
-    gatekeeper,
-    cutter,
-    watcher,
+    writeBarrier,
+    snapshotCoordinator,
+    membershipMonitor,
     failover,
     collection,
     repair,
@@ -342,9 +364,9 @@ function createDriving(
 }
 
 /** Builds both ends of the channel to the transaction coordinator. */
-function createRelay(
+function createPeerChannel(
   { clock, onRelay }: ReplicaOptions,
-  { self, host, ballots, exchange, inForce, peers }: VotingParts,
+  { self, host, ballots, exchange, currentConfiguration, peers }: VotingParts,
   { transactions, rounds }: ServingParts,
 ): Pick<DrivingParts, "relay" | "relayReceiver"> {
   const process = ballots.proposer;
@@ -352,77 +374,125 @@ function createRelay(
   const promisedOf = (key: string) => host.promisedOf(key);
   const phaseMs = () => rounds.latencyMs;
   return {
-    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended, promisedOf, phaseMs }),
-    relayReceiver: new RelayReceiver({ process, inForce, clock, handler: onRelay }),
+    relay: new PeerChannelSender({
+      self,
+      exchange,
+      currentConfiguration,
+      peers,
+      clock,
+      isContended,
+      promisedOf,
+      phaseMs,
+    }),
+    relayReceiver: new PeerChannelReceiver({ process, currentConfiguration, clock, handler: onRelay }),
   };
 }
 
 /** Builds the components that run rounds for the clients of this node and of other nodes. */
-function createServing(options: ReplicaOptions, voting: VotingParts): ServingParts {
+function createServingParts(options: ReplicaOptions, voting: VotingParts): ServingParts {
   const { clock, random, limits, observe, commands, failpoint, delays } = options;
-  const { self, host, ballots, exchange, inForce, peers } = voting;
+  const { self, host, ballots, exchange, currentConfiguration, peers } = voting;
   const rounds = new Rounds({ exchange, ballots, clock, roundMs: limits.roundMs, delays });
-  inForce.onAdopted(({ configuration }) => rounds.supersede(configuration.id));
+  currentConfiguration.onAdopted(({ configuration }) => rounds.supersede(configuration.id));
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
   const forwarder = new Forwarder({
     self: { store: self, process: ballots.proposer },
     exchange,
-    inForce,
+    currentConfiguration,
     peers,
-    isOn: commands !== undefined,
+    isEnabled: commands !== undefined,
     promisedOf: (key) => host.promisedOf(key),
     clock,
     batchBytesMax: limits.frameBytesMax / commandsShare,
   });
   const isFull = (store: StoreId, sinceMs?: number) => (store === self ? host.isFull : peers.isFull(store, sinceMs));
   // A store that has sent nothing recently may have disk space again.
-  const lacksRoom = () => {
+  const lacksSpace = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
-    return !hasQuorumWithRoom(inForce.dataElectorate(), (store) => isFull(store, sinceMs));
+    return !hasQuorumWithFreeSpace(currentConfiguration.dataElectorate(), (store) => isFull(store, sinceMs));
   };
-  const driven = { host, inForce, rounds, ballots, promises, forwarder, lacksRoom, delays };
-  const onLostBallot = (key: string) => transactions.lostBallot(key);
+  const driven = { host, currentConfiguration, rounds, ballots, promises, forwarder, lacksSpace, delays };
+  const onLostBallot = (key: string) => transactions.onLostBallot(key);
   const proposer = new Proposer({ ...driven, onLostBallot, clock, random, observe, limits });
   const { payloadBytesMax, payloadBytesMaxOf, keyBytesMax } = limits;
-  const isRoomShort = () => host.isFull || peers.isAnyFull;
-  const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
-  const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
-  const bounds = { payloadBytesMax, payloadBytesMaxOf, hasRoom, mayTag };
+  const isSpaceLow = () => host.isFull || peers.isAnyFull;
+  const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataElectorate(), isFull);
+  const mayTag = () =>
+    currentConfiguration.configuration === undefined ||
+    levelOf(currentConfiguration.configuration) >= transactionsLevel;
+  const bounds = { payloadBytesMax, payloadBytesMaxOf, hasSpace, mayTag };
   const phaseMs = () => rounds.phaseMs;
-  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds, clock, phaseMs };
+  const receiving = {
+    self,
+    host,
+    currentConfiguration,
+    ballots,
+    proposer,
+    commands,
+    keyBytesMax,
+    bounds,
+    clock,
+    phaseMs,
+  };
   const forwardReceiver = new ForwardReceiver({ ...receiving, decisionOn: (key) => transactions.decisionOn(key) });
   const pendingMax = limits.pendingOperationsMax;
   const transactions: Transactions = new Transactions({
     read: (key, deadline, behind) => reader.read(key, deadline, undefined, behind),
     proposer,
-    inForce,
+    currentConfiguration,
     clock,
     random,
     bounds,
     delays,
     failpoint,
-    heldOf: (key) => host.heldOf(key),
+    cachedRegisterOf: (key) => host.cachedRegisterOf(key),
     registerOf: (key) => host.registerOf(key),
-    isMember: () => stageOf(host.state).kind === "member" && inForce.role === "voter",
+    isMember: () => stageOf(host.state).kind === "member" && currentConfiguration.role === "voter",
     phaseMs,
     latencyMs: () => rounds.latencyMs,
     process: ballots.proposer,
     frameBytesMax: limits.frameBytesMax,
   });
-  const released: Transactions["released"] = (key, hold, deadline) => transactions.released(key, hold, deadline);
-  const reader = new Reader({ host, inForce, rounds, proposer, clock, observe, pendingMax, isRoomShort, released });
-  const beginningOfLast = (range: KeyRange, entriesMax: number) =>
+  const waitForUnlock: Transactions["waitForUnlock"] = (key, hold, deadline) =>
+    transactions.waitForUnlock(key, hold, deadline);
+  const reader = new Reader({
+    host,
+    currentConfiguration,
+    rounds,
+    proposer,
+    clock,
+    observe,
+    pendingMax,
+    isSpaceLow,
+    waitForUnlock,
+  });
+  const findTailStart = (range: KeyRange, entriesMax: number) =>
     lastPartOf(options.store, range, { entriesMax, bytesMax: limits.pageBytesMax });
-  const lister = new Lister({ self, exchange, inForce, reader, clock, roundMs: limits.roundMs, beginningOfLast });
+  const lister = new Lister({
+    self,
+    exchange,
+    inForce: currentConfiguration,
+    reader,
+    clock,
+    roundMs: limits.roundMs,
+    beginningOfLast: findTailStart,
+  });
   const { deletions } = host;
   const readLocked = lockedReader({ transactions, reader });
-  const snapshots = new Snapshots({ lister, deletions, inForce, readLocked, process: ballots.proposer, clock });
-  const asking = { exchange, peers, inForce, rounds, ballots, host, clock };
-  const mayServe = () => checkServing({ host, inForce });
+  const snapshots = new Snapshots({
+    lister,
+    deletions,
+    inForce: currentConfiguration,
+    readLocked,
+    process: ballots.proposer,
+    clock,
+  });
+  const asking = { exchange, peers, currentConfiguration, rounds, ballots, host, clock };
+  const mayServe = () => checkServing({ host, currentConfiguration });
   const learner = new Learner({
     ...asking,
     process: ballots.proposer,
-    released,
+    released: waitForUnlock,
     proposer,
     lister,
     checkServing: mayServe,
@@ -433,10 +503,14 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
 /**
  * Returns the progress of the running membership change, whether this node coordinates it or another node announced it.
  */
-export function progressKnown({ reconfigurations, watcher, inForce }: Core): Progress | undefined {
-  const { progress } = watcher;
-  const { configuration } = inForce;
+export function currentProgress({
+  reconfigurations,
+  membershipMonitor,
+  currentConfiguration,
+}: Core): Progress | undefined {
+  const { progress } = membershipMonitor;
+  const { configuration } = currentConfiguration;
   // Progress that was announced for another epoch does not belong to this change.
-  const heard = configuration?.kind === "joint" && progress?.epoch === configuration.epoch ? progress : undefined;
-  return reconfigurations.progress ?? heard;
+  const announced = configuration?.kind === "joint" && progress?.epoch === configuration.epoch ? progress : undefined;
+  return reconfigurations.progress ?? announced;
 }

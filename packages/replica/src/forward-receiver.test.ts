@@ -4,13 +4,13 @@ import type { ForwardReply } from "./api/frame.ts";
 import type { Transform } from "./api/transaction.ts";
 import {
   type Forwarding,
-  attempted,
-  chosen,
+  attemptedReply,
+  chosenReply,
   processOf,
-  repliesIn,
+  forwardRepliesOf,
   startForwarding,
 } from "./forwarding/forwarding.test-support.ts";
-import { accepted, append, proposalIn, written } from "./proposer/proposer.test-support.ts";
+import { accepted, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
 import type { Sent } from "./test-support/scripted.test-support.ts";
 import { encodeText } from "./content/text.ts";
 
@@ -20,25 +20,25 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-const letters = (...texts: readonly string[]) =>
+const appendOperations = (...texts: readonly string[]) =>
   texts.map((text, index) => ({ number: 7 + index, command: encodeText(text) }));
 
 /** Makes this node write "o", and resolves with the ballot that it was promised for the next round. */
-async function own(): Promise<Ballot> {
+async function takeOwnership(): Promise<Ballot> {
   const done = node.replica.change("k", append("o"), node.clock.now() + 10_000);
   await node.promise();
   const accepts = await node.take("accept");
-  for (const sent of accepts) node.say(sent, accepted());
+  for (const sent of accepts) node.respondTo(sent, accepted());
   await done;
-  await node.takeAnswers();
-  return proposalIn(accepts[0]).next;
+  await node.takeResponses();
+  return proposalOf(accepts[0]).next;
 }
 
-async function replies(): Promise<readonly ForwardReply[]> {
-  return repliesIn(await node.takeAnswers());
+async function takeReplies(): Promise<readonly ForwardReply[]> {
+  return forwardRepliesOf(await node.takeResponses());
 }
 
-async function acceptFor(): Promise<Sent> {
+async function takeAccept(): Promise<Sent> {
   const [toB] = await node.take("accept");
   if (toB === undefined) throw new Error("nothing was proposed");
   return toB;
@@ -46,14 +46,14 @@ async function acceptFor(): Promise<Sent> {
 
 describe("operations forwarded by another node", () => {
   it("are applied in one round under their origin, which is notified of the attempt and then of the result", async () => {
-    const next = await own();
-    await node.forward({ operations: letters("x", "y") });
-    const toB = await acceptFor();
-    const { envelope, text, ballot } = proposalIn(toB);
+    const next = await takeOwnership();
+    await node.forward({ operations: appendOperations("x", "y") });
+    const toB = await takeAccept();
+    const { envelope, text, ballot } = proposalOf(toB);
     expect(text).toBe("oxy");
     expect(ballot).toEqual(next);
     expect(envelope.entries).toContainEqual({ origin: processOf(node.b), number: 8, ballot });
-    const [told] = await replies();
+    const [told] = await takeReplies();
     expect(told).toMatchObject({
       kind: "attempted",
       ballot,
@@ -62,173 +62,174 @@ describe("operations forwarded by another node", () => {
         { output: { output: encodeText("oxy") }, version: 4 },
       ],
     });
-    expect(await replies()).toEqual([]);
-    node.say(toB, accepted());
-    expect(await replies()).toEqual([{ kind: "chosen", ballot, alone: false }]);
+    expect(await takeReplies()).toEqual([]);
+    node.respondTo(toB, accepted());
+    expect(await takeReplies()).toEqual([{ kind: "chosen", ballot, alone: false }]);
   });
 
   it("share a round with local operations, and are applied after them", async () => {
-    await own();
+    await takeOwnership();
     const mine = node.replica.change("k", append("m"), node.clock.now() + 10_000);
     await node.forward();
-    const toB = await acceptFor();
-    expect(proposalIn(toB).text).toBe("omx");
-    node.say(toB, accepted());
+    const toB = await takeAccept();
+    expect(proposalOf(toB).text).toBe("omx");
+    node.respondTo(toB, accepted());
     expect(await mine).toMatchObject({ output: "om" });
   });
 
   it("are recorded for deduplication even if they change nothing", async () => {
-    await own();
-    await node.forward({ operations: letters(".") });
-    node.say(await acceptFor(), accepted());
+    await takeOwnership();
+    await node.forward({ operations: appendOperations(".") });
+    node.respondTo(await takeAccept(), accepted());
     await node.forward({ operations: [{ number: 9, command: encodeText("z") }] });
-    const { text, envelope, ballot } = proposalIn(await acceptFor());
+    const { text, envelope, ballot } = proposalOf(await takeAccept());
     expect(text).toBe("o.");
     expect(envelope.entries).toContainEqual({ origin: processOf(node.b), number: 9, ballot });
   });
 
   it("are not applied again for a duplicate request, which receives the original ballot", async () => {
-    await own();
+    await takeOwnership();
     await node.forward();
-    const first = await acceptFor();
-    node.say(first, accepted());
-    await replies();
+    const first = await takeAccept();
+    node.respondTo(first, accepted());
+    await takeReplies();
     await node.forward();
-    const again = await acceptFor();
-    expect(proposalIn(again).text).toBe("ox");
-    expect(await replies()).toEqual([]);
-    node.say(again, accepted());
-    expect(await replies()).toEqual([{ kind: "chosen", ballot: proposalIn(first).ballot, alone: false }]);
+    const again = await takeAccept();
+    expect(proposalOf(again).text).toBe("ox");
+    expect(await takeReplies()).toEqual([]);
+    node.respondTo(again, accepted());
+    expect(await takeReplies()).toEqual([{ kind: "chosen", ballot: proposalOf(first).ballot, alone: false }]);
   });
 
   it("are not applied twice in one round", async () => {
-    await own();
+    await takeOwnership();
     await node.forward();
     await node.forward();
-    const toB = await acceptFor();
-    expect(proposalIn(toB).text).toBe("ox");
+    const toB = await takeAccept();
+    expect(proposalOf(toB).text).toBe("ox");
   });
 
   it("are all declined if only some of them were already applied", async () => {
-    await own();
-    await node.forward({ operations: letters("x") });
-    node.say(await acceptFor(), accepted());
-    await replies();
-    await node.forward({ operations: letters("x", "y") });
-    expect(await replies()).toEqual([{ kind: "declined" }]);
+    await takeOwnership();
+    await node.forward({ operations: appendOperations("x") });
+    node.respondTo(await takeAccept(), accepted());
+    await takeReplies();
+    await node.forward({ operations: appendOperations("x", "y") });
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     expect(await node.take("accept")).toEqual([]);
   });
 
   it("are only proposed at a ballot above their lower-bound ballot", async () => {
-    const next = await own();
+    const next = await takeOwnership();
     await node.forward({ birth: next });
     await node.promise();
-    const { ballot, text } = proposalIn(await acceptFor());
+    const { ballot, text } = proposalOf(await takeAccept());
     expect(compareBallots(ballot, next)).toBeGreaterThan(0);
     expect(text).toBe("ox");
   });
 
   it("are declined and not retried if their round is not chosen", async () => {
-    await own();
+    await takeOwnership();
     await node.forward();
-    for (const sent of await node.take("accept")) node.say(sent, { kind: "conflict", highest: node.ballotOfB(90) });
-    expect((await replies()).map(({ kind }) => kind)).toEqual(["attempted", "declined"]);
+    for (const sent of await node.take("accept"))
+      node.respondTo(sent, { kind: "conflict", highest: node.ballotOfB(90) });
+    expect((await takeReplies()).map(({ kind }) => kind)).toEqual(["attempted", "declined"]);
     await node.clock.advance(1_000);
     expect(await node.take("prepare", "accept")).toEqual([]);
   });
 
   it("are not recorded for deduplication if they are reads", async () => {
-    await own();
+    await takeOwnership();
     await node.forward({ operations: [{ number: 0, command: undefined }] });
-    const toB = await acceptFor();
-    expect(proposalIn(toB).envelope.entries.map(({ origin }) => origin)).not.toContain(processOf(node.b));
-    expect(await replies()).toMatchObject([{ answers: [{ output: { output: encodeText("o") } }] }]);
+    const toB = await takeAccept();
+    expect(proposalOf(toB).envelope.entries.map(({ origin }) => origin)).not.toContain(processOf(node.b));
+    expect(await takeReplies()).toMatchObject([{ answers: [{ output: { output: encodeText("o") } }] }]);
   });
 
   it("are declined without being decoded if this node does not hold the promise", async () => {
     await node.forward();
-    expect(await replies()).toEqual([{ kind: "declined" }]);
-    expect(node.made()).toBe(0);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
+    expect(node.decodedCount()).toBe(0);
     expect(await node.take("prepare")).toEqual([]);
   });
 
   it("make the preferred proposer of shared keys take over their key", async () => {
     for (let count = 0; count < 16; count++) {
-      node.started("a");
+      node.startAppend("a");
       const [sent] = await node.take("forward");
-      await node.reply(sent, attempted(node.ballotOfB(20), "a"));
-      await node.reply(sent, chosen(node.ballotOfB(20), count % 2 === 0));
+      await node.reply(sent, attemptedReply(node.ballotOfB(20), "a"));
+      await node.reply(sent, chosenReply(node.ballotOfB(20), count % 2 === 0));
     }
-    await node.takeAnswers();
+    await node.takeResponses();
     await node.forward({ key: "theirs", birth: node.ballotOfB(500) });
-    await node.promise(written("x", 500));
-    const toB = await acceptFor();
-    expect(compareBallots(proposalIn(toB).ballot, node.ballotOfB(500))).toBeGreaterThan(0);
-    expect(proposalIn(toB).text).toBe("xx");
-    node.say(toB, accepted());
-    expect((await replies()).map(({ kind }) => kind)).toEqual(["attempted", "chosen"]);
+    await node.promise(rivalEnvelope("x", 500));
+    const toB = await takeAccept();
+    expect(compareBallots(proposalOf(toB).ballot, node.ballotOfB(500))).toBeGreaterThan(0);
+    expect(proposalOf(toB).text).toBe("xx");
+    node.respondTo(toB, accepted());
+    expect((await takeReplies()).map(({ kind }) => kind)).toEqual(["attempted", "chosen"]);
   });
 
   it("are declined while this node is itself forwarding operations on the key", async () => {
-    node.started("a");
+    node.startAppend("a");
     await node.take("forward");
     await node.forward();
-    expect(await replies()).toEqual([{ kind: "declined" }]);
-    expect(node.made()).toBe(0);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
+    expect(node.decodedCount()).toBe(0);
   });
 
   it.each([
-    ["an unknown command", { operations: letters("") }],
+    ["an unknown command", { operations: appendOperations("") }],
     ["the configuration key", { key: "\u0000configuration" }],
     ["an empty batch", { operations: [] }],
-    ["sequence numbers that do not increase", { operations: [...letters("x"), ...letters("y")] }],
+    ["sequence numbers that do not increase", { operations: [...appendOperations("x"), ...appendOperations("y")] }],
     ["a change without a sequence number", { operations: [{ number: 0, command: encodeText("x") }] }],
   ])("are declined immediately if the request has %s", async (_, body) => {
-    await own();
+    await takeOwnership();
     await node.forward(body);
-    expect(await replies()).toEqual([{ kind: "declined" }]);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
   });
 
   it("are declined if their lower-bound ballot has another epoch or an implausible counter", async () => {
-    const next = await own();
+    const next = await takeOwnership();
     await node.forward({ birth: { ...next, epoch: 2 } });
     await node.forward({ birth: { ...next, counter: 2 ** 50 } });
-    expect(await replies()).toEqual([{ kind: "declined" }, { kind: "declined" }]);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }, { kind: "declined" }]);
   });
 
   it("are declined if the frame is for another cluster, configuration or store (R2, R12)", async () => {
-    await own();
-    const body = { kind: "forward", key: "k", birth: node.ballotOfB(1), operations: letters("x") } as const;
+    await takeOwnership();
+    const body = { kind: "forward", key: "k", birth: node.ballotOfB(1), operations: appendOperations("x") } as const;
     const from = { node: node.b.node, store: node.b.store, process: processOf(node.b) };
     for (const change of [{ epoch: 2 }, { configuration: "other" }, { cluster: "other" }, { to: node.c.store }]) {
-      node.ask(node.b, node.last, body, { from, ...change });
-      expect(await replies(), JSON.stringify(change)).toEqual([{ kind: "declined" }]);
+      node.request(node.b, node.last, body, { from, ...change });
+      expect(await takeReplies(), JSON.stringify(change)).toEqual([{ kind: "declined" }]);
     }
   });
 
   it("are declined once this node is draining", async () => {
-    await own();
+    await takeOwnership();
     await node.replica.drain(node.clock.now());
     await node.forward();
-    expect(await replies()).toEqual([{ kind: "declined" }]);
-    expect(node.made()).toBe(0);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
+    expect(node.decodedCount()).toBe(0);
   });
 });
 
 describe("forwarded operations on a key that a local transaction has locked", () => {
   /** Starts a transaction whose primary key is "k", and confirms both of its locks. */
   async function lock(transform: Transform<undefined>): Promise<void> {
-    await own();
+    await takeOwnership();
     node.replica.transact(["k", "l"], transform, node.clock.now() + 10_000).catch(() => undefined);
     // The lock on "k" and the prepare for "l" are sent together.
     for (const sent of await node.take("accept", "prepare")) {
-      const isPrepare = sent.question.body.kind === "prepare";
-      node.say(
+      const isPrepare = sent.request.body.kind === "prepare";
+      node.respondTo(
         sent,
         isPrepare ? { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } : accepted(),
       );
     }
-    node.say(await acceptFor(), accepted());
+    node.respondTo(await takeAccept(), accepted());
     await node.clock.settle();
   }
 
@@ -236,10 +237,10 @@ describe("forwarded operations on a key that a local transaction has locked", ()
     const { promise: evaluated, resolve } = Promise.withResolvers<void>();
     await lock(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
     await node.forward();
-    expect(await replies()).toEqual([]);
+    expect(await takeReplies()).toEqual([]);
     resolve();
-    node.say(await acceptFor(), accepted());
-    const proposed = (await node.take("accept")).map((sent) => proposalIn(sent).text);
+    node.respondTo(await takeAccept(), accepted());
+    const proposed = (await node.take("accept")).map((sent) => proposalOf(sent).text);
     expect(proposed).toContain("tx");
   });
 
@@ -247,10 +248,10 @@ describe("forwarded operations on a key that a local transaction has locked", ()
     await lock(() => new Promise(() => {}));
     await node.forward();
     await node.clock.advance(24);
-    expect(await replies()).toEqual([]);
+    expect(await takeReplies()).toEqual([]);
     await node.clock.advance(1);
-    expect(await replies()).toEqual([{ kind: "declined" }]);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     await node.forward({ operations: [{ number: 0, command: undefined }] });
-    expect(await replies()).toEqual([{ kind: "declined" }]);
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
   });
 });

@@ -2,7 +2,7 @@ import type { ConfigurationId } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
-import { type Batch, type BatchOperation, batchMax } from "./operations/batch.ts";
+import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/batch.ts";
 import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
@@ -16,7 +16,7 @@ import type { Proposer } from "./proposer/proposer.ts";
 export interface ForwardReceiverOptions {
   readonly self: StoreId;
   readonly host: AcceptorHost;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly ballots: Ballots;
   readonly proposer: Pick<Proposer, "join" | "mayJoin">;
   /** Decodes forwarded changes. Without it, every batch is declined. */
@@ -69,24 +69,24 @@ export class ForwardReceiver {
 
   #admit(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { proposer } = this.#options;
-    const isIn = this.#isForUs(header) && this.#isSound(header, body);
+    const isAdmissible = this.#isAddressedToThisVoter(header) && this.#isValid(header, body);
     // Check this before decoding the commands, which a declined batch does not need.
-    const mayJoin = isIn && proposer.mayJoin(body.key, body.operations.length);
-    const batch = mayJoin ? this.#batchOf(header, origin, body, reply) : undefined;
+    const mayJoin = isAdmissible && proposer.mayJoin(body.key, body.operations.length);
+    const batch = mayJoin ? this.#decodeBatch(header, origin, body, reply) : undefined;
     if (batch === undefined || !proposer.join(body.key, batch)) reply({ kind: "declined" });
   }
 
   /** Whether the frame addresses this store, in its cluster and current configuration (R2, R12), and it is a voter. */
-  #isForUs({ cluster, to, epoch, configuration }: FrameHeader): boolean {
-    const { self, host, inForce, commands } = this.#options;
+  #isAddressedToThisVoter({ cluster, to, epoch, configuration }: FrameHeader): boolean {
+    const { self, host, currentConfiguration, commands } = this.#options;
     if (commands === undefined) return false;
-    const context = inForce.context();
+    const context = currentConfiguration.context();
     const isOurs = to === self && cluster === context.cluster && context.epoch > 0;
     if (!isOurs || epoch !== context.epoch || configuration !== context.configuration) return false;
-    return stageOf(host.state).kind === "member" && inForce.role === "voter";
+    return stageOf(host.state).kind === "member" && currentConfiguration.role === "voter";
   }
 
-  #isSound({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {
+  #isValid({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {
     if (operations.length === 0 || operations.length > batchMax || !areAscending(operations)) return false;
     try {
       checkKey(key, this.#options.keyBytesMax);
@@ -94,25 +94,25 @@ export class ForwardReceiver {
       return false;
     }
     // Observing the lower-bound ballot makes all later ballots higher (R17). An implausible counter is rejected (R20).
-    return birth.epoch === epoch && this.#options.ballots.meet(birth);
+    return birth.epoch === epoch && this.#options.ballots.observeBallot(birth);
   }
 
-  #batchOf(
+  #decodeBatch(
     { configuration }: FrameHeader,
     origin: ProposerId,
-    { key, birth, operations }: ForwardBody,
+    { key, birth: lowerBound, operations }: ForwardBody,
     reply: (reply: ForwardReply) => void,
-  ): Batch | undefined {
-    const made: BatchOperation[] = [];
+  ): ReceivedBatch | undefined {
+    const decoded: BatchOperation[] = [];
     for (const { number, command } of operations) {
-      const change = command === undefined ? undefined : this.#changeOf(key, command);
+      const change = command === undefined ? undefined : this.#decodeChange(key, command);
       if (command !== undefined && change === undefined) return undefined;
-      made.push({ number, change });
+      decoded.push({ number, change });
     }
-    return { origin, birth, operations: made, configuration: configuration as ConfigurationId, reply };
+    return { origin, lowerBound, operations: decoded, configuration: configuration as ConfigurationId, reply };
   }
 
-  #changeOf(key: string, command: Uint8Array): Change<Bounded<Uint8Array>> | undefined {
+  #decodeChange(key: string, command: Uint8Array): Change<Bounded<Uint8Array>> | undefined {
     try {
       const change = this.#options.commands?.(command);
       const { bounds } = this.#options;

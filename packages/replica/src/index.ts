@@ -1,9 +1,9 @@
 export type { Applied, Change, Current, Decision } from "./api/change.ts";
 export type { Command, Commands } from "./api/command.ts";
-export type { Cut, CutEntry } from "./api/cut.ts";
+export type { BackupSnapshot, BackupSnapshotEntry } from "./api/cut.ts";
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
-export type { Relay, RelayHandler } from "./api/relay.ts";
+export type { PeerChannel, PeerChannelHandler } from "./api/relay.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
 export { type Founded, type FoundingOptions, foundCluster } from "./archive/founding.ts";
@@ -12,40 +12,40 @@ export { mergedRegisters } from "./archive/merging.ts";
 export { type Found, type Remains, type Survey, surveyOf } from "./archive/survey.ts";
 export { Settling } from "./archive/settling.ts";
 export { keyAfter, withPrefix } from "./content/ranges.ts";
-export { firstPlace } from "./content/search.ts";
-export { Unready } from "./api/unready.ts";
+export { findFirstIndex } from "./content/search.ts";
+export { PendingDecision } from "./api/unready.ts";
 export { openReplica } from "./open-replica.ts";
 export { defaultReplicaLimits } from "./default-limits.ts";
 export { addMember, removeMember } from "./member-changes.ts";
 export { brandError } from "./api/error-brand.ts";
 export { LostDataError, OperationError, type Outcome, type Reason } from "./api/error.ts";
 export type {
-  AnswerBody,
+  ResponseBody,
   ControlBody,
   FencedBody,
   ForwardBody,
   ForwardReply,
-  ForwardedAnswer,
+  ForwardedResult,
   ForwardedOperation,
   ForwardedOutput,
   Frame,
   FrameSource,
   Message,
-  Question,
-  QuestionBody,
-  Refusal,
+  PeerRequest,
+  RequestBody,
+  Rejection,
   RelayBody,
   RelayReply,
-  Reply,
+  PeerResponse,
 } from "./api/frame.ts";
-export { isFrameReadableBy, isQuestionBody, isReadableBy, leastPeerProtocol, peerProtocol } from "./api/protocol.ts";
+export { isFrameReadableBy, isRequestBody, isReadableBy, leastPeerProtocol, peerProtocol } from "./api/protocol.ts";
 export { cutFailpoints } from "./cuts/cutter.ts";
 export { repairFailpoint } from "./repair/repair.ts";
 export { transactionFailpoints } from "./transactions/settler.ts";
-export type { MemberStanding, Standing } from "./api/standing.ts";
-export type { Tempo } from "./api/replica.ts";
+export type { MemberReplicationLag, ReplicationLag } from "./api/standing.ts";
+export type { RepairRate } from "./api/replica.ts";
 export { ChurnMap } from "./content/churn-map.ts";
-export { copyBriefly, copyOf } from "./content/slab.ts";
+export { copyShortLived, copyOf } from "./content/slab.ts";
 export { readVarint, varintLength, writeVarint } from "./content/varint.ts";
 export { compareKeys, isReserved, reservedPrefix } from "./content/keys.ts";
 export type {
@@ -53,12 +53,12 @@ export type {
   Clock,
   Failpoint,
   FrameReceiver,
-  Link,
+  PeerConnection,
   MetaName,
   Observer,
   Random,
   ReplicaEvent,
-  Room,
+  FreeSpace,
   StoreBatch,
   StoreHead,
   StorePage,
@@ -66,7 +66,7 @@ export type {
   Transport,
 } from "./api/ports.ts";
 export type {
-  Attention,
+  WriteSubscription,
   CollectionStatus,
   InitialCluster,
   ReconfigureRequest,

@@ -18,17 +18,17 @@ async function start(names: readonly string[] = ["a"]): Promise<TestNode> {
   return cluster.node("a");
 }
 
-const ask = ({ replica }: TestNode, query: Partial<RegistersQuery> = {}): Promise<RegisterPage> =>
+const inspect = ({ replica }: TestNode, query: Partial<RegistersQuery> = {}): Promise<RegisterPage> =>
   replica.inspect({ prefix: "", after: undefined, entriesMax: 100, ...query });
 
-const keysIn = ({ registers }: RegisterPage): readonly string[] => registers.map(({ key }) => key);
+const keysOf = ({ registers }: RegisterPage): readonly string[] => registers.map(({ key }) => key);
 
 describe("Replica.inspect", () => {
   it("returns each register's ballots, revision, version and size, and omits the configuration register", async () => {
     const a = await start();
     await cluster.put(a, "k", "one");
     const { revision } = await cluster.put(a, "k", "two");
-    const { registers, last } = await ask(a);
+    const { registers, last } = await inspect(a);
     expect(last).toBe(true);
     expect(registers).toMatchObject([{ key: "k", content: { kind: "value", revision, version: 2 } }]);
     const [{ promised, accepted, bytes } = expect.unreachable()] = registers;
@@ -40,10 +40,10 @@ describe("Replica.inspect", () => {
   it("returns exactly the keys with a prefix, including the prefix itself", async () => {
     const a = await start();
     for (const key of ["kv", "kv/", "kv/a", "kv/b", "kv0", "machine/x", "kv/é"]) await cluster.put(a, key, "v");
-    expect(keysIn(await ask(a, { prefix: "kv/" }))).toEqual(["kv/", "kv/a", "kv/b", "kv/é"]);
-    expect(keysIn(await ask(a, { prefix: "kv/b" }))).toEqual(["kv/b"]);
-    expect(keysIn(await ask(a, { prefix: "z" }))).toEqual([]);
-    for (const prefix of ["\u0000", configurationKey]) expect(keysIn(await ask(a, { prefix }))).toEqual([]);
+    expect(keysOf(await inspect(a, { prefix: "kv/" }))).toEqual(["kv/", "kv/a", "kv/b", "kv/é"]);
+    expect(keysOf(await inspect(a, { prefix: "kv/b" }))).toEqual(["kv/b"]);
+    expect(keysOf(await inspect(a, { prefix: "z" }))).toEqual([]);
+    for (const prefix of ["\u0000", configurationKey]) expect(keysOf(await inspect(a, { prefix }))).toEqual([]);
   });
 
   it.each([1, 2, 3, 100])("returns every key once and in order with a page size of %i", async (entriesMax) => {
@@ -52,9 +52,9 @@ describe("Replica.inspect", () => {
     for (const key of ["o", ...keys, "q"]) await cluster.put(a, key, "v");
     const found: string[] = [];
     for (let after: string | undefined; ; after = found.at(-1)) {
-      const page = await ask(a, { prefix: "p", after, entriesMax });
+      const page = await inspect(a, { prefix: "p", after, entriesMax });
       expect(page.registers.length).toBeLessThanOrEqual(entriesMax);
-      found.push(...keysIn(page));
+      found.push(...keysOf(page));
       if (page.last) break;
       expect(found.length, "paging terminates").toBeLessThanOrEqual(keys.length);
     }
@@ -64,17 +64,17 @@ describe("Replica.inspect", () => {
   it("reports whether another page follows, counting the key that equals the prefix", async () => {
     const a = await start();
     for (const key of ["p", "p/1", "p/2"]) await cluster.put(a, key, "v");
-    await expect(ask(a, { prefix: "p", entriesMax: 2 })).resolves.toMatchObject({ last: false });
-    await expect(ask(a, { prefix: "p", entriesMax: 3 })).resolves.toMatchObject({ last: true });
+    await expect(inspect(a, { prefix: "p", entriesMax: 2 })).resolves.toMatchObject({ last: false });
+    await expect(inspect(a, { prefix: "p", entriesMax: 3 })).resolves.toMatchObject({ last: true });
     for (const key of ["q", "r"]) await cluster.put(a, key, "v");
-    await expect(ask(a, { prefix: "p", entriesMax: 3 })).resolves.toMatchObject({ last: true });
+    await expect(inspect(a, { prefix: "p", entriesMax: 3 })).resolves.toMatchObject({ last: true });
   });
 
   it("handles a cursor that lies before or after the prefix range", async () => {
     const a = await start();
     for (const key of ["o", "p/1", "q"]) await cluster.put(a, key, "v");
-    expect(keysIn(await ask(a, { prefix: "p", after: "o" }))).toEqual(["p/1"]);
-    await expect(ask(a, { prefix: "p", after: "q" })).resolves.toEqual({ registers: [], last: true });
+    expect(keysOf(await inspect(a, { prefix: "p", after: "o" }))).toEqual(["p/1"]);
+    await expect(inspect(a, { prefix: "p", after: "q" })).resolves.toEqual({ registers: [], last: true });
   });
 
   it("shows a deleted key with its garbage collection state and without a revision", async () => {
@@ -82,7 +82,7 @@ describe("Replica.inspect", () => {
     await cluster.put(a, "k", "v");
     cluster.node("c").crash();
     await cluster.remove(a, "k");
-    const collectionOf = async () => (await ask(a)).registers.map(({ content }) => content);
+    const collectionOf = async () => (await inspect(a)).registers.map(({ content }) => content);
     expect(await collectionOf()).toEqual([{ kind: "deleted", collection: "waiting" }]);
     const seen = new Set<string>();
     await cluster.until("a collection attempt is visible", async () => {
@@ -105,9 +105,9 @@ describe("Replica.inspect", () => {
     cluster = await startVirtualCluster(["a"], seed, { limits: { settleMs }, store: failing });
     const a = cluster.node("a");
     isBroken = true;
-    await expect(ask(a)).rejects.toThrow("a record is damaged");
+    await expect(inspect(a)).rejects.toThrow("a record is damaged");
     expect(a.events).toContainEqual({ kind: "fatal", error: new Error("a record is damaged") });
-    await expect(ask(a)).rejects.toMatchObject({ reason: "NOT_READY" });
+    await expect(inspect(a)).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
   it("works without a quorum, and rejects an invalid query with INVALID_ARGUMENT", async () => {
@@ -115,9 +115,9 @@ describe("Replica.inspect", () => {
     await cluster.put(a, "k", "v");
     cluster.node("b").crash();
     cluster.node("c").crash();
-    expect(keysIn(await ask(a))).toEqual(["k"]);
+    expect(keysOf(await inspect(a))).toEqual(["k"]);
     for (const query of [{ prefix: "\ud800" }, { after: "\ud800" }, { entriesMax: 0 }, { prefix: "k".repeat(5_000) }]) {
-      const failure = await ask(a, query).catch((error: unknown) => error);
+      const failure = await inspect(a, query).catch((error: unknown) => error);
       expect(failure).toBeInstanceOf(OperationError);
       expect(failure).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     }

@@ -8,18 +8,18 @@ import { encodeText } from "./content/text.ts";
 
 /** Throws INVALID_ARGUMENT if the query is invalid. */
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {
-  const refuse = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
+  const invalidArgument = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
   for (const text of [prefix, after ?? ""]) {
     if (!text.isWellFormed())
-      throw refuse(
+      throw invalidArgument(
         `prefix and after must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`,
       );
     const bytes = encodeText(text).length;
     if (bytes > keyBytesMax)
-      throw refuse(`prefix and after must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
+      throw invalidArgument(`prefix and after must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   }
   if (!Number.isSafeInteger(entriesMax) || entriesMax < 1)
-    throw refuse(`page size must be a positive integer, got ${entriesMax}`);
+    throw invalidArgument(`page size must be a positive integer, got ${entriesMax}`);
 }
 
 /** Reads a page of the registers that match the query, in `compareKeys` order. Rejects on a storage error. */
@@ -31,9 +31,9 @@ export async function readPage(
   if (isReserved(prefix)) return { entries: [], last: true };
   // The store lists only keys above a given one, so the key that equals the prefix is read separately.
   const isFirst = after === undefined || compareKeys(after, prefix) < 0;
-  const [own] = isFirst && prefix !== "" ? await store.get([prefix]) : [];
-  const { entries, last } = await store.list(highest(isFirst ? prefix : after, reservedEnd), entriesMax, bytesMax);
-  const found = [...(own === undefined ? [] : [[prefix, own] as const]), ...entries];
+  const [exactMatch] = isFirst && prefix !== "" ? await store.get([prefix]) : [];
+  const { entries, last } = await store.list(maxKey(isFirst ? prefix : after, reservedEnd), entriesMax, bytesMax);
+  const found = [...(exactMatch === undefined ? [] : [[prefix, exactMatch] as const]), ...entries];
   const wanted = found.filter(([key]) => key.startsWith(prefix));
   return {
     entries: wanted.slice(0, entriesMax),
@@ -47,18 +47,31 @@ export function describePage({ entries, last }: StorePage, collection: Collectio
     const bytes = value?.length ?? 0;
     if (value === undefined) return { key, promised, accepted, bytes, content: { kind: "promise" } };
     const envelope = decodeEnvelope(value);
-    return { key, promised, accepted, bytes, content: contentOf(key, envelope, collection), ...besides(envelope) };
+    return {
+      key,
+      promised,
+      accepted,
+      bytes,
+      content: contentOf(key, envelope, collection),
+      ...optionalFieldsOf(envelope),
+    };
   });
   return { registers, last };
 }
 
-function besides({ payload, tag, marks }: Envelope): Pick<StoredRegister, "payload" | "tag" | "hold" | "note"> {
-  const { hold, note } = marks ?? {};
+function optionalFieldsOf({
+  payload,
+  tag,
+  transactionState,
+}: Envelope): Pick<StoredRegister, "payload" | "tag" | "hold" | "note"> {
+  const { lock, commitRecord } = transactionState ?? {};
   return {
     ...(payload && { payload }),
     ...(tag === undefined ? {} : { tag }),
-    ...(hold && { hold: { transaction: hold.transaction, home: hold.home } }),
-    ...(note && { note: { transaction: note.transaction, keys: note.rest.map(({ key }) => key) } }),
+    ...(lock && { hold: { transaction: lock.transaction, home: lock.primaryKey } }),
+    ...(commitRecord && {
+      note: { transaction: commitRecord.transaction, keys: commitRecord.secondaryUpdates.map(({ key }) => key) },
+    }),
   };
 }
 
@@ -67,6 +80,6 @@ function contentOf(key: string, envelope: Envelope, collection: Collection): Sto
   return { kind: "value", revision: revisionOf(envelope), version: envelope.version };
 }
 
-function highest(a: string, b: string): string {
+function maxKey(a: string, b: string): string {
   return compareKeys(a, b) < 0 ? b : a;
 }

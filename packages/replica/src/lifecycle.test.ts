@@ -12,35 +12,35 @@ afterEach(() => node.replica.close());
 
 const write: Change<string> = () => ({ kind: "write", payload: Uint8Array.of(1), output: "done" });
 const later = () => node.clock.now() + 10_000;
-const fatal = () => node.events.filter(({ kind }) => kind === "fatal");
+const fatalEvents = () => node.events.filter(({ kind }) => kind === "fatal");
 const read = { kind: "read", key: "k" } as const;
 
 /** Makes this node adopt a configuration that removes it. */
 async function retire(): Promise<void> {
   const { joint, last } = changeTo(node.last, [node.b, node.c]);
-  node.ask(node.b, last, { kind: "adopt", links: [joint, last] });
+  node.request(node.b, last, { kind: "adopt", links: [joint, last] });
   await node.clock.settle();
   expect(node.replica.status().stage).toEqual({ kind: "retired", removed: true });
 }
 
 /** Builds the frame field in which a peer reports a durable batch that it saw from this store. */
-const sawOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
+const sightingOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
 
 describe("R19: rollback detection from the batch numbers that peers saw", () => {
   it("stops the node if a peer saw a batch that was missing at startup, regardless of later writes", async () => {
     // The store was blank when it was opened, and has written more since.
     expect(node.replica.status().durableSequence).toBeGreaterThan(2);
-    const sound = node.ask(node.b, node.last, read, sawOf("an earlier process", 0));
+    const sound = node.request(node.b, node.last, read, sightingOf("an earlier process", 0));
     await node.clock.settle();
     expect(sound).toMatchObject([{ kind: "observed" }]);
     const pending = node.replica.change("k", write, later()).catch((error: unknown) => error);
-    const answers = [
-      node.ask(node.b, node.last, read, sawOf("an earlier process", 1)),
-      node.ask(node.c, node.last, read),
+    const responses = [
+      node.request(node.b, node.last, read, sightingOf("an earlier process", 1)),
+      node.request(node.c, node.last, read),
     ];
     await node.clock.settle();
-    expect(answers).toEqual([[], []]);
-    expect(fatal()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
+    expect(responses).toEqual([[], []]);
+    expect(fatalEvents()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
     expect(await pending).toMatchObject({ outcome: "not-applied" });
     await expect(node.replica.change("k", write, later())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
@@ -48,24 +48,24 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
   it("accepts a batch number that the current process reported", async () => {
     void node.replica.read("k", later()).catch(() => undefined);
     const [sent] = await node.take("read");
-    const own = sawOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
-    const answers = node.ask(node.b, node.last, read, own);
+    const own = sightingOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
+    const responses = node.request(node.b, node.last, read, own);
     await node.clock.settle();
-    expect(answers).toMatchObject([{ kind: "observed" }]);
+    expect(responses).toMatchObject([{ kind: "observed" }]);
   });
 
   it("sends each peer the highest batches seen from its most advanced processes", async () => {
-    const told = async (process: string, durable: number) => {
+    const reportBatch = async (process: string, durable: number) => {
       const from = { node: node.b.node, store: node.b.store, process: process as ProposerId };
-      node.ask(node.b, node.last, read, { from, durable });
+      node.request(node.b, node.last, read, { from, durable });
       await node.clock.settle();
     };
-    await told("first", 40);
-    await told("first", 41);
-    await told("second", 39);
-    await told("third", 45);
-    await told("first", 40);
-    for (let later = 1; later <= 7; later++) await told(`later ${later}`, 45 + later);
+    await reportBatch("first", 40);
+    await reportBatch("first", 41);
+    await reportBatch("second", 39);
+    await reportBatch("third", 45);
+    await reportBatch("first", 40);
+    for (let later = 1; later <= 7; later++) await reportBatch(`later ${later}`, 45 + later);
     const result = node.replica.read("k", later()).catch((error: unknown) => error);
     const sent = await node.take("read");
     const seen = [
@@ -88,10 +88,10 @@ describe("R18: a storage error", () => {
     const reading = node.replica.read("other", later()).catch((error: unknown) => error);
     node.store.fail("write");
     await node.clock.settle();
-    expect(fatal()).toHaveLength(1);
+    expect(fatalEvents()).toHaveLength(1);
     expect(await changing).toMatchObject({ outcome: "not-applied" });
     expect(await reading).toMatchObject({ outcome: "not-applied" });
-    const asked = node.ask(node.b, node.last, read);
+    const asked = node.request(node.b, node.last, read);
     await node.clock.settle();
     expect(asked).toEqual([]);
     await node.replica.close();
@@ -109,18 +109,18 @@ describe("admission of client operations", () => {
   });
 
   it("rejects with NOT_READY until the cluster's first configuration is durable", async () => {
-    const young = await startScripted();
-    const release = young.store.hold("write");
-    const forming = young.replica.form();
-    await young.clock.settle();
-    await expect(young.replica.read("k", 1)).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+    const blank = await startScripted();
+    const release = blank.store.block("write");
+    const forming = blank.replica.form();
+    await blank.clock.settle();
+    await expect(blank.replica.read("k", 1)).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
     release();
-    await young.clock.settle();
+    await blank.clock.settle();
     await forming;
-    const reading = young.replica.read("k", 1e9);
-    await young.clock.settle();
+    const reading = blank.replica.read("k", 1e9);
+    await blank.clock.settle();
     expect(await reading).toBeUndefined();
-    await young.replica.close();
+    await blank.replica.close();
   });
 
   it("rejects with NOT_A_MEMBER on a removed member, and lists the current members", async () => {
@@ -139,7 +139,7 @@ describe("admission of client operations", () => {
     await expect(node.replica.read("k", later())).rejects.toMatchObject({ reason: "DRAINING" });
     await node.clock.advance(100);
     expect(drained).toBe(false);
-    await answerWrite();
+    await acknowledgeWrite();
     await pending;
     await node.clock.advance(20);
     await draining;
@@ -155,13 +155,13 @@ describe("admission of client operations", () => {
   });
 
   /** Responds to the pending write with promises and accepts from both peers. */
-  async function answerWrite(): Promise<void> {
+  async function acknowledgeWrite(): Promise<void> {
     const zero = { epoch: 0, counter: 0, proposer: "" as never };
     await node.clock.advance(1);
     for (const sent of await node.take("prepare")) {
-      node.answer(sent, { kind: "promised", accepted: zero, value: undefined, floor: zero });
+      node.respond(sent, { kind: "promised", accepted: zero, value: undefined, floor: zero });
     }
-    for (const sent of await node.take("accept")) node.answer(sent, { kind: "accepted", nextPromised: false });
+    for (const sent of await node.take("accept")) node.respond(sent, { kind: "accepted", nextPromised: false });
     await node.clock.settle();
   }
 });
@@ -176,25 +176,25 @@ describe("key validation", () => {
     for (const attempt of [node.replica.change(key, write, later()), node.replica.read(key, later())]) {
       await expect(attempt).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     }
-    expect(fatal()).toEqual([]);
+    expect(fatalEvents()).toEqual([]);
   });
 
   it("accepts a key of the maximum length", async () => {
     const reading = node.replica.read("ü".repeat(512), later());
     const [toB] = await node.take("read");
     const accepted = { epoch: 0, counter: 0, proposer: "" as never };
-    node.answer(toB, { kind: "observed", accepted, value: undefined });
+    node.respond(toB, { kind: "observed", accepted, value: undefined });
     await expect(reading).resolves.toBeUndefined();
   });
 });
 
 describe("Replica.close", () => {
   it("rejects a pending bootstrap as unknown and a pending read as not applied", async () => {
-    const young = await startScripted();
-    young.store.hold("write");
-    const forming = young.replica.form().catch((error: unknown) => error);
-    await young.clock.settle();
-    void young.replica.close();
+    const blank = await startScripted();
+    blank.store.block("write");
+    const forming = blank.replica.form().catch((error: unknown) => error);
+    await blank.clock.settle();
+    void blank.replica.close();
     expect(await forming).toMatchObject({ reason: "NOT_READY", outcome: "unknown" });
     const reading = node.replica.read("k", later()).catch((error: unknown) => error);
     await node.clock.settle();
@@ -255,20 +255,20 @@ describe("R12: Replica.reformat", () => {
     await retire();
     node.store.fail("erase");
     await expect(node.replica.reformat()).rejects.toThrow("the disk fails at erase");
-    expect(fatal()).toHaveLength(1);
+    expect(fatalEvents()).toHaveLength(1);
     await expect(node.replica.read("k", later())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
   it("does not restart the replica if it is closed during the erase", async () => {
     await retire();
-    const release = node.store.hold("erase");
+    const release = node.store.block("erase");
     const reformatting = node.replica.reformat().catch((error: unknown) => error);
     const closing = node.replica.close();
     release();
     await closing;
     expect(await reformatting).toBeInstanceOf(Error);
     await node.clock.advance(10_000);
-    expect(fatal()).toEqual([]);
+    expect(fatalEvents()).toEqual([]);
   });
 });
 

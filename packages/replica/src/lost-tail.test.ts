@@ -12,7 +12,7 @@ import {
 
 /** The member before its last batches were lost, and a copy of its disk that lacks them. */
 let first: ScriptedMember;
-let behind: MemoryDisk;
+let rolledBack: MemoryDisk;
 /** The batch numbers that b has seen from the first process. */
 let seen: readonly Sighting[];
 let node: Scripted;
@@ -22,42 +22,42 @@ beforeEach(async () => {
   first = await startScriptedMember({}, disk);
   await first.replica.close();
   node = await startScripted({}, disk);
-  await allHeard();
-  behind = disk.clone();
-  await written(5);
+  await completeRestartCheck();
+  rolledBack = disk.clone();
+  await writeBatches(5);
   seen = [{ process: await processOf(node), durable: node.replica.status().durableSequence }];
   await node.replica.close();
 });
 afterEach(() => node.replica.close());
 
 const observed = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
-const fatal = () => node.events.filter(({ kind }) => kind === "fatal");
+const fatalEvents = () => node.events.filter(({ kind }) => kind === "fatal");
 
-async function reopened(): Promise<void> {
+async function reopenRolledBack(): Promise<void> {
   await node.replica.close();
-  node = await startScripted({}, behind);
+  node = await startScripted({}, rolledBack);
 }
 
 /** Responds from both peers to the restart check of a member that was just opened. */
-async function allHeard(): Promise<void> {
-  for (const sent of await node.take("read")) node.answer(sent, observed);
+async function completeRestartCheck(): Promise<void> {
+  for (const sent of await node.take("read")) node.respond(sent, observed);
   await node.clock.settle();
 }
 
 /** Advances the clock until the restart check times out. */
-function patienceEnds(): Promise<void> {
+function timeOutRestartCheck(): Promise<void> {
   return node.clock.advance(3 * testLimits.roundMs);
 }
 
 /** Makes the store write `batches` batches by sending it prepares. */
-async function written(batches: number): Promise<void> {
+async function writeBatches(batches: number): Promise<void> {
   const { c, last } = first;
   for (let batch = 0; batch < batches; batch++) {
     const counter = 100 + node.replica.status().durableSequence;
     const ballot = { epoch: last.configuration.epoch, counter, proposer: "p" as ProposerId };
-    const answers = node.ask(c, last, { kind: "prepare", key: "k", ballot });
+    const responses = node.request(c, last, { kind: "prepare", key: "k", ballot });
     await node.clock.settle();
-    expect(answers).toMatchObject([{ kind: "promised" }]);
+    expect(responses).toMatchObject([{ kind: "promised" }]);
   }
 }
 
@@ -69,77 +69,77 @@ async function processOf({ replica, clock, take }: Scripted): Promise<ProposerId
 }
 
 /** Sends a request from b that reports the batches it has seen, and returns the responses. */
-async function heardFromB() {
-  const answers = node.ask(first.b, first.last, { kind: "read", key: "k" }, { seen });
+async function receiveFromB() {
+  const responses = node.request(first.b, first.last, { kind: "read", key: "k" }, { seen });
   await node.clock.settle();
-  return answers;
+  return responses;
 }
 
 describe("R19: a store that lost batches which only an unreachable member had seen", () => {
   it("stops when that member returns, even after restarts and further writes", async () => {
-    await reopened();
-    await patienceEnds();
-    await written(10);
+    await reopenRolledBack();
+    await timeOutRestartCheck();
+    await writeBatches(10);
     expect(node.replica.status().durableSequence).toBeGreaterThan(seen[0]?.durable ?? 0);
-    expect(fatal()).toEqual([]);
+    expect(fatalEvents()).toEqual([]);
     for (let start = 0; start < 2; start++) {
-      await reopened();
-      await patienceEnds();
-      await written(1);
+      await reopenRolledBack();
+      await timeOutRestartCheck();
+      await writeBatches(1);
     }
-    expect(await heardFromB()).toEqual([]);
-    expect(fatal()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
+    expect(await receiveFromB()).toEqual([]);
+    expect(fatalEvents()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
   });
 
   it("stops again after every restart", async () => {
-    await reopened();
-    await patienceEnds();
-    await written(10);
+    await reopenRolledBack();
+    await timeOutRestartCheck();
+    await writeBatches(10);
     for (let start = 0; start < 3; start++) {
-      expect(await heardFromB()).toEqual([]);
-      expect(fatal()).toHaveLength(1);
-      await reopened();
-      await patienceEnds();
+      expect(await receiveFromB()).toEqual([]);
+      expect(fatalEvents()).toHaveLength(1);
+      await reopenRolledBack();
+      await timeOutRestartCheck();
     }
   });
 
   it("does not mistake the batches of its later processes for lost data", async () => {
     seen = [];
     for (let start = 0; start < 12; start++) {
-      await reopened();
-      await patienceEnds();
-      await written(1);
+      await reopenRolledBack();
+      await timeOutRestartCheck();
+      await writeBatches(1);
       const process = await processOf(node);
       const { durableSequence: durable } = node.replica.status();
       seen = [...seen, { process, durable }];
     }
-    expect(await heardFromB()).toMatchObject([{ kind: "observed" }]);
-    await reopened();
-    await patienceEnds();
-    expect(await heardFromB()).toMatchObject([{ kind: "observed" }]);
-    expect(fatal()).toEqual([]);
+    expect(await receiveFromB()).toMatchObject([{ kind: "observed" }]);
+    await reopenRolledBack();
+    await timeOutRestartCheck();
+    expect(await receiveFromB()).toMatchObject([{ kind: "observed" }]);
+    expect(fatalEvents()).toEqual([]);
   });
 });
 
 describe("R19: the record of process starts", () => {
-  const metas = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
+  const startRecords = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
 
   it("is durable before any frame is sent, and deleted once all other members have responded", async () => {
-    await reopened();
+    await reopenRolledBack();
     await node.take("read");
-    expect(metas()).toMatchObject([["opening", expect.any(Uint8Array)]]);
-    await reopened();
-    await allHeard();
-    await written(2);
-    expect(metas().slice(1)).toEqual([["opening", undefined]]);
+    expect(startRecords()).toMatchObject([["opening", expect.any(Uint8Array)]]);
+    await reopenRolledBack();
+    await completeRestartCheck();
+    await writeBatches(2);
+    expect(startRecords().slice(1)).toEqual([["opening", undefined]]);
   });
 
   it("is kept if the restart check times out without a response from one member", async () => {
-    await reopened();
+    await reopenRolledBack();
     const [toB] = await node.take("read");
-    node.answer(toB, observed);
-    await patienceEnds();
-    await written(2);
-    expect(metas()).toHaveLength(1);
+    node.respond(toB, observed);
+    await timeOutRestartCheck();
+    await writeBatches(2);
+    expect(startRecords()).toHaveLength(1);
   });
 });

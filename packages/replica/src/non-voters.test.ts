@@ -32,7 +32,7 @@ function errorsOf({ now }: WitnessCluster, { replica }: TestNode): Promise<reado
   return Promise.all(operations.map((start) => start().then(() => "succeeded", errorOf)));
 }
 
-function retryable(role: string): readonly unknown[] {
+function expectedErrors(role: string): readonly unknown[] {
   return Array.from({ length: 5 }, () => ({ reason: "NOT_READY", outcome: "not-applied", role }));
 }
 
@@ -40,7 +40,7 @@ describe("lists, snapshots, backups and watches in a cluster with a witness", ()
   it("are rejected by a witness", async () => {
     const cluster = await startPair();
     const { w } = cluster;
-    expect(await errorsOf(cluster, w)).toEqual(retryable("witness"));
+    expect(await errorsOf(cluster, w)).toEqual(expectedErrors("witness"));
   });
 
   it("fail on a voter once it learns that it is suspended", async () => {
@@ -55,8 +55,8 @@ describe("lists, snapshots, backups and watches in a cluster with a witness", ()
     // The witness notifies b of the failover, but b cannot rejoin because it cannot reach a.
     cluster.network.heal();
     cluster.network.cut(a.address, b.address);
-    expect(await running).toEqual(retryable("suspended"));
-    expect(await errorsOf(cluster, b)).toEqual(retryable("suspended"));
+    expect(await running).toEqual(expectedErrors("suspended"));
+    expect(await errorsOf(cluster, b)).toEqual(expectedErrors("suspended"));
   });
 
   it("continue on the surviving voter after a failover", async () => {

@@ -7,8 +7,8 @@ import {
   type Role,
   membersOf,
 } from "@quorate/membership";
-import { type Bounded, boundChange, unbounded, valueLimitOf } from "./operations/bounded-change.ts";
-import { HeldBy } from "./operations/operation.ts";
+import { type Bounded, boundChange, unwrapResult, valueLimitOf } from "./operations/bounded-change.ts";
+import { LockedBy } from "./operations/operation.ts";
 import {
   changesNothing,
   failureOf,
@@ -20,20 +20,20 @@ import {
 import { probeAddress } from "./membership/probe.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
-import type { Relay } from "./api/relay.ts";
-import type { Cut } from "./api/cut.ts";
-import { tellOperation } from "./api/delays.ts";
+import type { PeerChannel } from "./api/relay.ts";
+import type { BackupSnapshot } from "./api/cut.ts";
+import { reportSlowOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
-import { type Core, type OpenedStore, createCore, progressKnown, readStore } from "./core.ts";
+import { type Core, type OpenedStore, createCore, currentProgress, readStore } from "./core.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
 import { Bootstrap } from "./bootstrap.ts";
 import { checkQuery, describePage, readPage } from "./inspection.ts";
-import { travelOf } from "./operations/key-queue.ts";
+import { forwardingCodecOf } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./content/keys.ts";
 import { withDeadline } from "./transactions/with-deadline.ts";
 import type { OnKey } from "./transactions/settler.ts";
-import { changeOf, transformed } from "./transactions/one-key.ts";
+import { transformToChange, unwrapTransformed } from "./transactions/one-key.ts";
 import type {
   InitialCluster,
   ReconfigureRequest,
@@ -46,7 +46,7 @@ import type {
 import type { Contents, Transform } from "./api/transaction.ts";
 import type { Watch, WatchQuery } from "./api/watching.ts";
 import { checkServing, notReady } from "./serving.ts";
-import { Unready } from "./api/unready.ts";
+import { PendingDecision } from "./api/unready.ts";
 
 /** How often a drain checks for pending operations. */
 const drainPollMs = 10;
@@ -70,7 +70,7 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
 
 class OpenReplica implements Replica {
   readonly #options: ReplicaOptions;
-  readonly #former: Bootstrap;
+  readonly #bootstrap: Bootstrap;
   readonly #roleListeners = new Set<(role: Role | undefined) => void>();
   #core: Core;
   #draining = false;
@@ -81,7 +81,7 @@ class OpenReplica implements Replica {
   constructor(options: ReplicaOptions, opened: OpenedStore) {
     this.#options = options;
     this.#core = this.#createCore(opened);
-    this.#former = new Bootstrap({
+    this.#bootstrap = new Bootstrap({
       ...options,
       core: () => this.#core,
       change: (request) => this.#change(request, () => {}, Number.POSITIVE_INFINITY),
@@ -90,22 +90,22 @@ class OpenReplica implements Replica {
     options.transport.listen((frame, link) => {
       if (!this.#stopped) this.#core.receive(frame, link);
     });
-    this.#former.resume();
+    this.#bootstrap.resume();
   }
 
   #createCore(opened: OpenedStore): Core {
     const core = createCore(this.#options, opened, (error) => this.#fail(error));
-    let { role } = core.inForce;
-    core.inForce.onAdopted(() => {
-      if (core.inForce.role === role) return;
-      role = core.inForce.role;
+    let { role } = core.currentConfiguration;
+    core.currentConfiguration.onAdopted(() => {
+      if (core.currentConfiguration.role === role) return;
+      role = core.currentConfiguration.role;
       for (const listener of this.#roleListeners) listener(role);
     });
     return core;
   }
 
   role(): Role | undefined {
-    return this.#core.inForce.role;
+    return this.#core.currentConfiguration.role;
   }
 
   onRoleChange(listener: (role: Role | undefined) => void): () => void {
@@ -114,10 +114,13 @@ class OpenReplica implements Replica {
   }
 
   status(): ReplicaStatus {
-    const { host, inForce, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
+    const { host, currentConfiguration, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
     const { transactions, ballots, relay, peers } = this.#core;
     const { unreachable } = this.#core.failover;
-    const members = inForce.configuration && (host.isFull || peers.isAnyFull) ? membersOf(inForce.configuration) : [];
+    const members =
+      currentConfiguration.configuration && (host.isFull || peers.isAnyFull)
+        ? membersOf(currentConfiguration.configuration)
+        : [];
     const full = members
       .map(({ store }) => store)
       .filter((store) => (store === self ? host.isFull : peers.isFull(store)));
@@ -127,19 +130,19 @@ class OpenReplica implements Replica {
       process: ballots.proposer,
       cluster: host.state.identity.cluster,
       stage: stageOf(host.state),
-      role: inForce.role,
+      role: currentConfiguration.role,
       ...(unreachable && { unreachable }),
       ...(full.length > 0 && { full }),
-      configuration: inForce.configuration,
-      progress: progressKnown(this.#core),
+      configuration: currentConfiguration.configuration,
+      progress: currentProgress(this.#core),
       lastChange: reconfigurations.lastEnd,
       level: host.state.level,
       durableSequence: host.durable,
       registers: host.registers,
       room: this.#options.store.room?.() ?? "ample",
       pendingOperations: proposer.pending + reader.pending + transactions.pending + relay.pending,
-      held: transactions.held,
-      cuts: { snapshots: host.snapshots, waiting: this.#core.cutter.waiting },
+      held: transactions.unfinishedCount,
+      cuts: { snapshots: host.snapshots, waiting: this.#core.snapshotCoordinator.waiting },
       collection: collection.status,
       standings: repair.members,
     };
@@ -172,17 +175,17 @@ class OpenReplica implements Replica {
     const startedAt = this.#options.clock.now();
     try {
       const bounded = boundChange(change, bounds, payloadBytesMax);
-      const refused = bounds.hasRoom() ? undefined : await this.#tryOut(key, bounded, deadline);
-      if (refused !== undefined) return unbounded(refused, payloadBytesMax);
-      const travel = command && travelOf(command);
+      const noOp = bounds.hasSpace() ? undefined : await this.#tryAsRead(key, bounded, deadline);
+      if (noOp !== undefined) return unwrapResult(noOp, payloadBytesMax);
+      const travel = command && forwardingCodecOf(command);
       for (;;) {
         const applied = await proposer.change(key, bounded, deadline, travel);
         const { output } = applied;
-        if (!(output instanceof HeldBy)) return unbounded(applied as Applied<Bounded<Output>>, payloadBytesMax);
-        await this.#core.transactions.freed(key, output.hold, deadline);
+        if (!(output instanceof LockedBy)) return unwrapResult(applied as Applied<Bounded<Output>>, payloadBytesMax);
+        await this.#core.transactions.waitForUnlockAsChange(key, output.lock, deadline);
       }
     } finally {
-      tellOperation(this.#options, "change", key, startedAt);
+      reportSlowOperation(this.#options, "change", key, startedAt);
     }
   }
 
@@ -190,10 +193,14 @@ class OpenReplica implements Replica {
    * Evaluates a change on the result of a read. Returns its output if it leaves the value unchanged, and otherwise
    * undefined. While the disk is full nearly every change is a no-op, and a round for each would rewrite the value.
    */
-  async #tryOut<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output> | undefined> {
+  async #tryAsRead<Output>(
+    key: string,
+    change: Change<Output>,
+    deadline: number,
+  ): Promise<Applied<Output> | undefined> {
     const current = await this.#core.reader.read(key, deadline);
     const decision = change(current);
-    if (decision instanceof Unready || decision.kind !== "keep") return undefined;
+    if (decision instanceof PendingDecision || decision.kind !== "keep") return undefined;
     return { output: decision.output, revision: current?.revision, version: current?.version ?? 0 };
   }
 
@@ -234,7 +241,7 @@ class OpenReplica implements Replica {
     keys: readonly string[],
     transform: Transform<Output>,
     deadline: number,
-    onHome?: (home: Omit<Applied<unknown>, "output">) => void,
+    onPrimary?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: OnKey,
     shouldYield?: () => boolean,
   ): Promise<Output> {
@@ -245,19 +252,19 @@ class OpenReplica implements Replica {
     // A single-key transaction runs as an ordinary change, unless a transaction group is using the key: it would then
     // have to wait for a gap between groups.
     if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
-      const onEachKey: OnKey = (key, became) => {
-        if (key === only && became !== undefined) onHome?.(became);
-        onKey?.(key, became);
+      const onEachKey: OnKey = (key, result) => {
+        if (key === only && result !== undefined) onPrimary?.(result);
+        onKey?.(key, result);
       };
       return await this.#core.transactions.run(sorted, transform, deadline, onEachKey, shouldYield);
     }
-    const applied = await this.change(only, changeOf(only, transform), deadline);
-    onHome?.(applied);
+    const applied = await this.change(only, transformToChange(only, transform), deadline);
+    onPrimary?.(applied);
     onKey?.(only, applied);
-    return transformed(applied.output);
+    return unwrapTransformed(applied.output);
   }
 
-  get relay(): Relay {
+  get relay(): PeerChannel {
     return this.#core.relay;
   }
 
@@ -271,22 +278,22 @@ class OpenReplica implements Replica {
     return this.#core.learner.watch(query);
   }
 
-  async cut(deadline: number, isWanted = (): boolean => true): Promise<Cut> {
+  async cut(deadline: number, isWanted = (): boolean => true): Promise<BackupSnapshot> {
     this.#checkServing();
-    this.#checkTime(deadline, "the backup snapshot");
-    return await this.#core.cutter.take(deadline, () => !this.#stopped && isWanted());
+    this.#checkDeadline(deadline, "the backup snapshot");
+    return await this.#core.snapshotCoordinator.take(deadline, () => !this.#stopped && isWanted());
   }
 
   time(): number | undefined {
-    return this.#core.walls.time();
+    return this.#core.wallClocks.time();
   }
 
   timeAtMost(): number | undefined {
-    return this.#core.walls.timeAtMost();
+    return this.#core.wallClocks.timeAtMost();
   }
 
   sizeAtHand(key: string): number | undefined {
-    return this.#core.host.sizeAtHand(key);
+    return this.#core.host.cachedValueSize(key);
   }
 
   dominantOwner(): Member | undefined {
@@ -295,12 +302,12 @@ class OpenReplica implements Replica {
 
   async form(): Promise<string> {
     this.#checkRunning();
-    return this.#former.form();
+    return this.#bootstrap.form();
   }
 
   async formWith(initial: InitialCluster): Promise<string> {
     this.#checkRunning();
-    return this.#former.formWith(initial);
+    return this.#bootstrap.formWith(initial);
   }
 
   async reconfigure(
@@ -314,20 +321,21 @@ class OpenReplica implements Replica {
 
   async abort(deadline: number): Promise<Link> {
     this.#checkRunning();
-    this.#checkTime(deadline, "the abort");
+    this.#checkDeadline(deadline, "the abort");
     return withDeadline(this.#options.clock, deadline, this.#abort(), goesOn);
   }
 
   async #abort(): Promise<Link> {
-    const { reconfigurations, inForce, watcher } = this.#core;
+    const { reconfigurations, currentConfiguration, membershipMonitor } = this.#core;
     // A change whose coordinator crashed may have been chosen without this node's knowledge.
-    const isUnheardOf = reconfigurations.progress === undefined && inForce.configuration?.kind === "stable";
-    const hasLooked = isUnheardOf && (await watcher.look());
+    const isUnknownHere =
+      reconfigurations.progress === undefined && currentConfiguration.configuration?.kind === "stable";
+    const hasChecked = isUnknownHere && (await membershipMonitor.look());
     this.#checkRunning();
     const running = reconfigurations.abort();
-    const { adopted } = inForce;
-    if (running === undefined && adopted?.configuration.kind !== "joint") throw nothingToAbort(adopted, hasLooked);
-    const result = await this.#known(running ?? reconfigurations.resume(adopted as Link, true));
+    const { adopted } = currentConfiguration;
+    if (running === undefined && adopted?.configuration.kind !== "joint") throw nothingToAbort(adopted, hasChecked);
+    const result = await this.#awaitAdoption(running ?? reconfigurations.resume(adopted as Link, true));
     switch (result.kind) {
       case "aborted":
         return result.link;
@@ -371,7 +379,7 @@ class OpenReplica implements Replica {
     this.#core.failover.drain();
     this.#core.proposer.close();
     this.#core.relay.close();
-    this.#core.learner.stop(draining());
+    this.#core.learner.stop(drainingError());
     const { clock } = this.#options;
     while (this.status().pendingOperations > 0 && clock.now() < deadline) {
       await new Promise<void>((resolve) => {
@@ -393,13 +401,13 @@ class OpenReplica implements Replica {
     onProgress: (progress: Progress) => void,
     deadline: number,
   ): Promise<Link> {
-    const { reconfigurations, inForce } = this.#core;
+    const { reconfigurations, currentConfiguration } = this.#core;
     const { clock, limits } = this.#options;
-    await this.#within(reconfigurations.ending(), Math.min(2 * limits.change.graceMs, deadline - clock.now()));
+    await this.#waitAtMost(reconfigurations.ending(), Math.min(2 * limits.change.graceMs, deadline - clock.now()));
     // The node may have stopped during the wait.
     this.#checkRunning();
-    const { adopted } = inForce;
-    const progress = progressKnown(this.#core);
+    const { adopted } = currentConfiguration;
+    const progress = currentProgress(this.#core);
     if (adopted === undefined) throw notReady("this node has not joined a cluster yet");
     if (progress !== undefined || adopted.configuration.kind === "joint") {
       const { configuration } = adopted;
@@ -416,28 +424,28 @@ class OpenReplica implements Replica {
         metadata,
       );
     }
-    this.#checkTime(deadline, "the membership change");
-    const result = reconfigurations.begin(request, adopted, inForce.context().cluster, onProgress);
+    this.#checkDeadline(deadline, "the membership change");
+    const result = reconfigurations.begin(request, adopted, currentConfiguration.context().cluster, onProgress);
     // The change continues after the deadline (R9, R16).
-    const late = request.dryRun ? changesNothing : goesOn;
-    return withDeadline(this.#options.clock, deadline, this.#known(result).then(linkInForce), late);
+    const timeoutError = request.dryRun ? changesNothing : goesOn;
+    return withDeadline(this.#options.clock, deadline, this.#awaitAdoption(result).then(linkInForce), timeoutError);
   }
 
   /**
    * Resolves with a change's result once this node has adopted the resulting members. A coordinator that removes itself
    * adopts them last, and must not report itself as a member after the change has returned.
    */
-  async #known(change: Promise<ChangeResult>): Promise<ChangeResult> {
+  async #awaitAdoption(change: Promise<ChangeResult>): Promise<ChangeResult> {
     const result = await change;
     if (result.kind === "done" || result.kind === "aborted") {
       const { epoch } = result.link.configuration;
-      await this.#within(this.#core.inForce.reached(epoch), this.#options.limits.change.graceMs);
+      await this.#waitAtMost(this.#core.currentConfiguration.reached(epoch), this.#options.limits.change.graceMs);
     }
     return result;
   }
 
   /** Waits for a task, but no longer than `timeoutMs`. */
-  async #within(task: Promise<unknown> | undefined, timeoutMs: number): Promise<void> {
+  async #waitAtMost(task: Promise<unknown> | undefined, timeoutMs: number): Promise<void> {
     if (task === undefined) return;
     await new Promise<void>((resolve) => {
       const cancel = this.#options.clock.after(Math.max(0, timeoutMs), resolve);
@@ -450,7 +458,7 @@ class OpenReplica implements Replica {
   }
 
   /** Throws if the deadline has passed, because the change would continue with no caller waiting for it. */
-  #checkTime(deadline: number, what: string): void {
+  #checkDeadline(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
     throw new OperationError("NO_QUORUM", "not-applied", `the deadline expired before ${what} started`);
   }
@@ -462,7 +470,7 @@ class OpenReplica implements Replica {
   #checkServing(): void {
     this.#checkRunning();
     checkServing(this.#core);
-    if (this.#draining) throw draining();
+    if (this.#draining) throw drainingError();
   }
 
   #fail(error: Error): void {
@@ -473,6 +481,6 @@ class OpenReplica implements Replica {
   }
 }
 
-function draining(): OperationError {
+function drainingError(): OperationError {
   return new OperationError("DRAINING", "not-applied", "this node is stopping; use another member");
 }

@@ -7,14 +7,14 @@ import { decodeText } from "./content/text.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
-interface Left extends Remains {
+interface NamedStore extends Remains {
   readonly node: string;
 }
 
 /** Starts three members whose disks can be read directly. */
-async function started(
+async function startCluster(
   seed = 1,
-): Promise<{ readonly cluster: VirtualCluster; readonly read: (node: string) => Promise<Left> }> {
+): Promise<{ readonly cluster: VirtualCluster; readonly read: (node: string) => Promise<NamedStore> }> {
   const disks: MemoryDisk[] = [];
   const store = () => {
     const disk = createMemoryDisk();
@@ -23,7 +23,7 @@ async function started(
   };
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { store });
   onTestFinished(() => cluster.close());
-  const read = async (node: string): Promise<Left> => {
+  const read = async (node: string): Promise<NamedStore> => {
     const disk = disks[Number(node.slice(1)) - 1];
     if (disk === undefined) throw new Error(`there is no ${node}`);
     const copy = createMemoryStore(disk.clone());
@@ -33,13 +33,13 @@ async function started(
   return { cluster, read };
 }
 
-function found(stores: readonly Left[]): Survey<Left> {
+function surveyOrThrow(stores: readonly NamedStore[]): Survey<NamedStore> {
   const survey = surveyOf(stores);
   if (typeof survey === "string") throw new Error(survey);
   return survey;
 }
 
-async function contentsOf({ members }: Survey<Left>): Promise<Record<string, string>> {
+async function contentsOf({ members }: Survey<NamedStore>): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
   const settling = new Settling();
   for await (const page of mergedRegisters(members.map(({ store }) => store))) {
@@ -53,7 +53,7 @@ async function contentsOf({ members }: Survey<Left>): Promise<Record<string, str
 
 describe("disaster recovery from surviving stores", () => {
   it("recovers all acknowledged writes from a majority, and reports the missing members otherwise", async () => {
-    const { cluster, read } = await started();
+    const { cluster, read } = await startCluster();
     const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
     await cluster.put(n1, "a", "old");
     await cluster.put(n1, "b", "old");
@@ -62,16 +62,16 @@ describe("disaster recovery from surviving stores", () => {
     await cluster.put(n1, "a", "new");
     await cluster.remove(n1, "b");
     await cluster.put(n1, "c", "new");
-    const both = found([await read("n3"), await read("n1")]);
+    const both = surveyOrThrow([await read("n3"), await read("n1")]);
     expect(both).toMatchObject({ isMajority: true, missing: [{ node: "n2" }], strangers: [] });
     expect(await contentsOf(both)).toEqual({ a: "new", c: "new" });
-    const alone = found([await read("n3")]);
+    const alone = surveyOrThrow([await read("n3")]);
     expect(alone).toMatchObject({ isMajority: false, missing: [{ node: "n1" }, { node: "n2" }] });
     expect(await contentsOf(alone)).toEqual({ a: "old", b: "old" });
   });
 
   it("ignores the store of a removed member, and detects an old copy from what the others saw", async () => {
-    const { cluster, read } = await started();
+    const { cluster, read } = await startCluster();
     const [n1, n2, n3] = ["n1", "n2", "n3"].map((name) => cluster.node(name));
     if (n1 === undefined || n2 === undefined || n3 === undefined) throw new Error("three nodes were started");
     await cluster.put(n1, "gone", "x");
@@ -85,21 +85,21 @@ describe("disaster recovery from surviving stores", () => {
     await cluster.pause(2_000);
     await cluster.put(n1, "more", "1");
     await cluster.put(n1, "more", "2");
-    const survey = found([removed, await read("n1"), await read("n2")]);
+    const survey = surveyOrThrow([removed, await read("n1"), await read("n2")]);
     expect(survey).toMatchObject({ isMajority: true, missing: [], strangers: [{ node: "n3" }] });
     expect(await contentsOf(survey)).toEqual({ more: "2" });
     expect(surveyOf([await read("n3")])).toBe(
       "none of these stores belongs to a current member; the members are n1, n2",
     );
-    const aged = found([await read("n1"), old]);
+    const aged = surveyOrThrow([await read("n1"), old]);
     expect(aged.isMajority).toBe(false);
     expect(aged.members.map(({ lostBatches }) => lostBatches > 0)).toEqual([false, true]);
   });
 
   it("rejects stores that belong to no cluster or to different clusters, or are copies of each other", async () => {
-    const { cluster, read } = await started();
+    const { cluster, read } = await startCluster();
     await cluster.put(cluster.node("n1"), "a", "1");
-    const [blank, other] = [createMemoryStore(createMemoryDisk()), await started(2)];
+    const [blank, other] = [createMemoryStore(createMemoryDisk()), await startCluster(2)];
     const remains = {
       node: "blank",
       head: await blank.open(),

@@ -10,19 +10,19 @@ export function notReady(detail: string): OperationError {
 }
 
 /** The components that determine whether a node may serve. */
-interface Servant {
+interface ServingState {
   readonly host: Pick<AcceptorHost, "state">;
-  readonly inForce: Pick<ConfigurationInForce, "configuration" | "role">;
+  readonly currentConfiguration: Pick<ConfigurationInForce, "configuration" | "role">;
 }
 
 /** Throws unless this node serves clients: it must be a voter of a bootstrapped cluster (R12, W1). */
-export function checkServing({ host, inForce }: Servant): void {
+export function checkServing({ host, currentConfiguration }: ServingState): void {
   const stage = stageOf(host.state);
-  const { configuration } = inForce;
+  const { configuration } = currentConfiguration;
   // No configuration is active until the cluster's bootstrap is durable.
   if (stage.kind === "blank" || configuration === undefined) throw notReady("this node has not joined a cluster yet");
   if (stage.kind === "forming") throw notReady("the cluster bootstrap has not finished yet");
-  const { role } = inForce;
+  const { role } = currentConfiguration;
   if (stage.kind !== "retired" && role === "voter") return;
   const members = votersOf(configuration).map(({ address }) => address);
   if (stage.kind !== "retired" && role !== undefined) {

@@ -4,7 +4,7 @@ import { seededRandom, targets, testLimits } from "./test-support/cluster.test-s
 import { type ManualClock, createManualClock } from "./test-support/manual-clock.test-support.ts";
 import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "./memory/index.ts";
 import { increment, incrementCommand, incrementCommands } from "./test-support/increment.test-support.ts";
-import { withWays } from "./test-support/ways.test-support.ts";
+import { withOneWayLatency } from "./test-support/ways.test-support.ts";
 import { openReplica } from "./open-replica.ts";
 import type { Random } from "./api/ports.ts";
 import type { Replica } from "./api/replica.ts";
@@ -26,7 +26,7 @@ async function open(clock: ManualClock, random: Random): Promise<void> {
   const network = createMemoryNetwork({ clock });
   nodes = [];
   for (const { node, address } of members) {
-    const transport = withWays(network.transport(address), clock, node, () => delayMs(random));
+    const transport = withOneWayLatency(network.transport(address), clock, node, () => delayMs(random));
     const store = createMemoryStore(createMemoryDisk());
     const limits = { ...testLimits, roundMs: 1_000 };
     const [observe, failpoint] = [() => {}, () => Promise.resolve()];
@@ -51,7 +51,7 @@ async function open(clock: ManualClock, random: Random): Promise<void> {
 }
 
 /** Runs clients that change the same few keys through every node in turn, and resolves with the failures. */
-async function load(clock: ManualClock, random: Random): Promise<readonly string[]> {
+async function runLoad(clock: ManualClock, random: Random): Promise<readonly string[]> {
   const failures: string[] = [];
   const client = async (index: number): Promise<void> => {
     for (let turn = 0; turn < turns; turn++) {
@@ -72,7 +72,7 @@ describe("a healthy cluster whose connections overtake each other", () => {
       const [clock, random] = [createManualClock(), seededRandom(seed)];
       let failures: readonly string[] | undefined;
       const run = open(clock, random)
-        .then(() => load(clock, random))
+        .then(() => runLoad(clock, random))
         .then((ended) => (failures = ended));
       while (failures === undefined && clock.now() < 60_000) await clock.advance(5);
       expect(failures).toEqual([]);

@@ -8,10 +8,10 @@ import {
   startTestCluster,
 } from "./test-support/cluster.test-support.ts";
 import { OperationError } from "./api/error.ts";
-import { Ledger, appending, deleting } from "./test-support/ledger.test-support.ts";
+import { Ledger, appendTag, deleteKey } from "./test-support/ledger.test-support.ts";
 import { type ManualClock, createManualClock } from "./test-support/manual-clock.test-support.ts";
 import type { Random } from "./api/ports.ts";
-import { type Weather, slowStore, unreliableTransport } from "./test-support/unreliable.test-support.ts";
+import { type FaultRates, slowStore, unreliableTransport } from "./test-support/unreliable.test-support.ts";
 
 // The test runs in virtual time, so a seed replays the same run. It tries successive seeds for SOAK_MS.
 const firstSeed = Number(process.env["SEED"]);
@@ -24,14 +24,14 @@ const busy = ["log-1", "log-2", "log-3", "brief-1", "brief-2"];
 /** Keys that are deleted as often as they are written, and then stay idle long enough to be collected. */
 const rare = Array.from({ length: 16 }, (_, index) => `brief-and-rare-${index}`);
 const keys = [...busy, ...rare];
-const isBrief = (key: string) => key.startsWith("brief");
+const isShortLived = (key: string) => key.startsWith("brief");
 
 /** One run: a cluster with injected faults, and its clients. */
 class Run {
   readonly ledger: Ledger = new Ledger();
   readonly clock: ManualClock = createManualClock();
   readonly #random: Random;
-  readonly #weather: Weather = { lossPercent: 0, repeatPercent: 0, delayMsMax: 5, syncMsMax: 2 };
+  readonly #faults: FaultRates = { lossPercent: 0, repeatPercent: 0, delayMsMax: 5, syncMsMax: 2 };
   readonly #down = new Set<TestNode>();
   readonly #seed: number;
   #cluster: TestCluster | undefined;
@@ -65,7 +65,7 @@ class Run {
   }
 
   async #script(): Promise<void> {
-    const ports = { clock: this.clock, random: this.#random, weather: this.#weather };
+    const ports = { clock: this.clock, random: this.#random, faults: this.#faults };
     const cluster = await startTestCluster(["n1", "n2", "n3"], this.#seed, {
       clock: this.clock,
       limits: { settleMs: 100 },
@@ -75,42 +75,42 @@ class Run {
     this.#cluster = cluster;
     this.#names = 3;
     cluster.network.filter((frame) => {
-      this.ledger.overhear(frame);
+      this.ledger.checkAccepts(frame);
       return "deliver";
     });
     const clients = Array.from({ length: 6 }, () => this.#client(cluster));
-    const [storm, administrator] = [this.#storm(cluster), this.#administrate(cluster)];
+    const [faultPhase, administrator] = [this.#injectFaults(cluster), this.#changeMembers(cluster)];
     await this.#sleep(virtualMs);
     this.#running = false;
-    await storm;
+    await faultPhase;
     // A chosen membership change waits for a majority of its new members, which may be partitioned or down.
-    await this.#clearUp(cluster);
+    await this.#healCluster(cluster);
     await Promise.all([...clients, administrator]);
-    await this.#closeTheBooks(cluster);
+    await this.#checkFinalState(cluster);
   }
 
   async #client(cluster: TestCluster): Promise<void> {
     while (this.#running) {
       const node = this.#pick(cluster.nodes.filter((each) => !this.#down.has(each)));
-      const isRare = this.#dice(8) === 0;
+      const isRare = this.#randomBelow(8) === 0;
       const key = this.#pick(isRare ? rare : busy);
-      const dice = this.#dice(100);
-      if (isRare && dice < 40) await this.#delete(node, key);
-      else if (dice < 50) await this.#append(node, key);
-      else if (dice < 75) await this.#compareAndSet(node, key);
-      else if (dice < 85 && isBrief(key)) await this.#delete(node, key);
+      const roll = this.#randomBelow(100);
+      if (isRare && roll < 40) await this.#delete(node, key);
+      else if (roll < 50) await this.#append(node, key);
+      else if (roll < 75) await this.#compareAndSet(node, key);
+      else if (roll < 85 && isShortLived(key)) await this.#delete(node, key);
       else await this.#read(node, key);
-      await this.#sleep(this.#dice(30));
+      await this.#sleep(this.#randomBelow(30));
     }
   }
 
-  async #append(node: TestNode, key: string, expected: Parameters<typeof appending>[1] = "anything"): Promise<void> {
+  async #append(node: TestNode, key: string, expected: Parameters<typeof appendTag>[1] = "anything"): Promise<void> {
     const [tag, since] = [`t${++this.#tags}`, this.ledger.newest(key)];
-    const result = await node.replica.change(key, appending(tag, expected), this.#deadline()).catch(outcomeOf);
-    if (typeof result === "string") return this.ledger.appended(key, tag, result);
-    if (result.output.kind === "mismatch") return this.ledger.appended(key, tag, "not-applied");
-    this.ledger.appended(key, tag, "applied", result.revision, since);
-    if (expected !== "anything") this.ledger.replaced(key, expected.revision, tag);
+    const result = await node.replica.change(key, appendTag(tag, expected), this.#deadline()).catch(outcomeOf);
+    if (typeof result === "string") return this.ledger.recordAppend(key, tag, result);
+    if (result.output.kind === "mismatch") return this.ledger.recordAppend(key, tag, "not-applied");
+    this.ledger.recordAppend(key, tag, "applied", result.revision, since);
+    if (expected !== "anything") this.ledger.recordCompareAndSet(key, expected.revision, tag);
   }
 
   async #compareAndSet(node: TestNode, key: string): Promise<void> {
@@ -119,8 +119,8 @@ class Run {
   }
 
   async #delete(node: TestNode, key: string): Promise<void> {
-    this.ledger.deletes(key);
-    const result = await node.replica.change(key, deleting, this.#deadline()).catch(outcomeOf);
+    this.ledger.beginDelete(key);
+    const result = await node.replica.change(key, deleteKey, this.#deadline()).catch(outcomeOf);
     if (typeof result !== "string") this.ledger.deleted(key, result.output);
     else if (result === "unknown") this.ledger.deleted(key, "unknown");
   }
@@ -128,23 +128,23 @@ class Run {
   async #read(node: TestNode, key: string) {
     const since = this.ledger.newest(key);
     const current = await node.replica.read(key, this.#deadline()).catch(outcomeOf);
-    if (typeof current !== "string") this.ledger.read(key, current, since);
+    if (typeof current !== "string") this.ledger.recordRead(key, current, since);
     return current;
   }
 
   /** Injects network and disk faults, partitions and crashes. At most a minority of the members is down at a time. */
-  async #storm(cluster: TestCluster): Promise<void> {
+  async #injectFaults(cluster: TestCluster): Promise<void> {
     while (this.#running) {
-      await this.#sleep(100 + this.#dice(500));
-      const dice = this.#dice(10);
-      if (dice < 3) {
-        this.#weather.lossPercent = this.#pick([0, 0, 5, 15]);
-        this.#weather.repeatPercent = this.#pick([0, 5, 20]);
-        this.#weather.delayMsMax = this.#pick([2, 10, 60]);
-        this.#weather.syncMsMax = this.#pick([0, 3, 40]);
-      } else if (dice < 5) {
+      await this.#sleep(100 + this.#randomBelow(500));
+      const roll = this.#randomBelow(10);
+      if (roll < 3) {
+        this.#faults.lossPercent = this.#pick([0, 0, 5, 15]);
+        this.#faults.repeatPercent = this.#pick([0, 5, 20]);
+        this.#faults.delayMsMax = this.#pick([2, 10, 60]);
+        this.#faults.syncMsMax = this.#pick([0, 3, 40]);
+      } else if (roll < 5) {
         cluster.network.cut(this.#pick(cluster.nodes).address, this.#pick(cluster.nodes).address);
-      } else if (dice < 6) {
+      } else if (roll < 6) {
         cluster.network.heal();
       } else {
         await this.#crashOrRestart(cluster);
@@ -165,15 +165,16 @@ class Run {
   }
 
   /** Randomly adds, removes and replaces members. The changes may fail. */
-  async #administrate(cluster: TestCluster): Promise<void> {
+  async #changeMembers(cluster: TestCluster): Promise<void> {
     while (this.#running) {
-      await this.#sleep(500 + this.#dice(1500));
+      await this.#sleep(500 + this.#randomBelow(1500));
       const by = this.#pick(cluster.nodes.filter((each) => !this.#down.has(each)));
       const members = this.#members(by);
       if (members.length === 0) continue;
-      const staying = members.length > 2 && this.#dice(2) === 0 ? members.filter((_, index) => index > 0) : members;
+      const staying =
+        members.length > 2 && this.#randomBelow(2) === 0 ? members.filter((_, index) => index > 0) : members;
       const joining =
-        staying.length < 5 && (staying === members || this.#dice(2) === 0)
+        staying.length < 5 && (staying === members || this.#randomBelow(2) === 0)
           ? [await cluster.add(`n${++this.#names}`)]
           : [];
       const isDone = await reconfigure(by, [...staying, ...joining]).then(
@@ -185,33 +186,33 @@ class Run {
   }
 
   /** Ends the fault phase: heals the network and restarts all crashed nodes. */
-  async #clearUp(cluster: TestCluster): Promise<void> {
-    Object.assign(this.#weather, { lossPercent: 0, repeatPercent: 0, delayMsMax: 2, syncMsMax: 1 });
+  async #healCluster(cluster: TestCluster): Promise<void> {
+    Object.assign(this.#faults, { lossPercent: 0, repeatPercent: 0, delayMsMax: 2, syncMsMax: 1 });
     cluster.network.heal();
     for (const node of this.#down) await node.restart();
     this.#down.clear();
   }
 
   /** Checks that all members agree with each other, and with the responses that the clients received. */
-  async #closeTheBooks(cluster: TestCluster): Promise<void> {
-    const settled = await this.#settled(cluster);
+  async #checkFinalState(cluster: TestCluster): Promise<void> {
+    const members = await this.#waitForStableMembers(cluster);
     let present = 0;
     for (const key of keys) {
       const contents = [];
-      for (const node of settled) contents.push(await node.replica.read(key, this.#deadline(10_000)));
+      for (const node of members) contents.push(await node.replica.read(key, this.#deadline(10_000)));
       if (new Set(contents.map((content) => content?.revision)).size > 1) {
         this.ledger.problems.push(`${key}: the members disagree at the end`);
       }
-      this.ledger.read(key, contents[0], this.ledger.newest(key));
-      this.ledger.final(key, contents[0]);
+      this.ledger.recordRead(key, contents[0], this.ledger.newest(key));
+      this.ledger.recordFinal(key, contents[0]);
       if (contents[0] !== undefined) present++;
     }
-    this.ledger.settle();
-    await this.#allCollected(settled, present);
+    this.ledger.checkOutcomes();
+    await this.#checkCollected(members, present);
   }
 
   /** Checks that deleted keys and unused promises are garbage-collected (R14). */
-  async #allCollected(members: readonly TestNode[], present: number): Promise<void> {
+  async #checkCollected(members: readonly TestNode[], present: number): Promise<void> {
     const endMs = this.clock.now() + 30_000;
     const registers = () => members.map(({ replica }) => replica.status().registers);
     // The configuration has a register too.
@@ -224,7 +225,7 @@ class Run {
   }
 
   /** Waits until all members have adopted a stable configuration, and returns them. */
-  async #settled(cluster: TestCluster): Promise<readonly TestNode[]> {
+  async #waitForStableMembers(cluster: TestCluster): Promise<readonly TestNode[]> {
     const endMs = this.clock.now() + 60_000;
     while (this.clock.now() < endMs) {
       const members = agreedMembers(cluster.nodes);
@@ -258,12 +259,12 @@ class Run {
     });
   }
 
-  #dice(sides: number): number {
+  #randomBelow(sides: number): number {
     return this.#random.uint32() % sides;
   }
 
   #pick<Item>(items: readonly Item[]): Item {
-    const item = items[this.#dice(items.length)];
+    const item = items[this.#randomBelow(items.length)];
     if (item === undefined) throw new Error("there is nothing to pick from");
     return item;
   }

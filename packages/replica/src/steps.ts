@@ -9,23 +9,30 @@ export {
   decodeEnvelope,
   emptyEnvelope,
   encodeEnvelope,
-  hasMarks,
+  hasTransactionState,
   isTombstone,
 } from "./content/envelope.ts";
-export type { Finish, Hold, Marks, Position } from "./content/marks.ts";
+export type { SecondaryUpdate, Lock, TransactionState, Position } from "./content/marks.ts";
 export { Fence } from "./acceptor/fence.ts";
-export type { AnswerBody, ControlBody, FencedBody } from "./api/frame.ts";
+export type { ResponseBody, ControlBody, FencedBody } from "./api/frame.ts";
 export { configurationKey } from "./content/keys.ts";
 export {
-  type Intervention,
-  type ChainInput,
-  type ChainResult,
-  type Doubt,
-  type Pending,
-  applyChain,
+  type TransactionStep,
+  type OperationsInput,
+  type OperationsResult,
+  type InDoubtState,
+  type QueuedOperation,
+  applyOperations,
 } from "./operations/operation.ts";
 export { RegisterCache } from "./cache/register-cache.ts";
-export { Transaction } from "./acceptor/transaction.ts";
+export { PendingBatch } from "./acceptor/transaction.ts";
 export { vote } from "./acceptor/vote.ts";
 export { Draft } from "./transactions/draft.ts";
-export { type Locked, decide, dropNote, end, finish, holdFor } from "./transactions/interventions.ts";
+export {
+  type Locked,
+  commitStep,
+  removeCommitRecord,
+  abortUnlessCommitted,
+  unlockStep,
+  lockStep,
+} from "./transactions/interventions.ts";

@@ -3,7 +3,7 @@ import type { MemoryDisk } from "./memory/index.ts";
 import type { TestNode } from "./test-support/cluster.test-support.ts";
 import { type WitnessCluster, failoverMs, startWitnessCluster } from "./test-support/witness.test-support.ts";
 
-function refusals({ events }: TestNode): number {
+function countDataLossErrors({ events }: TestNode): number {
   return events.filter((event) => event.kind === "fatal" && event.error.message.includes("lost durable data")).length;
 }
 
@@ -28,16 +28,16 @@ async function startFrom({ a }: WitnessCluster, disk: MemoryDisk): Promise<void>
   await a.restart();
 }
 
-async function expectRefused(cluster: WitnessCluster, count: number): Promise<void> {
-  await cluster.until("the old copy is rejected", () => refusals(cluster.a) === count);
+async function expectRejected(cluster: WitnessCluster, count: number): Promise<void> {
+  await cluster.until("the old copy is rejected", () => countDataLossErrors(cluster.a) === count);
   await expect(cluster.get(cluster.a, "k")).rejects.toMatchObject({ reason: "NOT_READY" });
 }
 
 async function expectServing(cluster: WitnessCluster, intact: MemoryDisk): Promise<void> {
-  const before = refusals(cluster.a);
+  const before = countDataLossErrors(cluster.a);
   await startFrom(cluster, intact);
   await cluster.pause(3 * failoverMs);
-  expect(refusals(cluster.a)).toBe(before);
+  expect(countDataLossErrors(cluster.a)).toBe(before);
   expect(await cluster.get(cluster.a, "k")).toBe("new");
 }
 
@@ -47,7 +47,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     // The loop restarts more often than the start history records separately.
     for (let start = 1; start <= 10; start++) {
       await startFrom(cluster, old);
-      await expectRefused(cluster, start);
+      await expectRejected(cluster, start);
       if (start % 5 === 0) await expectServing(cluster, intact);
     }
   });
@@ -63,7 +63,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     cluster.network.heal();
     await cluster.pause(failoverMs);
     cluster.network.filter(undefined);
-    await expectRefused(cluster, 1);
+    await expectRejected(cluster, 1);
     await expectServing(cluster, intact);
   });
 
@@ -75,7 +75,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     await startFrom(cluster, old);
     await cluster.pause(failoverMs);
     cluster.network.heal();
-    await expectRefused(cluster, 1);
+    await expectRejected(cluster, 1);
     await expectServing(cluster, intact);
   });
 
@@ -85,6 +85,6 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
     await cluster.put(cluster.a, "k", "newer");
     await cluster.pause(failoverMs);
     await startFrom(cluster, intact);
-    await expectRefused(cluster, 1);
+    await expectRejected(cluster, 1);
   });
 });

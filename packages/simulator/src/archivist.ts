@@ -1,4 +1,4 @@
-import { type Cut, type CutEntry, OperationError } from "@quorate/replica";
+import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@quorate/replica";
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { bankModel } from "./watching/bank-model.ts";
@@ -114,8 +114,8 @@ export class BackupChecker {
     }
   }
 
-  async #readSnapshot(node: SimNode, snapshot: Cut): Promise<readonly CutEntry[]> {
-    const entries: CutEntry[] = [];
+  async #readSnapshot(node: SimNode, snapshot: BackupSnapshot): Promise<readonly BackupSnapshotEntry[]> {
+    const entries: BackupSnapshotEntry[] = [];
     const pages = snapshot.pages()[Symbol.asyncIterator]();
     for (;;) {
       const page = await this.#options.cluster.call(node, () => pages.next());

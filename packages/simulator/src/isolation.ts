@@ -1,11 +1,11 @@
 import { votersOf } from "@quorate/membership";
-import { type Frame, type QuestionBody, isReserved } from "@quorate/replica";
+import { type Frame, type RequestBody, isReserved } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { sameBallot, zeroBallot } from "@quorate/synod";
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
-type Accept = Extract<QuestionBody, { readonly kind: "accept" }>;
+type Accept = Extract<RequestBody, { readonly kind: "accept" }>;
 type ValueKind = "commit record" | "lock" | "tombstone" | "value";
 
 /** Transaction recovery starts at most 6.25 s after a store has accepted a lock or commit record, and tries for 5 s. */
@@ -120,7 +120,7 @@ function acceptsIn({ messages }: Frame): readonly Accept[] {
 }
 
 function valueKindOf(value: Uint8Array): ValueKind {
-  const { marks } = decodeEnvelope(value);
-  if (marks !== undefined) return marks.note === undefined ? "lock" : "commit record";
+  const { transactionState } = decodeEnvelope(value);
+  if (transactionState !== undefined) return transactionState.commitRecord === undefined ? "lock" : "commit record";
   return isTombstone(value) ? "tombstone" : "value";
 }

@@ -1,6 +1,6 @@
 import { canFailOver, levelOf, membersOf, transactionsLevel } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
-import { hasMarks, isTombstone } from "@quorate/replica/steps";
+import { hasTransactionState, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
 import type { Cluster } from "./cluster.ts";
 import type { LargeTransactions } from "./large-transactions.ts";
@@ -185,7 +185,7 @@ async function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
     const members = await waitForStableCluster(options);
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
-        !isReserved(key) && value !== undefined && hasMarks(value)
+        !isReserved(key) && value !== undefined && hasTransactionState(value)
           ? [`${name} still has a transaction lock or commit record on ${key}`]
           : [],
       ),

@@ -1,5 +1,13 @@
 import { resolve } from "node:path";
-import type { AcceptorStore, Register, Room, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "@quorate/replica";
+import type {
+  AcceptorStore,
+  Register,
+  FreeSpace,
+  StoreBatch,
+  StoreHead,
+  StorePage,
+  StoreSnapshot,
+} from "@quorate/replica";
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { createDirectory, damagedError, inspectDirectory } from "./directory.ts";
 import { assertCount } from "./records/assert-count.ts";
@@ -29,7 +37,7 @@ export interface LevelStoreOptions {
    */
   readonly onFailure?: (error: StoreError) => void;
   /** Called within about a second after the result of `room()` changes. */
-  readonly onRoom?: (room: Room) => void;
+  readonly onRoom?: (room: FreeSpace) => void;
 }
 
 /**
@@ -66,7 +74,7 @@ const failuresMax = 4;
 class LevelStore implements AcceptorStore {
   readonly #directory: string;
   readonly #options: Omit<LevelStoreOptions, "directory">;
-  #roomTold: Room = "ample";
+  #roomTold: FreeSpace = "ample";
   #opening: Promise<StoreHead> | undefined;
   #opened: Opened | undefined;
   #closing: Promise<void> | undefined;
@@ -119,7 +127,7 @@ class LevelStore implements AcceptorStore {
     return await this.#read(({ engine }) => readLastKeys(engine.database, from, end, entriesMax));
   }
 
-  room(): Room {
+  room(): FreeSpace {
     return this.#opened?.reserve.room ?? "ample";
   }
 
@@ -293,7 +301,7 @@ class LevelStore implements AcceptorStore {
     });
   }
 
-  #tellRoom(room: Room): void {
+  #tellRoom(room: FreeSpace): void {
     if (room === this.#roomTold) return;
     this.#roomTold = room;
     this.#options.onRoom?.(room);

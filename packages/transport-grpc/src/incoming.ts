@@ -1,13 +1,13 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
-import type { Frame, Link, StoreId } from "@quorate/replica";
+import type { Frame, PeerConnection, StoreId } from "@quorate/replica";
 import { type Hello, greetingOf, readHello, spokenBy, storeIn } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
 import { encodeWithin, reasonOf } from "./codec/split.ts";
 
 /** A stream opened by a peer. Responses use the stream on which the request arrived. */
-export class IncomingLink implements Link {
+export class IncomingLink implements PeerConnection {
   readonly address: string;
   readonly protocol: number;
   store: StoreId | null;

@@ -1,4 +1,4 @@
-import type { Frame, Link, Message, StoreId } from "@quorate/replica";
+import type { Frame, PeerConnection, Message, StoreId } from "@quorate/replica";
 import { Dialer, endpointOf } from "./dialer.ts";
 import { type Hello, spokenBy, storeIn } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
@@ -26,7 +26,7 @@ const lingerMs = 3_000;
  * unanswered, the link sends a health check and dials a second stream, which takes over if it is ready first. After a
  * partition heals, TCP would take seconds to revive the old stream.
  */
-export class OutgoingLink implements Link {
+export class OutgoingLink implements PeerConnection {
   readonly address: string;
   /** The peer's protocol version on the current stream, or on the last one if there is none. */
   protocol: number | undefined;

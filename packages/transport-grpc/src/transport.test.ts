@@ -1,7 +1,7 @@
 import { connect } from "node:http2";
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
-import { type Link, leastPeerProtocol, peerProtocol } from "@quorate/replica";
+import { type PeerConnection, leastPeerProtocol, peerProtocol } from "@quorate/replica";
 import { frameWith, transportSuite } from "@quorate/replica/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { GrpcBed } from "./bed.test-support.ts";
@@ -64,7 +64,7 @@ describe("the handshake", () => {
 
   it("exchanges the highest supported protocol version, and treats a peer that sends none as release 0.1.0", async () => {
     const bed = openBed();
-    const links: Link[] = [];
+    const links: PeerConnection[] = [];
     const [a, b] = [await bed.start({ node: "a" }), await bed.start({ receive: (_, from) => links.push(from) })];
     const link = a.transport.connect(b.address);
     expect(link.protocol).toBeUndefined();

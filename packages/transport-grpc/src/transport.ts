@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
-import type { Frame, FrameReceiver, Link, Transport } from "@quorate/replica";
+import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import { type PeerCaller, callerOf } from "./authentication.ts";
 import { decodeFrame } from "./codec/decode.ts";
 import { IncomingLink, greet, refuse } from "./incoming.ts";
@@ -72,7 +72,7 @@ class PeerTransport implements GrpcTransport {
     this.#receiver = receive;
   }
 
-  connect(address: string): Link {
+  connect(address: string): PeerConnection {
     const known = this.#links.get(address);
     if (known !== undefined) return known;
     if (this.#links.size >= linksMax) this.#forgetIdle();

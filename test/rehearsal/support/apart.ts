@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
-import { type Ended, run } from "../../../tools/run.ts";
+import { type RunResult, run } from "../../../tools/run.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 
 const startMs = 10_000;
@@ -49,7 +49,7 @@ export class Apart {
   }
 
   /** Runs a command in the sandbox. */
-  run(words: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<Ended> {
+  run(words: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<RunResult> {
     const there = ["--target", String(this.#inner), "--net", "--mount", "--pid", "--uts", "--wd=/"];
     return run("nsenter", [...there, ...words], { deadlineMs, env });
   }

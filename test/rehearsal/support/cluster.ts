@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { type Ended, run } from "../../../tools/run.ts";
+import { type RunResult, run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 import type { WriterReport } from "../../cluster/support/load.ts";
@@ -97,7 +97,7 @@ export class Kubernetes {
     if (code !== 0) throw new Error(`${script}\nended with ${code}:\n${output}`);
   }
 
-  #ask(...words: readonly string[]): Promise<Ended> {
+  #ask(...words: readonly string[]): Promise<RunResult> {
     return this.#machine.run(["kubectl", ...words], 280_000, this.#env);
   }
 

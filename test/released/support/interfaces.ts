@@ -1,6 +1,6 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Ended, run } from "../../../tools/run.ts";
+import { type RunResult, run } from "../../../tools/run.ts";
 import { publishedPackages, root } from "../../../tools/workspace.ts";
 import { readPackage } from "./archive.ts";
 import { withStrictMethods } from "./strict-methods.ts";
@@ -18,7 +18,7 @@ const unpromised = [
 ];
 
 /** Compiles files of a project with the strictest settings that a user may have. */
-export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<Ended> {
+export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<RunResult> {
   const compilerOptions = {
     noEmit: true,
     strict: true,
@@ -39,7 +39,7 @@ export async function compile(project: string, files: readonly string[], paths: 
  * Compiles a program that imports every name exported by an old release from the current packages, and assigns every
  * value to its old type. `project` contains the old packages, and is modified.
  */
-export async function compileAgainstToday(project: string, grown: Grown): Promise<Ended> {
+export async function compileAgainstToday(project: string, grown: Grown): Promise<RunResult> {
   const paths: Record<string, readonly string[]> = {};
   const lines: string[] = [];
   for (const { path, manifest } of publishedPackages()) {

@@ -1,4 +1,4 @@
-import { Unready } from "@quorate/replica";
+import { PendingDecision } from "@quorate/replica";
 import { type HostedMachine, type Machines, versionIn } from "@quorate/services/internal";
 import { hosted } from "../sandbox/hosted-machines.ts";
 import { loadMs } from "../sandbox/load.ts";
@@ -59,7 +59,7 @@ export function replaceable(machine: HostedMachine, machines: Machines): HostedM
         const latest = machines.get(machine.name) ?? owner;
         if (
           latest.version > owner.version &&
-          !(current instanceof Unready) &&
+          !(current instanceof PendingDecision) &&
           versionIn(current?.tag) > owner.version
         ) {
           [owner, change] = [latest, latest.change(...call)];

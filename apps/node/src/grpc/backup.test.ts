@@ -1,6 +1,12 @@
 import { type Client, connect } from "@quorate/client";
 import { exchangeMethod } from "@quorate/protos/contract";
-import { type Cut, type CutEntry, type Kept, OperationError, foundCluster } from "@quorate/replica";
+import {
+  type BackupSnapshot,
+  type BackupSnapshotEntry,
+  type Kept,
+  OperationError,
+  foundCluster,
+} from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { pino } from "pino";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
@@ -28,7 +34,7 @@ beforeEach(async () => {
 });
 
 /** Returns the entries of a store that was restored from these contents. */
-async function stored(contents: readonly Kept[]): Promise<readonly CutEntry[]> {
+async function stored(contents: readonly Kept[]): Promise<readonly BackupSnapshotEntry[]> {
   const disk = createMemoryDisk();
   let drawn = 0;
   const { node, address } = memberNamed("n1");
@@ -45,9 +51,12 @@ async function stored(contents: readonly Kept[]): Promise<readonly CutEntry[]> {
   return entries.map(([key, { accepted, value = new Uint8Array() }]) => ({ key, ballot: accepted, content: value }));
 }
 
-function cutOf(pages: () => AsyncIterable<readonly CutEntry[]>): { readonly cut: Cut; readonly closed: () => number } {
+function cutOf(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>): {
+  readonly cut: BackupSnapshot;
+  readonly closed: () => number;
+} {
   let closed = 0;
-  const cut: Cut = {
+  const cut: BackupSnapshot = {
     epoch: 9,
     level: 2,
     members: [memberNamed("n1").node, memberNamed("n2").node],

@@ -1,4 +1,4 @@
-import type { ReplicaEvent, Room } from "@quorate/replica";
+import type { ReplicaEvent, FreeSpace } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
 
 /** Logs the replica events that matter to an operator; the rest only feed metrics. */
@@ -25,7 +25,7 @@ export function logEvent(event: ReplicaEvent, log: Logger): void {
 }
 
 /** Logs changes in free disk space. */
-export function logDiskSpace(room: Room, log: Logger): void {
+export function logDiskSpace(room: FreeSpace, log: Logger): void {
   if (room === "ample") log.info("disk space is available again; this node accepts writes");
   else if (room === "low")
     log.warn("the disk is nearly full; this node rejects new data, but still serves reads and deletes");

@@ -10,7 +10,7 @@ import {
 } from "../test-support/acceptor.test-support.ts";
 import { identityMeta, readDurableState } from "../content/durable-state.ts";
 import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 
 // Tests R14 on a single store: which registers it removes, when, and how it raises its floor.
@@ -28,23 +28,23 @@ const accept = (counter: number, value: Uint8Array, key = "key"): FencedBody => 
 const collect = (counter: number, key = "key"): FencedBody => ({ kind: "collect", key, ballot: ballotOf(counter) });
 
 /** Sends the requests sequentially, each in its own batch, and returns the responses. */
-async function told(test: TestHost & Awaited<ReturnType<typeof startMember>>, ...bodies: readonly FencedBody[]) {
-  const answers: (AnswerBody | undefined)[] = [];
+async function sendEach(test: TestHost & Awaited<ReturnType<typeof startMember>>, ...bodies: readonly FencedBody[]) {
+  const responses: (ResponseBody | undefined)[] = [];
   for (const body of bodies) {
-    const answer = test.ask(body, test.first);
+    const response = test.request(body, test.first);
     await test.clock.settle();
-    answers.push(answer[0]);
+    responses.push(response[0]);
   }
-  return answers;
+  return responses;
 }
 
 describe("R14: an acceptor that receives a collect request", () => {
   it("removes the tombstone and persists the raised floor in one batch", async () => {
     const test = await startMember();
     const before = test.host.registers;
-    await told(test, accept(5, tombstone));
+    await sendEach(test, accept(5, tombstone));
     expect(test.host.registers).toBe(before + 1);
-    expect(await told(test, collect(5))).toEqual([{ kind: "collected" }]);
+    expect(await sendEach(test, collect(5))).toEqual([{ kind: "collected" }]);
     expect(test.host.registers).toBe(before);
     const batch = test.store.batches.at(-1);
     expect(batch).toMatchObject({ registers: [["key", undefined]], registersTotal: before });
@@ -55,36 +55,36 @@ describe("R14: an acceptor that receives a collect request", () => {
 
   it("responds only after the removal is durable", async () => {
     const test = await startMember();
-    await told(test, accept(5, tombstone));
-    const release = test.store.hold("write");
-    const answer = test.ask(collect(5), test.first);
+    await sendEach(test, accept(5, tombstone));
+    const release = test.store.block("write");
+    const response = test.request(collect(5), test.first);
     await test.clock.settle();
-    expect(answer).toEqual([]);
+    expect(response).toEqual([]);
     release();
     await test.clock.settle();
-    expect(answer).toEqual([{ kind: "collected" }]);
+    expect(response).toEqual([{ kind: "collected" }]);
   });
 
   it("rejects delayed prepares and accepts for the key after removing it", async () => {
     const test = await startMember();
     const late = [accept(5, tombstone), accept(4, live), prepare(5), prepare(4)];
-    const [, , ...answers] = await told(test, accept(5, tombstone), collect(5), ...late);
-    expect(answers).toEqual(late.map(() => ({ kind: "conflict", highest: ballotOf(5) })));
-    expect(await told(test, prepare(6))).toEqual([
+    const [, , ...responses] = await sendEach(test, accept(5, tombstone), collect(5), ...late);
+    expect(responses).toEqual(late.map(() => ({ kind: "conflict", highest: ballotOf(5) })));
+    expect(await sendEach(test, prepare(6))).toEqual([
       { kind: "promised", accepted: zeroBallot, value: undefined, floor: ballotOf(5) },
     ]);
   });
 
   it("changes nothing on a duplicate request, even after the key was recreated", async () => {
     const test = await startMember();
-    const [, first, second] = await told(test, accept(5, tombstone), collect(5), collect(5));
+    const [, first, second] = await sendEach(test, accept(5, tombstone), collect(5), collect(5));
     expect([first, second]).toEqual([{ kind: "collected" }, { kind: "collected" }]);
-    expect(await told(test, accept(8, live), collect(5))).toEqual([
+    expect(await sendEach(test, accept(8, live), collect(5))).toEqual([
       { kind: "accepted", nextPromised: false },
       { kind: "kept" },
     ]);
-    expect(await told(test, accept(9, tombstone), collect(5))).toMatchObject([{}, { kind: "kept" }]);
-    expect(await told(test, { kind: "read", key: "key" })).toMatchObject([{ accepted: ballotOf(9) }]);
+    expect(await sendEach(test, accept(9, tombstone), collect(5))).toMatchObject([{}, { kind: "kept" }]);
+    expect(await sendEach(test, { kind: "read", key: "key" })).toMatchObject([{ accepted: ballotOf(9) }]);
   });
 
   it.each([
@@ -97,27 +97,27 @@ describe("R14: an acceptor that receives a collect request", () => {
     ["the key never existed", []],
   ])("keeps the register if %s", async (_, before) => {
     const test = await startMember();
-    await told(test, ...before);
+    await sendEach(test, ...before);
     const registers = test.host.registers;
-    expect(await told(test, collect(5))).toEqual([{ kind: "kept" }]);
+    expect(await sendEach(test, collect(5))).toEqual([{ kind: "kept" }]);
     expect([test.host.registers, test.host.state.floor]).toEqual([registers, zeroBallot]);
   });
 
   it("never removes the configuration register", async () => {
     const test = await startMember();
-    await told(test, accept(7, tombstone, configurationKey));
-    expect(await told(test, collect(7, configurationKey))).toEqual([{ kind: "kept" }]);
+    await sendEach(test, accept(7, tombstone, configurationKey));
+    expect(await sendEach(test, collect(7, configurationKey))).toEqual([{ kind: "kept" }]);
   });
 
   it("rejects the request in a joint configuration or from an older configuration", async () => {
     const test = await startMember();
-    await told(test, accept(5, tombstone));
+    await sendEach(test, accept(5, tombstone));
     const { joint } = changeTo(test.first, [test.self, memberOf("b")]);
     void test.host.adopt(cluster, [test.first, joint]);
     await test.clock.settle();
     const [inJoint, stale] = [
-      test.ask({ kind: "collect", key: "key", ballot: ballotOf(5, 2) }, joint),
-      test.ask(collect(5), test.first),
+      test.request({ kind: "collect", key: "key", ballot: ballotOf(5, 2) }, joint),
+      test.request(collect(5), test.first),
     ];
     await test.clock.settle();
     expect(inJoint).toMatchObject([{ kind: "refused", why: "wrong-epoch" }]);
@@ -127,19 +127,32 @@ describe("R14: an acceptor that receives a collect request", () => {
 
   it("rejects a ballot of another epoch (R1) or with an implausibly high counter (R20)", async () => {
     const test = await startMember();
-    await told(test, accept(5, tombstone));
-    expect(await told(test, { kind: "collect", key: "key", ballot: ballotOf(5, 2) })).toMatchObject([
+    await sendEach(test, accept(5, tombstone));
+    expect(await sendEach(test, { kind: "collect", key: "key", ballot: ballotOf(5, 2) })).toMatchObject([
       { kind: "refused", why: "wrong-epoch" },
     ]);
-    expect(await told(test, collect(2 * absurdJump))).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
+    expect(await sendEach(test, collect(2 * absurdJump))).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
   });
 
   it("serves only the later of two concurrent collectors", async () => {
     const test = await startMember();
-    const answers = await told(test, accept(5, tombstone), prepare(6), collect(5), accept(6, tombstone), collect(6));
-    expect(answers.map((answer) => answer?.kind)).toEqual(["accepted", "promised", "kept", "accepted", "collected"]);
+    const responses = await sendEach(
+      test,
+      accept(5, tombstone),
+      prepare(6),
+      collect(5),
+      accept(6, tombstone),
+      collect(6),
+    );
+    expect(responses.map((response) => response?.kind)).toEqual([
+      "accepted",
+      "promised",
+      "kept",
+      "accepted",
+      "collected",
+    ]);
     // The first collector retries, and its delayed requests change nothing.
-    expect(await told(test, collect(5), accept(5, tombstone))).toMatchObject([
+    expect(await sendEach(test, collect(5), accept(5, tombstone))).toMatchObject([
       { kind: "collected" },
       { kind: "conflict" },
     ]);
@@ -148,12 +161,12 @@ describe("R14: an acceptor that receives a collect request", () => {
   it("keeps one floor for all keys, at the highest ballot that it removed", async () => {
     const test = await startMember();
     const keys = ["a", "b", "c"];
-    for (const [index, key] of keys.entries()) await told(test, accept(5 + index, tombstone, key));
-    const answers = ["c", "a", "b"].map((key) => test.ask(collect(5 + keys.indexOf(key), key), test.first));
+    for (const [index, key] of keys.entries()) await sendEach(test, accept(5 + index, tombstone, key));
+    const responses = ["c", "a", "b"].map((key) => test.request(collect(5 + keys.indexOf(key), key), test.first));
     await test.clock.settle();
-    expect(answers).toEqual(keys.map(() => [{ kind: "collected" }]));
+    expect(responses).toEqual(keys.map(() => [{ kind: "collected" }]));
     expect(test.host.state.floor).toEqual(ballotOf(7));
-    expect(await told(test, prepare(7, "another"))).toEqual([{ kind: "conflict", highest: ballotOf(7) }]);
+    expect(await sendEach(test, prepare(7, "another"))).toEqual([{ kind: "conflict", highest: ballotOf(7) }]);
   });
 });
 
@@ -162,7 +175,7 @@ describe("R14: registers that hold only a promise", () => {
     const test = await startMember();
     const before = test.host.registers;
     const keys = Array.from({ length: 20 }, (_, index) => `k${index}`);
-    for (const [index, key] of keys.entries()) await told(test, prepare(10 + index, key));
+    for (const [index, key] of keys.entries()) await sendEach(test, prepare(10 + index, key));
     const batches = test.store.batches.length;
     void test.host.dropPromises(new Map(keys.map((key, index) => [key, ballotOf(10 + index)])));
     await test.clock.settle();
@@ -173,19 +186,19 @@ describe("R14: registers that hold only a promise", () => {
 
   it("are kept if they changed after they were selected for removal", async () => {
     const test = await startMember();
-    await told(test, prepare(10, "used"), prepare(11, "promised"), prepare(12, "left"));
-    await told(test, accept(10, live, "used"), prepare(20, "promised"));
+    await sendEach(test, prepare(10, "used"), prepare(11, "promised"), prepare(12, "left"));
+    await sendEach(test, accept(10, live, "used"), prepare(20, "promised"));
     const noted = { used: 10, promised: 11, left: 12, gone: 13 };
     void test.host.dropPromises(new Map(Object.entries(noted).map(([key, counter]) => [key, ballotOf(counter)])));
     await test.clock.settle();
     expect(test.host.state.floor).toEqual(ballotOf(12));
-    expect(await told(test, accept(20, live, "promised"))).toMatchObject([{ kind: "accepted" }]);
-    expect(await told(test, { kind: "read", key: "used" })).toMatchObject([{ value: live }]);
+    expect(await sendEach(test, accept(20, live, "promised"))).toMatchObject([{ kind: "accepted" }]);
+    expect(await sendEach(test, { kind: "read", key: "used" })).toMatchObject([{ value: live }]);
   });
 
   it("are also removed in a joint configuration", async () => {
     const test = await startMember();
-    await told(test, prepare(10));
+    await sendEach(test, prepare(10));
     void test.host.adopt(cluster, [test.first, changeTo(test.first, [test.self, memberOf("b")]).joint]);
     void test.host.dropPromises(new Map([["key", ballotOf(10)]]));
     await test.clock.settle();

@@ -2,7 +2,7 @@ import { absurdJump, zeroBallot } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, memberOf, startMember } from "../test-support/acceptor.test-support.ts";
 import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 
 // Tests R5, R7 and R18 on a single store, as the source and as the target of a catch-up.
@@ -36,10 +36,13 @@ beforeEach(async () => {
   links = changeTo(test.first, [memberOf("a"), memberOf("b")]);
 });
 
-async function told(body: FencedBody, link: Parameters<Test["ask"]>[1] = links.joint): Promise<AnswerBody | undefined> {
-  const answer = test.ask(body, link);
+async function send(
+  body: FencedBody,
+  link: Parameters<Test["request"]>[1] = links.joint,
+): Promise<ResponseBody | undefined> {
+  const response = test.request(body, link);
   await test.clock.settle();
-  return answer[0];
+  return response[0];
 }
 
 async function adoptJoint(): Promise<void> {
@@ -48,57 +51,57 @@ async function adoptJoint(): Promise<void> {
   await adopted;
 }
 
-async function held(key: string): Promise<unknown> {
+async function readStored(key: string): Promise<unknown> {
   return (await test.store.get([key]))[0];
 }
 
 describe("R7: a catch-up copy from an older epoch", () => {
   it("is stored despite a higher promise, and does not lower the promise", async () => {
-    await told({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
+    await send({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
     await adoptJoint();
-    await told({ kind: "prepare", key: "l", ballot: ballotOf(9, 2) });
-    expect(await told(fill(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
-    expect(await held("k")).toEqual({ promised: ballotOf(50), accepted: ballotOf(5), value: old });
-    expect(await held("l")).toEqual({ promised: ballotOf(9, 2), accepted: ballotOf(5), value: old });
+    await send({ kind: "prepare", key: "l", ballot: ballotOf(9, 2) });
+    expect(await send(fill(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
+    expect(await readStored("k")).toEqual({ promised: ballotOf(50), accepted: ballotOf(5), value: old });
+    expect(await readStored("l")).toEqual({ promised: ballotOf(9, 2), accepted: ballotOf(5), value: old });
   });
 
   it("is acknowledged without a write if an equal or higher ballot was accepted", async () => {
-    await told({ kind: "accept", key: "k", ballot: ballotOf(7), value: other, next: undefined }, test.first);
+    await send({ kind: "accept", key: "k", ballot: ballotOf(7), value: other, next: undefined }, test.first);
     await adoptJoint();
     const batches = test.store.batches.length;
-    expect(await told(fill(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
-    expect(await told(fill(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fill(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fill(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
     expect(test.store.batches).toHaveLength(batches);
-    expect(await held("k")).toMatchObject({ accepted: ballotOf(7), value: other });
+    expect(await readStored("k")).toMatchObject({ accepted: ballotOf(7), value: other });
   });
 
   it("is stored below the floor, which becomes the register's promise", async () => {
-    await told({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
-    await told({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
+    await send({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
+    await send({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
     await adoptJoint();
-    expect(await told(fill(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
-    expect(await held("k")).toEqual({ promised: ballotOf(20), accepted: ballotOf(5), value: tombstone });
+    expect(await send(fill(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
+    expect(await readStored("k")).toEqual({ promised: ballotOf(20), accepted: ballotOf(5), value: tombstone });
   });
 });
 
 describe("R7: a catch-up copy from the current epoch", () => {
   it("is rejected by a higher promise, without affecting the other keys of the request (C6)", async () => {
     await adoptJoint();
-    await told({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
-    expect(await told(fill(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old]))).toEqual({
+    await send({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
+    expect(await send(fill(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old]))).toEqual({
       kind: "filled",
       refused: ["k"],
     });
-    expect(await held("k")).toEqual({ promised: ballotOf(9, 2), accepted: zeroBallot, value: undefined });
-    expect(await held("l")).toEqual({ promised: ballotOf(4, 2), accepted: ballotOf(4, 2), value: old });
+    expect(await readStored("k")).toEqual({ promised: ballotOf(9, 2), accepted: zeroBallot, value: undefined });
+    expect(await readStored("l")).toEqual({ promised: ballotOf(4, 2), accepted: ballotOf(4, 2), value: old });
   });
 
   it("is rejected if a higher ballot was accepted, and acknowledged if its own ballot was", async () => {
     await adoptJoint();
-    await told({ kind: "accept", key: "k", ballot: ballotOf(9, 2), value: other, next: ballotOf(10, 2) });
-    expect(await told(fill(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
-    expect(await told(fill(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
-    expect(await held("k")).toEqual({ promised: ballotOf(10, 2), accepted: ballotOf(9, 2), value: other });
+    await send({ kind: "accept", key: "k", ballot: ballotOf(9, 2), value: other, next: ballotOf(10, 2) });
+    expect(await send(fill(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
+    expect(await send(fill(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await readStored("k")).toEqual({ promised: ballotOf(10, 2), accepted: ballotOf(9, 2), value: other });
   });
 });
 
@@ -106,58 +109,58 @@ describe("a catch-up copy", () => {
   it("is written in one batch with the rest of its request, and acknowledged after the sync (R18)", async () => {
     await adoptJoint();
     const batches = test.store.batches.length;
-    const release = test.store.hold("write");
-    const answer = test.ask(fill(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]), links.joint);
+    const release = test.store.block("write");
+    const response = test.request(fill(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]), links.joint);
     await test.clock.settle();
-    expect(answer).toEqual([]);
+    expect(response).toEqual([]);
     release();
     await test.clock.settle();
-    expect(answer).toEqual([{ kind: "filled", refused: [] }]);
+    expect(response).toEqual([{ kind: "filled", refused: [] }]);
     expect(test.store.batches.slice(batches).map(({ registers }) => registers.map(([key]) => key))).toEqual([
       ["k", "l"],
     ]);
   });
 
   it("is rejected unless it is sent in the joint configuration that the store has adopted (R2)", async () => {
-    expect(await told(fill(["k", ballotOf(0), old]), test.first)).toMatchObject({
+    expect(await send(fill(["k", ballotOf(0), old]), test.first)).toMatchObject({
       kind: "refused",
       why: "wrong-epoch",
     });
-    expect(await told(fill(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(fill(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await told(fill(["k", ballotOf(4), old]), test.first)).toMatchObject({ kind: "refused", why: "stale" });
-    expect(await held("k")).toBeUndefined();
+    expect(await send(fill(["k", ballotOf(4), old]), test.first)).toMatchObject({ kind: "refused", why: "stale" });
+    expect(await readStored("k")).toBeUndefined();
   });
 
   it("is rejected and not written if its ballot has a future epoch or an implausible counter (R1, R20)", async () => {
     await adoptJoint();
-    expect(await told(fill(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
-    expect(await told(fill(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
+    expect(await send(fill(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
+    expect(await send(fill(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
       kind: "refused",
       why: "absurd-counter",
     });
-    expect(await held("k")).toBeUndefined();
+    expect(await readStored("k")).toBeUndefined();
   });
 
   it("never overwrites the configuration register", async () => {
     await adoptJoint();
-    const before = await held(configurationKey);
-    expect(await told(fill([configurationKey, ballotOf(900), old]))).toEqual({
+    const before = await readStored(configurationKey);
+    expect(await send(fill([configurationKey, ballotOf(900), old]))).toEqual({
       kind: "filled",
       refused: [configurationKey],
     });
-    expect(await held(configurationKey)).toEqual(before);
+    expect(await readStored(configurationKey)).toEqual(before);
   });
 
   it("is not cached, so that it does not evict the keys that clients use", async () => {
     await adoptJoint();
-    await told({ kind: "accept", key: "hot", ballot: ballotOf(4, 2), value: other, next: undefined });
-    await told(fill(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
-    const release = test.store.hold("get");
-    const hot = test.ask({ kind: "read", key: "hot" }, links.joint);
+    await send({ kind: "accept", key: "hot", ballot: ballotOf(4, 2), value: other, next: undefined });
+    await send(fill(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
+    const release = test.store.block("get");
+    const hot = test.request({ kind: "read", key: "hot" }, links.joint);
     await test.clock.settle();
     expect(hot).toMatchObject([{ kind: "observed", value: other }]);
-    const cold = test.ask({ kind: "read", key: "cold" }, links.joint);
+    const cold = test.request({ kind: "read", key: "cold" }, links.joint);
     await test.clock.settle();
     expect(cold).toEqual([]);
     release();
@@ -168,20 +171,20 @@ describe("a catch-up copy", () => {
 
 describe("R5: a scan request", () => {
   it("is served only while the request's configuration is the durably adopted one", async () => {
-    expect(await told(scan(true))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(scan(true))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await told(scan(true))).toMatchObject({ kind: "scanned" });
-    expect(await told(scan(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
+    expect(await send(scan(true))).toMatchObject({ kind: "scanned" });
+    expect(await send(scan(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
   });
 
   it("returns accepted values and tombstones, and skips registers that hold only a promise", async () => {
-    await told({ kind: "accept", key: "a", ballot: ballotOf(4), value: other, next: undefined }, test.first);
-    await told({ kind: "accept", key: "b", ballot: ballotOf(5), value: tombstone, next: undefined }, test.first);
-    await told({ kind: "prepare", key: "c", ballot: ballotOf(6) }, test.first);
+    await send({ kind: "accept", key: "a", ballot: ballotOf(4), value: other, next: undefined }, test.first);
+    await send({ kind: "accept", key: "b", ballot: ballotOf(5), value: tombstone, next: undefined }, test.first);
+    await send({ kind: "prepare", key: "c", ballot: ballotOf(6) }, test.first);
     await adoptJoint();
     const page = { keys: ["a", "b"], ballots: [ballotOf(4), ballotOf(5)], end: undefined, total: 3 };
-    expect(await told(scan(true))).toEqual({ kind: "scanned", page: { ...page, values: [other, tombstone] } });
-    expect(await told(scan(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
-    expect(await told(scan(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
+    expect(await send(scan(true))).toEqual({ kind: "scanned", page: { ...page, values: [other, tombstone] } });
+    expect(await send(scan(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
+    expect(await send(scan(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
   });
 });

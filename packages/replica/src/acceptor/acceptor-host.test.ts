@@ -29,7 +29,7 @@ const writtenKeys = ({ store }: TestHost): readonly (readonly string[])[] =>
   store.batches.map(({ registers }) => registers.map(([key]) => key));
 
 describe("R18: the acceptor responds only after all earlier writes are durable", () => {
-  const answers: readonly (readonly [string, FencedBody | ControlBody, string])[] = [
+  const responses: readonly (readonly [string, FencedBody | ControlBody, string])[] = [
     ["a promise", prepare("other", 9), "promised"],
     ["an accept response", accept("other", 9), "accepted"],
     ["a conflict", prepare("key", 1), "conflict"],
@@ -41,38 +41,38 @@ describe("R18: the acceptor responds only after all earlier writes are durable",
     ["a rejection", prepare("key", 9, 7), "refused"],
   ];
 
-  it.each(answers)("delays %s in the same batch as a write", async (_, body, kind) => {
+  it.each(responses)("delays %s in the same batch as a write", async (_, body, kind) => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    test.ask(accept("key", 5), test.first);
-    const answer = test.ask(body, test.first);
+    const release = test.store.block("write");
+    test.request(accept("key", 5), test.first);
+    const response = test.request(body, test.first);
     await test.clock.settle();
     expect(test.store.batches).toHaveLength(1);
-    expect(answer).toEqual([]);
+    expect(response).toEqual([]);
     release();
     await test.clock.settle();
-    expect(answer).toMatchObject([{ kind }]);
+    expect(response).toMatchObject([{ kind }]);
   });
 
-  it.each(answers)("delays %s in the batch after a write", async (_, body, kind) => {
+  it.each(responses)("delays %s in the batch after a write", async (_, body, kind) => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    const accepted = test.ask(accept("key", 5), test.first);
+    const release = test.store.block("write");
+    const accepted = test.request(accept("key", 5), test.first);
     await test.clock.settle();
-    const answer = test.ask(body, test.first);
+    const response = test.request(body, test.first);
     await test.clock.settle();
-    expect([...accepted, ...answer]).toEqual([]);
+    expect([...accepted, ...response]).toEqual([]);
     release();
     await test.clock.settle();
     expect(accepted).toEqual([{ kind: "accepted", nextPromised: false }]);
-    expect(answer).toMatchObject([{ kind }]);
+    expect(response).toMatchObject([{ kind }]);
   });
 
   it("a read returns the accepts queued before it, but not those queued after it", async () => {
     const test = await startMember();
-    const before = test.ask({ kind: "read", key: "key" }, test.first);
-    test.ask(accept("key", 5), test.first);
-    const after = test.ask({ kind: "read", key: "key" }, test.first);
+    const before = test.request({ kind: "read", key: "key" }, test.first);
+    test.request(accept("key", 5), test.first);
+    const after = test.request({ kind: "read", key: "key" }, test.first);
     await test.clock.settle();
     expect(before).toMatchObject([{ accepted: { counter: 0 }, value: undefined }]);
     expect(after).toMatchObject([{ accepted: { counter: 5 }, value: bytes(5) }]);
@@ -82,21 +82,21 @@ describe("R18: the acceptor responds only after all earlier writes are durable",
 describe("R18: group commit", () => {
   it("writes all requests of one tick in one batch, and reports their number", async () => {
     const test = await startMember();
-    const answers = Array.from({ length: 50 }, (_, index) => test.ask(accept(`k${index}`, 5), test.first));
+    const responses = Array.from({ length: 50 }, (_, index) => test.request(accept(`k${index}`, 5), test.first));
     await test.clock.settle();
     expect(test.store.batches).toHaveLength(1);
     expect(test.store.batches[0]?.registers).toHaveLength(50);
-    expect(answers.every((answer) => answer.length === 1)).toBe(true);
+    expect(responses.every((response) => response.length === 1)).toBe(true);
     expect(test.events).toContainEqual({ kind: "batch-synced", operations: 50, durationMs: 0 });
   });
 
   it("accumulates the next batch while one is being synced", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    test.ask(accept("first", 5), test.first);
+    const release = test.store.block("write");
+    test.request(accept("first", 5), test.first);
     await test.clock.settle();
     for (let tick = 0; tick < 10; tick++) {
-      test.ask(accept(`later-${tick}`, 5), test.first);
+      test.request(accept(`later-${tick}`, 5), test.first);
       await test.clock.settle();
     }
     expect(test.store.batches).toHaveLength(1);
@@ -107,45 +107,45 @@ describe("R18: group commit", () => {
 
   it("serves a read of a cached register synchronously while the pipeline is idle", async () => {
     const test = await startMember();
-    test.ask(accept("key", 5), test.first);
+    test.request(accept("key", 5), test.first);
     await test.clock.settle();
-    expect(test.ask({ kind: "read", key: "key" }, test.first)).toMatchObject([{ value: bytes(5) }]);
+    expect(test.request({ kind: "read", key: "key" }, test.first)).toMatchObject([{ value: bytes(5) }]);
     // A synchronous read is also fenced by epoch (R2).
     const { joint } = changeTo(test.first, [memberOf("b")]);
-    expect(test.ask({ kind: "read", key: "key" }, joint)).toMatchObject([{ kind: "refused", why: "behind" }]);
-    expect(test.ask({ kind: "read", key: "missing" }, test.first)).toEqual([]);
+    expect(test.request({ kind: "read", key: "key" }, joint)).toMatchObject([{ kind: "refused", why: "behind" }]);
+    expect(test.request({ kind: "read", key: "missing" }, test.first)).toEqual([]);
     // The cache miss started a batch, so this read is queued.
-    expect(test.ask({ kind: "read", key: "key" }, test.first)).toEqual([]);
+    expect(test.request({ kind: "read", key: "key" }, test.first)).toEqual([]);
   });
 
   it("confirms only the last accepted ballot, and otherwise returns the stored value", async () => {
     const test = await startMember();
-    test.ask(accept("key", 5), test.first);
-    test.ask(prepare("key", 7), test.first);
+    test.request(accept("key", 5), test.first);
+    test.request(prepare("key", 7), test.first);
     const asked = [["key", 5] as const, ["key", 4] as const, ["key", 7] as const, ["missing", 5] as const];
-    const answers = asked.map(([key, counter]) =>
-      test.ask({ kind: "confirm", key, ballot: ballotOf(counter) }, test.first),
+    const responses = asked.map(([key, counter]) =>
+      test.request({ kind: "confirm", key, ballot: ballotOf(counter) }, test.first),
     );
     await test.clock.settle();
     const held = { kind: "observed", accepted: ballotOf(5), value: bytes(5) };
     const nothing = { kind: "observed", accepted: zeroBallot, value: undefined };
-    expect(answers).toEqual([[{ kind: "confirmed" }], [held], [held], [nothing]]);
+    expect(responses).toEqual([[{ kind: "confirmed" }], [held], [held], [nothing]]);
   });
 
   it("writes no batch for a request that changes nothing", async () => {
     const test = await startMember();
-    const answer = test.ask({ kind: "read", key: "missing" }, test.first);
+    const response = test.request({ kind: "read", key: "missing" }, test.first);
     await test.clock.settle();
-    expect(answer).toHaveLength(1);
+    expect(response).toHaveLength(1);
     expect(test.store.batches).toEqual([]);
   });
 
   it("stores the register count and the highest ballot counter with each batch", async () => {
     const test = await startMember();
-    test.ask(accept("a", 5), test.first);
-    test.ask(prepare("b", 6), test.first);
+    test.request(accept("a", 5), test.first);
+    test.request(prepare("b", 6), test.first);
     await test.clock.settle();
-    test.ask(accept("a", 9), test.first);
+    test.request(accept("a", 9), test.first);
     await test.clock.settle();
     // The configuration register is counted, too.
     expect(test.store.batches.map(({ registersTotal }) => registersTotal)).toEqual([3, 3]);
@@ -155,11 +155,11 @@ describe("R18: group commit", () => {
 
   it("reloads the promise of an evicted register from disk", async () => {
     const test = await startMember();
-    test.ask(prepare("key", 50), test.first);
+    test.request(prepare("key", 50), test.first);
     await test.clock.settle();
-    for (let index = 0; index < 200; index++) test.ask(accept(`other-${index}`, 5), test.first);
+    for (let index = 0; index < 200; index++) test.request(accept(`other-${index}`, 5), test.first);
     await test.clock.settle();
-    const late = test.ask(accept("key", 20), test.first);
+    const late = test.request(accept("key", 20), test.first);
     await test.clock.settle();
     expect(late).toEqual([{ kind: "conflict", highest: ballotOf(50) }]);
   });
@@ -175,10 +175,10 @@ describe("R18: a storage error stops the acceptor", () => {
   it.each(failures)("responds to no request once the store's %s has failed", async (method, body) => {
     const test = await startMember();
     test.store.fail(method);
-    const failed = test.ask(body, test.first);
+    const failed = test.request(body, test.first);
     await test.clock.settle();
-    const later = test.ask({ kind: "read", key: "key" }, test.first);
-    const probed = test.ask({ kind: "probe" }, test.first);
+    const later = test.request({ kind: "read", key: "key" }, test.first);
+    const probed = test.request({ kind: "probe" }, test.first);
     await test.clock.settle();
     expect([...failed, ...later, ...probed]).toEqual([]);
     expect(test.fatal.map(({ message }) => message)).toEqual([`the disk fails at ${method}`]);
@@ -186,10 +186,10 @@ describe("R18: a storage error stops the acceptor", () => {
 
   it("responds to no request of the failed batch or of the batch queued behind it", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    const first = test.ask(accept("a", 5), test.first);
+    const release = test.store.block("write");
+    const first = test.request(accept("a", 5), test.first);
     await test.clock.settle();
-    const second = test.ask({ kind: "read", key: "a" }, test.first);
+    const second = test.request({ kind: "read", key: "a" }, test.first);
     test.store.fail("write");
     release();
     await test.clock.settle();
@@ -202,7 +202,7 @@ describe("R18: a storage error stops the acceptor", () => {
     const test = await startMember();
     test.store.fail("write");
     const identified = test.host
-      .identify((identity) => ({ ...identity, forming: undefined }))
+      .updateIdentity((identity) => ({ ...identity, forming: undefined }))
       .catch((error: unknown) => error);
     await test.clock.settle();
     expect(await identified).toMatchObject({ reason: "NOT_READY", outcome: "unknown" });
@@ -213,8 +213,8 @@ describe("R18: a storage error stops the acceptor", () => {
 describe("a stopped AcceptorHost", () => {
   it("writes no further batch to the store, which may have been erased", async () => {
     const test = await startMember();
-    const release = test.store.hold("get");
-    test.ask(accept("key", 5), test.first);
+    const release = test.store.block("get");
+    test.request(accept("key", 5), test.first);
     await test.clock.settle();
     test.host.stop();
     release();
@@ -224,14 +224,14 @@ describe("a stopped AcceptorHost", () => {
 
   it("responds to no request of the batch in progress", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    const answer = test.ask(accept("key", 5), test.first);
+    const release = test.store.block("write");
+    const response = test.request(accept("key", 5), test.first);
     const adopted = test.host.adopt(cluster, [test.joint]).catch((error: unknown) => error);
     await test.clock.settle();
     test.host.stop();
     release();
     await test.clock.settle();
-    expect(answer).toEqual([]);
+    expect(response).toEqual([]);
     expect(test.adopted).toEqual([]);
     expect(await adopted).toMatchObject({ reason: "NOT_READY" });
   });
@@ -240,12 +240,12 @@ describe("a stopped AcceptorHost", () => {
 describe("R4: adopting a configuration is a barrier", () => {
   it("rejects requests of the old epoch after it, and of the new epoch before it", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    const before = test.ask(accept("a", 5), test.first);
-    const early = test.ask(accept("b", 5, 2), test.joint);
-    const adoption = test.ask({ kind: "adopt", links: [test.joint] });
-    const late = test.ask(accept("c", 5), test.first);
-    const after = test.ask(accept("d", 5, 2), test.joint);
+    const release = test.store.block("write");
+    const before = test.request(accept("a", 5), test.first);
+    const early = test.request(accept("b", 5, 2), test.joint);
+    const adoption = test.request({ kind: "adopt", links: [test.joint] });
+    const late = test.request(accept("c", 5), test.first);
+    const after = test.request(accept("d", 5, 2), test.joint);
     await test.clock.settle();
     expect([before, early, adoption, late, after].flat()).toEqual([]);
     release();
@@ -260,14 +260,14 @@ describe("R4: adopting a configuration is a barrier", () => {
 
   it("is acknowledged and reported locally only after it and all earlier batches are durable", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    test.ask(accept("a", 5), test.first);
+    const release = test.store.block("write");
+    test.request(accept("a", 5), test.first);
     await test.clock.settle();
-    const adoption = test.ask({ kind: "adopt", links: [test.joint] });
-    const late = test.ask(accept("b", 5), test.first);
+    const adoption = test.request({ kind: "adopt", links: [test.joint] });
+    const late = test.request(accept("b", 5), test.first);
     await test.clock.settle();
     expect(writtenKeys(test)).toEqual([["a"]]);
-    const releaseAdoption = test.store.hold("write");
+    const releaseAdoption = test.store.block("write");
     release();
     await test.clock.settle();
     expect(writtenKeys(test)).toEqual([["a"], [configurationKey]]);
@@ -284,9 +284,9 @@ describe("R4: adopting a configuration is a barrier", () => {
 describe("AcceptorHost.promisedOf", () => {
   it("returns the promise only if the register has a value and a higher promise", async () => {
     const test = await startMember();
-    test.ask(prepare("promised", 5), test.first);
-    test.ask(accept("accepted", 6), test.first);
-    test.ask({ ...accept("next", 7), next: ballotOf(8) } as FencedBody, test.first);
+    test.request(prepare("promised", 5), test.first);
+    test.request(accept("accepted", 6), test.first);
+    test.request({ ...accept("next", 7), next: ballotOf(8) } as FencedBody, test.first);
     await test.clock.settle();
     const promises = ["absent", "promised", "accepted", "next"].map((key) => test.host.promisedOf(key));
     expect(promises).toEqual([undefined, undefined, undefined, ballotOf(8)]);
@@ -296,38 +296,38 @@ describe("AcceptorHost.promisedOf", () => {
 describe("AcceptorHost limits", () => {
   it("drops requests while the queue is full, and serves later ones", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    test.ask(accept("first", 5), test.first);
+    const release = test.store.block("write");
+    test.request(accept("first", 5), test.first);
     await test.clock.settle();
     const count = 70_000;
-    const answers = Array.from({ length: count }, () => test.ask({ kind: "read", key: "first" }, test.first));
+    const responses = Array.from({ length: count }, () => test.request({ kind: "read", key: "first" }, test.first));
     release();
     await test.clock.settle();
-    const answered = answers.filter((answer) => answer.length === 1).length;
+    const answered = responses.filter((response) => response.length === 1).length;
     expect(answered).toBe(65_536);
-    const later = test.ask({ kind: "read", key: "first" }, test.first);
+    const later = test.request({ kind: "read", key: "first" }, test.first);
     await test.clock.settle();
     expect(later).toHaveLength(1);
   });
 
   it("queues at most 64 MiB of values", async () => {
     const test = await startMember();
-    const release = test.store.hold("write");
-    test.ask(accept("first", 5), test.first);
+    const release = test.store.block("write");
+    test.request(accept("first", 5), test.first);
     await test.clock.settle();
     const value = new Uint8Array(1024 * 1024);
-    const answers = Array.from({ length: 70 }, (_, index) =>
-      test.ask({ kind: "accept", key: `k${index}`, ballot: ballotOf(5), value, next: undefined }, test.first),
+    const responses = Array.from({ length: 70 }, (_, index) =>
+      test.request({ kind: "accept", key: `k${index}`, ballot: ballotOf(5), value, next: undefined }, test.first),
     );
     release();
     await test.clock.settle();
-    expect(answers.filter((answer) => answer.length === 1)).toHaveLength(64);
+    expect(responses.filter((response) => response.length === 1)).toHaveLength(64);
   });
 
   it("skips reserved keys when listing in pages of one key", async () => {
     const test = await startMember({ pageEntriesMax: 1, pageBytesMax: 1 });
-    for (const key of ["a", "b"]) test.ask(accept(key, 5), test.first);
-    const [first, second] = [undefined, "a"].map((after) => test.ask({ kind: "list", after }, test.first));
+    for (const key of ["a", "b"]) test.request(accept(key, 5), test.first);
+    const [first, second] = [undefined, "a"].map((after) => test.request({ kind: "list", after }, test.first));
     await test.clock.settle();
     expect(first).toMatchObject([{ page: { keys: ["a"], last: false } }]);
     expect(second).toMatchObject([{ page: { keys: ["b"], last: true } }]);
@@ -335,19 +335,20 @@ describe("AcceptorHost limits", () => {
 
   it("tracks the durable batches of members only, and forgets removed members (R19)", async () => {
     const test = await startMember();
-    const [b, stranger] = [memberOf("b"), memberOf("stranger")];
+    const [b, nonMember] = [memberOf("b"), memberOf("stranger")];
     const process = "process-of-b" as ProposerId;
-    const saw = (store: Member["store"], durable: number) => test.host.sees(store, { process, durable });
-    saw(b.store, 7);
-    expect(test.host.seenOf(b.store)).toEqual([]);
-    test.ask({ kind: "adopt", links: [test.joint, test.last] });
+    const recordSighting = (store: Member["store"], durable: number) =>
+      test.host.recordSighting(store, { process, durable });
+    recordSighting(b.store, 7);
+    expect(test.host.sightingsOf(b.store)).toEqual([]);
+    test.request({ kind: "adopt", links: [test.joint, test.last] });
     await test.clock.settle();
-    for (const { store } of [b, stranger]) saw(store, 7);
-    saw(b.store, 6);
-    expect([b, stranger].map(({ store }) => test.host.seenOf(store))).toEqual([[{ process, durable: 7 }], []]);
+    for (const { store } of [b, nonMember]) recordSighting(store, 7);
+    recordSighting(b.store, 6);
+    expect([b, nonMember].map(({ store }) => test.host.sightingsOf(store))).toEqual([[{ process, durable: 7 }], []]);
     const { joint, last } = changeTo(test.last, [test.self, memberOf("c")]);
-    test.ask({ kind: "adopt", links: [joint, last] });
+    test.request({ kind: "adopt", links: [joint, last] });
     await test.clock.settle();
-    expect(test.host.seenOf(b.store)).toEqual([]);
+    expect(test.host.sightingsOf(b.store)).toEqual([]);
   });
 });

@@ -1,28 +1,34 @@
 import { type Configuration, type Copies, type Link, memberWith } from "@quorate/membership";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
-import { adopt, note, reserve } from "./adoption.ts";
+import { adopt, handleFormatLevel, reserve } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
-import { type DurableState, type Identity, adoptedIn, identityMeta } from "../content/durable-state.ts";
+import { type DurableState, type Identity, adoptedConfiguration, identityMeta } from "../content/durable-state.ts";
 import { OperationError } from "../api/error.ts";
 import { Fence } from "./fence.ts";
-import { type Mended, mendIn } from "./copies.ts";
-import type { AnswerBody, ControlBody, FencedBody, FrameHeader, Sighting } from "../api/frame.ts";
+import { type RepairResult, applyRepairCopies } from "./copies.ts";
+import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Sighting } from "../api/frame.ts";
 import { isReserved } from "../content/keys.ts";
 import { Deletions } from "../ranges/deletions.ts";
 import { RangeCache } from "../ranges/range-cache.ts";
 import type { StartHistory } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
-import { answerFromStore } from "./store-requests.ts";
-import { KeptCuts, type KeptCutsOptions } from "./kept-cuts.ts";
-import { lackOfRoom } from "./disk-space.ts";
+import { serveFromStore } from "./store-requests.ts";
+import { BackupSnapshots, type BackupSnapshotsOptions } from "./kept-cuts.ts";
+import { checkDiskSpace } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
-import type { Standing } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/standing.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { Transaction } from "./transaction.ts";
-import { type Vote, bytesOf, dropIn, isLook, look, vote } from "./vote.ts";
-import { type Asked, type Entry, answerAll, load, Waiting } from "./request-queue.ts";
+import { PendingBatch } from "./transaction.ts";
+import { type Vote, bytesOf, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
+import {
+  type QueuedPeerRequest,
+  type QueueEntry,
+  respondToBatch,
+  loadRegisters,
+  RequestQueue,
+} from "./request-queue.ts";
 
-export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
+export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBegin"> {
   readonly node: string;
   /** The role with which the node was started. */
   readonly role?: "witness" | undefined;
@@ -51,13 +57,13 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   /** Called when a register has been durably written or removed. Not called for reserved keys. */
   readonly onWritten: (key: string, register: Register | undefined) => void;
   /** Returns this store's replication lag (R29). */
-  readonly standing: () => Standing;
+  readonly replicationLag: () => ReplicationLag;
   readonly onAnnounce: (body: Extract<FencedBody, { readonly kind: "announce" }>, from: string) => void;
   /** Called when a node subscribes to this store's accepts. The response callback may be called repeatedly (R22). */
   readonly onFollow: (
     body: Extract<FencedBody, { readonly kind: "follow" }>,
     from: string,
-    answer: (body: AnswerBody) => void,
+    answer: (body: ResponseBody) => void,
   ) => void;
 }
 
@@ -79,14 +85,14 @@ export class AcceptorHost {
   readonly #cache: RegisterCache;
   readonly #ranges: RangeCache;
   readonly #fence: Fence;
-  readonly #waiting: Waiting;
+  readonly #queue: RequestQueue;
   /** The batch being synced. */
-  #batch: readonly Entry[] = [];
+  #batch: readonly QueueEntry[] = [];
   #running = false;
   #stopped = false;
   #state: DurableState;
   readonly #seen: SeenBatches;
-  readonly #cuts: KeptCuts;
+  readonly #backupSnapshots: BackupSnapshots;
   #durable: number;
   /** Whether this process has been allowed to vote in any configuration. */
   #hasVoted = false;
@@ -108,11 +114,11 @@ export class AcceptorHost {
     const bytesMax = options.cachedRegistersBytesMax;
     this.#cache = new RegisterCache(bytesMax, options.packedRegistersBytesMax);
     // Memory used by the range cache is subtracted from the register cache.
-    this.#ranges = new RangeCache(bytesMax / rangesShare, (bytes) => this.#cache.limit(bytesMax - bytes));
-    this.#waiting = new Waiting(options.waitingBytesMax);
-    const epoch = () => adoptedIn(this.#state)?.epoch ?? 0;
+    this.#ranges = new RangeCache(bytesMax / rangesShare, (bytes) => this.#cache.setLimit(bytesMax - bytes));
+    this.#queue = new RequestQueue(options.waitingBytesMax);
+    const epoch = () => adoptedConfiguration(this.#state)?.epoch ?? 0;
     const onFailure = (error: unknown) => this.#fail(error);
-    this.#cuts = new KeptCuts({ ...options, isFull: () => this.isFull, epoch, onFailure });
+    this.#backupSnapshots = new BackupSnapshots({ ...options, isFull: () => this.isFull, epoch, onFailure });
     const mayVote = (configuration: Configuration): boolean => {
       const isAllowed = options.mayVote(configuration);
       this.#hasVoted ||= isAllowed;
@@ -136,7 +142,7 @@ export class AcceptorHost {
    * has seen from this store have been checked (R19). A process on an old copy of the disk therefore never reports a
    * batch that the intact disk would appear to have lost.
    */
-  durableFor(peer: StoreId | ""): number {
+  durableBatchFor(peer: StoreId | ""): number {
     return this.#hasVoted && this.#checkedBy.has(peer as StoreId) ? this.#durable : 0;
   }
 
@@ -152,7 +158,7 @@ export class AcceptorHost {
 
   /** How many snapshots the store holds for backups (R25). */
   get snapshots(): number {
-    return this.#cuts.size;
+    return this.#backupSnapshots.size;
   }
 
   /** How many registers the store holds. */
@@ -172,12 +178,12 @@ export class AcceptorHost {
   }
 
   /** Returns a key's durable register, if it is cached. */
-  heldOf(key: string): Register | undefined {
+  cachedRegisterOf(key: string): Register | undefined {
     return this.#cache.get(key);
   }
 
   /** Returns the size of a key's stored value, 0 if it is absent, or undefined if it is not cached. */
-  sizeAtHand(key: string): number | undefined {
+  cachedValueSize(key: string): number | undefined {
     return this.#cache.has(key) ? (this.#cache.get(key)?.value?.length ?? 0) : undefined;
   }
 
@@ -190,55 +196,60 @@ export class AcceptorHost {
     return new Promise((resolve) => {
       // This resolves before the batch is durable. Other steps on this key can only come from a competing proposer, and
       // they invalidate a promise that is recovered from this register.
-      const step = (transaction: Transaction) => resolve(transaction.get(key));
+      const step = (pending: PendingBatch) => resolve(pending.get(key));
       const abandon = () => resolve(undefined);
-      this.#enqueue({ kind: "local", keys: [key], step, bytes: 0, abandon, isPassing: false });
+      this.#enqueue({ kind: "local", keys: [key], step, bytes: 0, abandon, bypassesCache: false });
     });
   }
 
   /** Returns the highest durable batches that a store was seen to report. */
-  seenOf(store: StoreId): readonly Sighting[] {
-    return this.#seen.of(store);
+  sightingsOf(store: StoreId): readonly Sighting[] {
+    return this.#seen.sightingsOf(store);
   }
 
   /** Records the durable batch that a store reported in a frame (R19). */
-  sees(store: StoreId, sighting: Sighting): void {
-    const configuration = adoptedIn(this.#state);
-    this.#seen.note(store, sighting, configuration);
+  recordSighting(store: StoreId, sighting: Sighting): void {
+    const configuration = adoptedConfiguration(this.#state);
+    this.#seen.record(store, sighting, configuration);
     if (!this.#seen.needsOwnBatch(this.#state.identity.store, configuration) || this.isFull) return;
-    const record = (transaction: Transaction) => transaction.putMeta(this.#seen.take());
-    this.#enqueue({ kind: "local", keys: [], step: record, bytes: 0, abandon: () => {}, isPassing: false });
+    const record = (pending: PendingBatch) => pending.putMeta(this.#seen.take());
+    this.#enqueue({ kind: "local", keys: [], step: record, bytes: 0, abandon: () => {}, bypassesCache: false });
   }
 
   /**
    * Queues a request. `respond` is called once all earlier steps are durable, possibly synchronously. It is never
    * called if the queue is full or the host stops.
    */
-  ask(header: FrameHeader, body: FencedBody | ControlBody, from: string, answer: (body: AnswerBody) => void): void {
-    const seen = this.#running || this.#stopped ? undefined : this.#look(header, body);
-    if (seen !== undefined) return answer(seen);
+  submit(
+    header: FrameHeader,
+    body: FencedBody | ControlBody,
+    from: string,
+    respond: (body: ResponseBody) => void,
+  ): void {
+    const seen = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
+    if (seen !== undefined) return respond(seen);
     const bytes = bytesOf(body);
-    if (this.#waiting.hasRoom(bytes)) this.#enqueue({ kind: "asked", header, body, from, answer, bytes });
+    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes });
   }
 
   /** Changes the store's identity durably, in the pipeline's order. */
-  identify(change: (identity: Identity) => Identity): Promise<void> {
-    return this.#local([], (transaction) => {
+  updateIdentity(change: (identity: Identity) => Identity): Promise<void> {
+    return this.#runLocalStep([], (pending) => {
       this.#state = { ...this.#state, identity: change(this.#state.identity) };
-      transaction.putMeta(identityMeta(this.#state.identity));
+      pending.putMeta(identityMeta(this.#state.identity));
     });
   }
 
   /** Adopts chosen configurations (R3). Resolves with the response that a peer would receive. */
-  adopt(cluster: string, links: readonly Link[]): Promise<AnswerBody> {
-    return this.#local([], (transaction) => this.#adopt(transaction, cluster, links));
+  adopt(cluster: string, links: readonly Link[]): Promise<ResponseBody> {
+    return this.#runLocalStep([], (pending) => this.#adopt(pending, cluster, links));
   }
 
   /** Creates a cluster: writes its id and first configuration, and adopts that, in one batch. */
-  form(cluster: string, link: Link, forming: Identity["forming"]): Promise<AnswerBody> {
-    return this.#local([], (transaction) => {
-      const { identity, chain } = this.#state;
-      if (chain.length > 0 || identity.reservation !== undefined) {
+  formCluster(cluster: string, link: Link, forming: Identity["forming"]): Promise<ResponseBody> {
+    return this.#runLocalStep([], (pending) => {
+      const { identity, history } = this.#state;
+      if (history.length > 0 || identity.reservation !== undefined) {
         const detail =
           identity.reservation === undefined
             ? "the store already belongs to a cluster"
@@ -246,65 +257,67 @@ export class AcceptorHost {
         return { kind: "refused", why: "reserved", detail };
       }
       this.#state = { ...this.#state, identity: { ...identity, forming } };
-      return this.#adopt(transaction, cluster, [link]);
+      return this.#adopt(pending, cluster, [link]);
     });
   }
 
   /** Removes, in one batch, the registers that still hold only the given promise (R14). */
   dropPromises(promises: ReadonlyMap<string, Ballot>): Promise<void> {
-    return this.#local([...promises.keys()], (transaction) => dropIn(transaction, promises));
+    return this.#runLocalStep([...promises.keys()], (pending) => dropUnusedPromises(pending, promises));
   }
 
   /**
    * Stores values that repair copied from another member (R29). Resolves with undefined if the configuration in
    * `header` is no longer current, or if this store is not voting.
    */
-  mend(header: FrameHeader, copies: Copies): Promise<Mended | undefined> {
-    const run = (transaction: Transaction) => {
-      const adopted = adoptedIn(this.#state);
-      const isBarred = this.#fence.check(header, { kind: "fetch", keys: copies.keys }) !== undefined;
-      return isBarred || adopted === undefined ? undefined : mendIn(transaction, this.#options, adopted, copies);
+  storeRepairCopies(header: FrameHeader, copies: Copies): Promise<RepairResult | undefined> {
+    const run = (pending: PendingBatch) => {
+      const adopted = adoptedConfiguration(this.#state);
+      const isRejected = this.#fence.check(header, { kind: "fetch", keys: copies.keys }) !== undefined;
+      return isRejected || adopted === undefined
+        ? undefined
+        : applyRepairCopies(pending, this.#options, adopted, copies);
     };
-    return this.#local(copies.keys, run, true);
+    return this.#runLocalStep(copies.keys, run, true);
   }
 
   /** Stops processing and replying. A batch that has not been handed to the store is discarded. */
   stop(): void {
     this.#stopped = true;
-    this.#cuts.stop();
-    for (const entry of [...this.#batch, ...this.#waiting.takeAll()]) if (entry.kind === "local") entry.abandon();
+    this.#backupSnapshots.stop();
+    for (const entry of [...this.#batch, ...this.#queue.takeAll()]) if (entry.kind === "local") entry.abandon();
   }
 
   /**
    * Serves a read of a cached register without queueing it. Call it only while the pipeline is idle, when all applied
    * state is durable (R18).
    */
-  #look(header: FrameHeader, body: FencedBody | ControlBody): AnswerBody | undefined {
-    if (!isLook(body)) return undefined;
+  #tryReadFromCache(header: FrameHeader, body: FencedBody | ControlBody): ResponseBody | undefined {
+    if (!isReadOnlyRequest(body)) return undefined;
     const register = this.#cache.get(body.key);
     if (register === undefined) return undefined;
-    const refusal = this.#fence.check(header, body);
-    return refusal instanceof Error ? undefined : (refusal ?? look(register, body));
+    const rejection = this.#fence.check(header, body);
+    return rejection instanceof Error ? undefined : (rejection ?? serveRead(register, body));
   }
 
-  #local<Result>(
+  #runLocalStep<Result>(
     keys: readonly string[],
-    run: (transaction: Transaction) => Result,
-    isPassing = false,
+    run: (pending: PendingBatch) => Result,
+    bypassesCache = false,
   ): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const step = (transaction: Transaction) => {
-        const result = run(transaction);
-        transaction.whenDurable(() => resolve(result));
+      const step = (pending: PendingBatch) => {
+        const result = run(pending);
+        pending.whenDurable(() => resolve(result));
       };
       const abandon = () => reject(new OperationError("NOT_READY", "unknown", "this node stopped"));
-      this.#enqueue({ kind: "local", keys, step, bytes: 0, abandon, isPassing });
+      this.#enqueue({ kind: "local", keys, step, bytes: 0, abandon, bypassesCache });
     });
   }
 
-  #enqueue(entry: Entry): void {
+  #enqueue(entry: QueueEntry): void {
     if (this.#stopped) return entry.kind === "local" ? entry.abandon() : undefined;
-    this.#waiting.add(entry);
+    this.#queue.add(entry);
     if (this.#running) return;
     this.#running = true;
     // Deferred so that the other messages of this tick join the batch.
@@ -314,80 +327,78 @@ export class AcceptorHost {
   }
 
   async #run(): Promise<void> {
-    while (!this.#waiting.isEmpty) {
-      this.#batch = this.#waiting.takeBatch();
-      const { loaded, passing } = await load(this.#options.store, this.#cache, this.#batch);
-      const transaction = new Transaction(this.#cache, loaded, this.#state.floor, passing);
+    while (!this.#queue.isEmpty) {
+      this.#batch = this.#queue.takeBatch();
+      const { loaded, uncached } = await loadRegisters(this.#options.store, this.#cache, this.#batch);
+      const pending = new PendingBatch(this.#cache, loaded, this.#state.floor, uncached);
       if (this.#stopped) return;
       const batch = this.#batch;
-      const votes = batch.map((entry) =>
-        entry.kind === "asked" ? this.#step(transaction, entry) : entry.step(transaction),
-      );
-      await this.#commit(transaction, batch.length);
+      const votes = batch.map((entry) => (entry.kind === "asked" ? this.#step(pending, entry) : entry.step(pending)));
+      await this.#commit(pending, batch.length);
       if (this.#stopped) return;
       this.#batch = [];
-      answerAll(batch, votes);
+      respondToBatch(batch, votes);
     }
     this.#running = false;
   }
 
-  async #commit(transaction: Transaction, operations: number): Promise<void> {
+  async #commit(pending: PendingBatch, operations: number): Promise<void> {
     const { clock, store, ballots, startHistory, observe, onWritten } = this.#options;
-    if (transaction.isEmpty) {
-      transaction.settle();
-      return transaction.tell();
+    if (pending.isEmpty) {
+      pending.applyToCache();
+      return pending.runDurableCallbacks();
     }
     const startedAt = clock.now();
     // On a voter, these two records are only written along with other changes, never in a batch of their own (R19).
-    for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) transaction.putMeta(due);
-    this.#registers += transaction.growth;
-    if (transaction.floor !== this.#state.floor) this.#state = { ...this.#state, floor: transaction.floor };
-    const batch = { ...transaction.batch(), counter: ballots.counter, registersTotal: this.#registers };
+    for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) pending.putMeta(due);
+    this.#registers += pending.growth;
+    if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
+    const batch = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
     this.#durable = await store.write(batch);
     if (this.#stopped) return;
-    transaction.settle();
-    for (const [key, register] of transaction.written) {
+    pending.applyToCache();
+    for (const [key, register] of pending.written) {
       if (isReserved(key)) continue;
       this.#ranges.written(key, register);
-      this.deletions.written(key, register);
+      this.deletions.onWritten(key, register);
       onWritten(key, register);
     }
     // Run the callbacks after `onWritten`, so that a new subscriber's acknowledgement covers the whole batch (R22).
-    transaction.tell();
+    pending.runDurableCallbacks();
     observe({ kind: "batch-synced", operations, durationMs: clock.now() - startedAt });
   }
 
-  #step(transaction: Transaction, { header, body, from, answer }: Asked): Vote {
-    const refusal = this.#fence.check(header, body);
+  #step(pending: PendingBatch, { header, body, from, respond }: QueuedPeerRequest): Vote {
+    const rejection = this.#fence.check(header, body);
     // Two configurations have the same epoch, which is fatal (R3).
-    if (refusal instanceof Error) throw refusal;
-    if (refusal !== undefined) return refusal;
-    const lack = lackOfRoom(this.#options.store.room?.() ?? "ample", body, transaction);
-    if (lack !== undefined) return lack;
+    if (rejection instanceof Error) throw rejection;
+    if (rejection !== undefined) return rejection;
+    const diskFull = checkDiskSpace(this.#options.store.room?.() ?? "ample", body, pending);
+    if (diskFull !== undefined) return diskFull;
     switch (body.kind) {
       case "adopt":
-        return this.#adopt(transaction, header.cluster, body.links);
+        return this.#adopt(pending, header.cluster, body.links);
       case "probe":
-        return this.#fence.probed(this.#options.node, this.#options.neverJoins);
+        return this.#fence.probeResponse(this.#options.node, this.#options.neverJoins);
       case "announce":
         this.#options.onAnnounce(body, from);
         return { kind: "announced" };
       case "follow":
         // Keep the step order, so that a later adoption cancels the subscription (R4).
-        transaction.whenDurable(() => this.#options.onFollow(body, from, answer));
+        pending.whenDurable(() => this.#options.onFollow(body, from, respond));
         return () => {};
       case "reserve":
       case "note": {
         const before = this.#state;
         const { state, answer } =
-          body.kind === "note" ? note(transaction, before, body.level) : reserve(transaction, before, body);
+          body.kind === "note" ? handleFormatLevel(pending, before, body.level) : reserve(pending, before, body);
         this.#state = state;
         return answer;
       }
       case "meet":
       case "cut":
       case "release":
-        return this.#cuts.vote(body);
+        return this.#backupSnapshots.vote(body);
       case "prepare":
       case "accept":
       case "read":
@@ -395,32 +406,32 @@ export class AcceptorHost {
       case "collect":
       case "install":
       case "fill": {
-        const adopted = adoptedIn(this.#state);
+        const adopted = adoptedConfiguration(this.#state);
         assert(adopted !== undefined, "a store must adopt a configuration before it votes");
         if (body.kind === "accept") this.#options.onProposed?.(body.key, body.ballot, body.value);
-        return vote(transaction, this.#options, adopted, body);
+        return vote(pending, this.#options, adopted, body);
       }
       default: {
-        const { store, pageEntriesMax, pageBytesMax, standing } = this.#options;
+        const { store, pageEntriesMax, pageBytesMax, replicationLag } = this.#options;
         const [ranges, total] = [this.#ranges, () => this.#keys];
-        const context = { store, ranges, pageEntriesMax, pageBytesMax, total, standing: standing() };
-        return (answer) => this.#answerBy(answerFromStore(body, context), answer);
+        const context = { store, ranges, pageEntriesMax, pageBytesMax, total, replicationLag: replicationLag() };
+        return (answer) => this.#respondWhenRead(serveFromStore(body, context), answer);
       }
     }
   }
 
-  #adopt(transaction: Transaction, cluster: string, links: readonly Link[]): AnswerBody {
+  #adopt(pending: PendingBatch, cluster: string, entries: readonly Link[]): ResponseBody {
     const { retainedLinks } = this.#options;
-    const { state, answer, link } = adopt(transaction, this.#options, this.#state, { cluster, links }, retainedLinks);
+    const { state, answer, link } = adopt(pending, this.#options, this.#state, { cluster, entries }, retainedLinks);
     this.#state = state;
     if (link === undefined) return answer;
-    this.#seen.keepMembers(link.configuration);
+    this.#seen.retainMembers(link.configuration);
     for (const peer of this.#checkedBy) {
       if (memberWith(link.configuration, peer) === undefined) this.#checkedBy.delete(peer);
     }
     // Notify only once the adoption is durable.
-    transaction.whenDurable(() => {
-      this.#cuts.keep(state.identity.store, link.configuration, this.#keys);
+    pending.whenDurable(() => {
+      this.#backupSnapshots.takeSnapshot(state.identity.store, link.configuration, this.#keys);
       this.#options.onAdopted(link);
     });
     return answer;
@@ -432,10 +443,10 @@ export class AcceptorHost {
   }
 
   /** Replies with the result of a store read. An unreadable record is fatal (R19). */
-  #answerBy(body: Promise<AnswerBody>, answer: (body: AnswerBody) => void): void {
+  #respondWhenRead(body: Promise<ResponseBody>, respond: (body: ResponseBody) => void): void {
     body.then(
       (read) => {
-        if (!this.#stopped) answer(read);
+        if (!this.#stopped) respond(read);
       },
       (error: unknown) => this.#fail(error),
     );

@@ -1,7 +1,7 @@
 import { type ConfigurationId, type Link, abortJoint, enterJoint, formed, leaveJoint } from "@quorate/membership";
 import { type ProposerId, type Register, type StoreId, absurdJump, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { ballotOf, changeTo, cluster, growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, changeTo, cluster, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { adopt } from "./adoption.ts";
 import { Ballots } from "./ballots.ts";
 import { encodeConfiguration } from "../content/configuration-codec.ts";
@@ -9,10 +9,10 @@ import { type DurableState, type Reservation, readDurableState, stageOf } from "
 import { configurationKey } from "../content/keys.ts";
 import type { ReplicaEvent } from "../api/ports.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { Transaction } from "./transaction.ts";
+import { PendingBatch } from "./transaction.ts";
 
 const [self, b, c] = [memberOf("self"), memberOf("b"), memberOf("c")];
-const { first, joint, last } = growthTo([b, c, self]);
+const { first, joint, last } = growthHistory([b, c, self]);
 const next = changeTo(last, [b, self]);
 
 /** The same three epochs at level 3, where no gap can be crossed. */
@@ -20,38 +20,38 @@ const firstAtLevel3 = { ...first, configuration: formed(b, first.configuration.i
 const jointAtLevel3 = enterJoint(firstAtLevel3.configuration, [b, c, self], joint.configuration.id);
 const lastAtLevel3 = { ...last, configuration: leaveJoint(jointAtLevel3, last.configuration.id) };
 
-const stateOf = (chain: readonly Link[], reservation?: Reservation): DurableState => ({
-  identity: { store: self.store, cluster: chain.length === 0 ? undefined : cluster, forming: undefined, reservation },
-  chain,
+const stateOf = (history: readonly Link[], reservation?: Reservation): DurableState => ({
+  identity: { store: self.store, cluster: history.length === 0 ? undefined : cluster, forming: undefined, reservation },
+  history,
   seen: new Map(),
   floor: zeroBallot,
   level: 1,
 });
 
 /** Runs an adoption and returns its result together with the writes of its batch. */
-function adopted(state: DurableState, links: readonly Link[], register?: Register) {
-  const transaction = new Transaction(new RegisterCache(10), new Map([[configurationKey, register]]), zeroBallot);
+function runAdoption(state: DurableState, entries: readonly Link[], register?: Register) {
+  const pending = new PendingBatch(new RegisterCache(10), new Map([[configurationKey, register]]), zeroBallot);
   const events: ReplicaEvent[] = [];
   const observe = (event: ReplicaEvent) => void events.push(event);
   const ballots = new Ballots("self" as ProposerId, 0, observe);
-  const step = adopt(transaction, { ballots, observe }, state, { cluster, links });
-  const { registers, meta } = transaction.batch();
+  const step = adopt(pending, { ballots, observe }, state, { cluster, entries });
+  const { registers, meta } = pending.toStoreBatch();
   return { ...step, registers, meta: new Map(meta), counter: ballots.counter, events };
 }
 
-const epochOf = ({ state }: { readonly state: DurableState }) => state.chain.at(-1)?.configuration.epoch;
+const epochOf = ({ state }: { readonly state: DurableState }) => state.history.at(-1)?.configuration.epoch;
 
 describe("R3: adopting chosen configurations", () => {
   it("validates each offered configuration and advances to the last one", () => {
-    expect(adopted(stateOf([first, joint]), [last]).answer).toEqual({ kind: "adopted", epoch: 3 });
-    const step = adopted(stateOf([first, joint]), [last, next.joint]);
+    expect(runAdoption(stateOf([first, joint]), [last]).answer).toEqual({ kind: "adopted", epoch: 3 });
+    const step = runAdoption(stateOf([first, joint]), [last, next.joint]);
     expect(step.answer).toEqual({ kind: "adopted", epoch: 4 });
     expect(step.link).toBe(next.joint);
-    expect(step.state.chain).toEqual([first, joint, last, next.joint]);
+    expect(step.state.history).toEqual([first, joint, last, next.joint]);
   });
 
   it("skips the configurations it already has and adopts the rest", () => {
-    expect(epochOf(adopted(stateOf([first, joint]), [first, joint, last]))).toBe(3);
+    expect(epochOf(runAdoption(stateOf([first, joint]), [first, joint, last]))).toBe(3);
   });
 
   it.each([
@@ -59,20 +59,20 @@ describe("R3: adopting chosen configurations", () => {
     ["its current history", [first, joint]],
     ["an older part of its history", [first]],
   ])("keeps its epoch and writes nothing when offered %s", (_, links) => {
-    const step = adopted(stateOf([first, joint]), links);
+    const step = runAdoption(stateOf([first, joint]), links);
     expect(step).toMatchObject({ answer: { kind: "adopted", epoch: 2 }, link: undefined, registers: [] });
     expect(step.meta.size).toBe(0);
   });
 
   it("requests the missing configurations if there is a gap below format level 4", () => {
-    const step = adopted(stateOf([firstAtLevel3]), [lastAtLevel3]);
+    const step = runAdoption(stateOf([firstAtLevel3]), [lastAtLevel3]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "behind", epoch: 1 }, link: undefined });
-    expect(step.state.chain).toEqual([firstAtLevel3]);
+    expect(step.state.history).toEqual([firstAtLevel3]);
   });
 
   it("throws if a known epoch is offered with a different configuration id", () => {
     const forged = { ...joint, configuration: { ...joint.configuration, id: idOf("forged") } };
-    expect(() => adopted(stateOf([first, joint]), [forged])).toThrow(/two different configurations/);
+    expect(() => runAdoption(stateOf([first, joint]), [forged])).toThrow(/two different configurations/);
   });
 
   it.each<readonly [string, readonly Link[]]>([
@@ -82,10 +82,10 @@ describe("R3: adopting chosen configurations", () => {
     ],
     ["a successor chosen at a lower ballot", [joint, { ...last, ballot: zeroBallot }]],
   ])("rejects and reports %s, and adopts none of the offered configurations", (_, links) => {
-    for (const chain of [[], [first]]) {
-      const step = adopted(stateOf(chain), chain.length === 0 ? [first, ...links, next.joint] : links);
+    for (const history of [[], [first]]) {
+      const step = runAdoption(stateOf(history), history.length === 0 ? [first, ...links, next.joint] : links);
       expect(step).toMatchObject({ answer: { kind: "refused", why: "wrong-epoch" }, link: undefined, registers: [] });
-      expect(step.state.chain).toEqual(chain);
+      expect(step.state.history).toEqual(history);
       expect(step.meta.size).toBe(0);
       expect(step.events).toMatchObject([{ kind: "unfit-link", epoch: 3 }]);
     }
@@ -93,7 +93,7 @@ describe("R3: adopting chosen configurations", () => {
 
   it("rejects and reports a configuration chosen at an implausibly high ballot (R20)", () => {
     const counter = 2 * absurdJump;
-    const step = adopted(stateOf([first]), [joint, { ...last, ballot: ballotOf(counter, 2) }]);
+    const step = runAdoption(stateOf([first]), [joint, { ...last, ballot: ballotOf(counter, 2) }]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "absurd-counter" }, link: undefined, registers: [] });
     expect(step.meta.size).toBe(0);
     expect(epochOf(step)).toBe(1);
@@ -103,7 +103,7 @@ describe("R3: adopting chosen configurations", () => {
 
 describe("R3: the batch that an adoption writes", () => {
   it("contains the new entries, the identity, and the last configuration as the register's accepted value", () => {
-    const { meta, registers, state } = adopted(stateOf([first]), [joint, last]);
+    const { meta, registers, state } = runAdoption(stateOf([first]), [joint, last]);
     const value = encodeConfiguration(last.configuration);
     expect(registers).toEqual([[configurationKey, { promised: last.ballot, accepted: last.ballot, value }]]);
     const names = ["link/0000000000000002", "link/0000000000000003", "identity"];
@@ -112,14 +112,14 @@ describe("R3: the batch that an adoption writes", () => {
   });
 
   it("is read back as the same state after a restart", () => {
-    const { meta, state } = adopted(stateOf([]), [first, joint, last]);
+    const { meta, state } = runAdoption(stateOf([]), [first, joint, last]);
     const written = [...meta].flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
     expect(readDurableState({ meta: new Map(written), level: state.level })).toEqual(state);
   });
 
   it("preserves a higher promise, which does not block the adoption", () => {
     const promised = ballotOf(90, 2);
-    const { registers } = adopted(stateOf([first, joint]), [last], {
+    const { registers } = runAdoption(stateOf([first, joint]), [last], {
       promised,
       accepted: zeroBallot,
       value: undefined,
@@ -129,34 +129,34 @@ describe("R3: the batch that an adoption writes", () => {
 
   it("does not overwrite a value accepted at a higher ballot", () => {
     const higher: Register = { promised: ballotOf(90, 2), accepted: ballotOf(90, 2), value: new Uint8Array([1]) };
-    const step = adopted(stateOf([first, joint]), [last], higher);
+    const step = runAdoption(stateOf([first, joint]), [last], higher);
     expect(step.registers).toEqual([]);
     expect(epochOf(step)).toBe(3);
   });
 
   it("raises the ballot counter to that of the adopted ballots (R20)", () => {
-    expect(adopted(stateOf([first]), [joint, last]).counter).toBe(last.ballot.counter);
+    expect(runAdoption(stateOf([first]), [joint, last]).counter).toBe(last.ballot.counter);
   });
 });
 
 describe("R3, R12: a store without a configuration", () => {
   it("adopts a configuration that includes it", () => {
-    expect(epochOf(adopted(stateOf([]), [joint]))).toBe(2);
+    expect(epochOf(runAdoption(stateOf([]), [joint]))).toBe(2);
   });
 
   it("keeps the preceding configurations, so that it can update lagging stores", () => {
-    const { state } = adopted(stateOf([]), [first, joint, last]);
-    expect(state.chain).toEqual([first, joint, last]);
+    const { state } = runAdoption(stateOf([]), [first, joint, last]);
+    expect(state.history).toEqual([first, joint, last]);
   });
 
   it("rejects a configuration that does not include it", () => {
-    const step = adopted(stateOf([]), [first]);
+    const step = runAdoption(stateOf([]), [first]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "not-voting" }, link: undefined, registers: [] });
     expect(step.state.identity.cluster).toBeUndefined();
   });
 
   it("rejects a history with a gap below format level 4", () => {
-    expect(adopted(stateOf([]), [firstAtLevel3, lastAtLevel3]).answer).toEqual({
+    expect(runAdoption(stateOf([]), [firstAtLevel3, lastAtLevel3]).answer).toEqual({
       kind: "refused",
       why: "behind",
       epoch: 0,
@@ -166,12 +166,12 @@ describe("R3, R12: a store without a configuration", () => {
   const reservedBy = (former: StoreId) => stateOf([], { token: "t", list: [], former });
 
   it("adopts a configuration that includes the store that reserved it, and clears the reservation", () => {
-    const { state } = adopted(reservedBy(b.store), [joint]);
+    const { state } = runAdoption(reservedBy(b.store), [joint]);
     expect(state.identity).toMatchObject({ cluster, reservation: undefined });
   });
 
   it("rejects a configuration that lacks the store that reserved it", () => {
-    expect(adopted(reservedBy("store-other" as StoreId), [joint]).answer).toMatchObject({ why: "not-voting" });
+    expect(runAdoption(reservedBy("store-other" as StoreId), [joint]).answer).toMatchObject({ why: "not-voting" });
   });
 });
 
@@ -186,18 +186,18 @@ describe("R12: a store whose earlier addition was aborted", () => {
 
   it("is not retired if it never adopted the aborted change, and keeps only the later entries", () => {
     for (const links of [history, [...history, again.last]]) {
-      const step = adopted(stateOf([]), links);
+      const step = runAdoption(stateOf([]), links);
       expect(step.answer).toEqual({ kind: "adopted", epoch: links.length });
-      expect(step.state.chain).toEqual(links.slice(2));
+      expect(step.state.history).toEqual(links.slice(2));
       expect([...step.meta.keys()].filter((name) => name.startsWith("link/"))).toHaveLength(links.length - 2);
       expect(stageOf(step.state).kind).toBe(links.length === 4 ? "joining" : "member");
     }
   });
 
   it("keeps the entire history if it was added only once, or the last entry excludes it", () => {
-    expect(adopted(stateOf([]), [first, joint, last]).state.chain).toEqual([first, joint, last]);
-    const { state, answer } = adopted(stateOf([]), [first, joint, aborted]);
-    expect(state.chain).toEqual([first, joint, aborted]);
+    expect(runAdoption(stateOf([]), [first, joint, last]).state.history).toEqual([first, joint, last]);
+    const { state, answer } = runAdoption(stateOf([]), [first, joint, aborted]);
+    expect(state.history).toEqual([first, joint, aborted]);
     expect(answer).toEqual({ kind: "adopted", epoch: 3 });
     expect(stageOf(state)).toEqual({ kind: "retired", removed: false });
   });
@@ -207,14 +207,14 @@ describe("R12: a store whose earlier addition was aborted", () => {
       const before = stateOf(
         links.length === 1 ? [first, joint, aborted] : links.length === 2 ? [first, joint] : history,
       );
-      const step = adopted(before, links);
-      expect(step.state.chain).toEqual(history);
+      const step = runAdoption(before, links);
+      expect(step.state.history).toEqual(history);
       expect(step.answer).toMatchObject({ kind: "refused", why: "not-voting" });
     }
   });
 
   it("acknowledges the configuration that excludes it, so that it can be shut down (R11)", () => {
-    expect(adopted(stateOf([first, joint]), [aborted]).answer).toEqual({ kind: "adopted", epoch: 3 });
+    expect(runAdoption(stateOf([first, joint]), [aborted]).answer).toEqual({ kind: "adopted", epoch: 3 });
   });
 });
 

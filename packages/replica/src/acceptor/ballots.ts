@@ -44,7 +44,7 @@ export class Ballots {
    * Raises the counter to that of a received ballot. If the counter is implausibly high, reports it and returns false
    * instead (R20).
    */
-  meet(ballot: Ballot): boolean {
+  observeBallot(ballot: Ballot): boolean {
     const highest = this.#source.counter;
     if (isAbsurdCounter(highest, ballot.counter)) {
       this.#observe({ kind: "absurd-counter", counter: ballot.counter, highest });

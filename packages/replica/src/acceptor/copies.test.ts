@@ -14,40 +14,42 @@ beforeEach(async () => {
   test = await startMember();
 });
 
-async function settled<Result>(result: Promise<Result>): Promise<Result> {
+async function settleAndAwait<Result>(result: Promise<Result>): Promise<Result> {
   await test.clock.settle();
   return result;
 }
 
 /** Offers a repair copy to the store and returns the outcome. */
-async function offered(key: string, ballot: Ballot, value: Uint8Array): Promise<"taken" | "refused" | "left out"> {
+async function offerCopy(key: string, ballot: Ballot, value: Uint8Array): Promise<"taken" | "refused" | "left out"> {
   const { epoch, id } = test.first.configuration;
   const header = { cluster, to: test.self.store, epoch, configuration: id };
-  const mended = await settled(test.host.mend(header, { keys: [key], ballots: [ballot], values: [value] }));
-  if (mended?.taken === 1) return "taken";
-  return mended?.refused.includes(key) === true ? "refused" : "left out";
+  const result = await settleAndAwait(
+    test.host.storeRepairCopies(header, { keys: [key], ballots: [ballot], values: [value] }),
+  );
+  if (result?.taken === 1) return "taken";
+  return result?.refused.includes(key) === true ? "refused" : "left out";
 }
 
 describe("a value that repair copies from another member", () => {
   it("is stored only if the key is absent or has a lower ballot", async () => {
-    expect(await offered("k", ballotOf(20), live)).toBe("taken");
-    expect(await offered("k", ballotOf(19), live)).toBe("left out");
-    expect(await offered("k", ballotOf(21), tombstone)).toBe("taken");
+    expect(await offerCopy("k", ballotOf(20), live)).toBe("taken");
+    expect(await offerCopy("k", ballotOf(19), live)).toBe("left out");
+    expect(await offerCopy("k", ballotOf(21), tombstone)).toBe("taken");
   });
 
   it("is rejected below a promise or the garbage collection floor, regardless of its epoch", async () => {
-    test.ask({ kind: "prepare", key: "k", ballot: ballotOf(30) }, test.first);
+    test.request({ kind: "prepare", key: "k", ballot: ballotOf(30) }, test.first);
     await test.clock.settle();
-    expect(await offered("k", ballotOf(29), live)).toBe("refused");
-    expect(await offered("k", ballotOf(99, 0), live)).toBe("refused");
-    await settled(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
-    expect(await offered("k", ballotOf(30), live)).toBe("refused");
-    expect(await offered("k", ballotOf(31), live)).toBe("taken");
+    expect(await offerCopy("k", ballotOf(29), live)).toBe("refused");
+    expect(await offerCopy("k", ballotOf(99, 0), live)).toBe("refused");
+    await settleAndAwait(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
+    expect(await offerCopy("k", ballotOf(30), live)).toBe("refused");
+    expect(await offerCopy("k", ballotOf(31), live)).toBe("taken");
   });
 
   it("is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch", async () => {
-    expect(await offered("k", ballotOf(20), tombstone)).toBe("left out");
-    expect(await offered(configurationKey, ballotOf(20), live)).toBe("left out");
-    expect(await offered("k", ballotOf(20, 2), live)).toBe("left out");
+    expect(await offerCopy("k", ballotOf(20), tombstone)).toBe("left out");
+    expect(await offerCopy(configurationKey, ballotOf(20), live)).toBe("left out");
+    expect(await offerCopy("k", ballotOf(20, 2), live)).toBe("left out");
   });
 });

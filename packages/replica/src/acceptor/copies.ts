@@ -1,21 +1,21 @@
 import type { Configuration, Copies } from "@quorate/membership";
 import { type Ballot, accept, compareBallots, fill, isAbsent, zeroBallot } from "@quorate/synod";
 import { isTombstone } from "../content/envelope.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import { isReserved } from "../content/keys.ts";
-import { type Reporters, absurdity } from "./reporters.ts";
-import type { Transaction } from "./transaction.ts";
+import { type Reporters, checkBallotCounter } from "./reporters.ts";
+import type { PendingBatch } from "./transaction.ts";
 
 /**
  * Stores the values copied during a catch-up, including tombstones. Requires a joint configuration (R7). They are
  * written in the current batch, so the reply implies that they are durable (R18).
  */
-export function fillIn(
-  transaction: Transaction,
+export function storeCatchUpCopies(
+  pending: PendingBatch,
   reporters: Reporters,
   adopted: Configuration,
   { keys, ballots, values }: Copies,
-): AnswerBody {
+): ResponseBody {
   const { epoch } = adopted;
   if (adopted.kind !== "joint") {
     const detail = `catch-up requires a joint configuration, but epoch ${epoch} is stable`;
@@ -29,24 +29,24 @@ export function fillIn(
       refused.push(key);
       continue;
     }
-    const refusal = objection(reporters, epoch, ballot);
-    if (refusal !== undefined) return refusal;
-    const step = fill(transaction.slot(key), { ballot, value }, epoch);
-    if (step.changed) transaction.put(key, step.register);
+    const rejection = checkCopiedBallot(reporters, epoch, ballot);
+    if (rejection !== undefined) return rejection;
+    const step = fill(pending.slot(key), { ballot, value }, epoch);
+    if (step.changed) pending.put(key, step.register);
     if (!step.filled) refused.push(key);
   }
   return { kind: "filled", refused };
 }
 
 /** Rejects a ballot from a future epoch (R1) or with an implausible counter (R20). */
-function objection(reporters: Reporters, epoch: number, ballot: Ballot): AnswerBody | undefined {
-  if (ballot.epoch <= epoch) return absurdity(reporters, ballot);
+function checkCopiedBallot(reporters: Reporters, epoch: number, ballot: Ballot): ResponseBody | undefined {
+  if (ballot.epoch <= epoch) return checkBallotCounter(reporters, ballot);
   const detail = `a copied ballot has epoch ${ballot.epoch}, which is later than the message's epoch ${epoch}`;
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
 /** The result of {@link applyRepairCopies}. */
-export interface Mended {
+export interface RepairResult {
   /** The number of copies that were newer than the stored value, and were written. */
   readonly taken: number;
   /** The keys whose copy a promise or the floor rejected. Each needs an identity round. */
@@ -63,19 +63,19 @@ export interface Mended {
  * Unlike a catch-up (R7), repair never bypasses a promise or the floor. A majority with higher promises may have chosen
  * a value without seeing the copy, and keys may be deleted and garbage-collected concurrently.
  */
-export function mendIn(
-  transaction: Transaction,
+export function applyRepairCopies(
+  pending: PendingBatch,
   reporters: Reporters,
   { epoch }: Configuration,
   { keys, ballots, values }: Copies,
-): Mended {
+): RepairResult {
   const refused: string[] = [];
   let taken = 0;
   for (const [index, key] of keys.entries()) {
     const [ballot, value] = [ballots[index] as Ballot, values[index] as Uint8Array];
     // Skip a ballot from a future epoch (R1) or with an implausible counter (R20).
-    if (isReserved(key) || ballot.epoch > epoch || absurdity(reporters, ballot) !== undefined) continue;
-    const slot = transaction.slot(key);
+    if (isReserved(key) || ballot.epoch > epoch || checkBallotCounter(reporters, ballot) !== undefined) continue;
+    const slot = pending.slot(key);
     if (compareBallots(ballot, slot.register?.accepted ?? zeroBallot) <= 0) continue;
     // A tombstone without a value to delete would only have to be collected again (R14).
     if (isTombstone(value) && isAbsent(slot.register)) continue;
@@ -84,7 +84,7 @@ export function mendIn(
       refused.push(key);
       continue;
     }
-    transaction.put(key, register);
+    pending.put(key, register);
     taken++;
   }
   return { taken, refused };

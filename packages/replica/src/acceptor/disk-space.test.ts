@@ -1,12 +1,12 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { AcceptorStore, Room } from "../api/ports.ts";
+import type { AcceptorStore, FreeSpace } from "../api/ports.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const noSpace = { reason: "NOSPACE", outcome: "not-applied" };
 
 interface Disk {
-  room: Room;
+  room: FreeSpace;
   writes: number;
 }
 
@@ -35,14 +35,14 @@ async function start(seed: number): Promise<{ readonly cluster: VirtualCluster; 
   return { cluster, disks };
 }
 
-function fill(disks: readonly Disk[], room: Room): void {
+function setFreeSpace(disks: readonly Disk[], room: FreeSpace): void {
   for (const disk of disks) disk.room = room;
 }
 
 describe("members whose disks are full", () => {
   it("reject puts with NOSPACE, serve reads and deletes, and resume once space is freed", async () => {
     const { cluster, disks } = await start(1);
-    fill(disks, "low");
+    setFreeSpace(disks, "low");
     for (const node of cluster.nodes) {
       await expect(cluster.put(node, "key", "after")).rejects.toMatchObject(noSpace);
       await expect(cluster.put(node, "new", "after")).rejects.toMatchObject(noSpace);
@@ -53,7 +53,7 @@ describe("members whose disks are full", () => {
     }
     await cluster.remove(cluster.node("n2"), "key");
     expect(await cluster.get(cluster.node("n3"), "key")).toBeUndefined();
-    fill(disks, "ample");
+    setFreeSpace(disks, "ample");
     // The other members report on their own that they have free space again.
     await cluster.until("n1 accepts a put", async () =>
       cluster.put(cluster.node("n1"), "key", "again").then(
@@ -67,10 +67,10 @@ describe("members whose disks are full", () => {
   it("fail a write as not applied even if the proposer did not know that they were full", async () => {
     const { cluster, disks } = await start(2);
     const [own, ...others] = disks;
-    fill(others, "low");
+    setFreeSpace(others, "low");
     await expect(cluster.put(cluster.node("n1"), "key", "after")).rejects.toMatchObject(noSpace);
     expect(own?.room).toBe("ample");
-    fill(disks, "ample");
+    setFreeSpace(disks, "ample");
     for (const node of cluster.nodes) expect(await cluster.get(node, "key")).toBe("before");
   });
 
@@ -79,14 +79,14 @@ describe("members whose disks are full", () => {
     const n1 = cluster.node("n1");
     await cluster.put(n1, "key", "again");
     // n1 still holds the promise of the next round, and its own store accepts.
-    fill(disks.slice(1), "none");
+    setFreeSpace(disks.slice(1), "none");
     const deleted = cluster.change(n1, "key", () => ({ kind: "delete", output: undefined }), 1_000);
     await expect(deleted).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
   });
 
   it("do not block writes while the other members form a majority", async () => {
     const { cluster, disks } = await start(3);
-    fill(disks.slice(0, 1), "low");
+    setFreeSpace(disks.slice(0, 1), "low");
     for (const node of cluster.nodes) await cluster.put(node, `by ${node.node}`, "value");
     const { registers } = await cluster.node("n1").replica.inspect({ prefix: "by", after: undefined, entriesMax: 9 });
     expect(registers.filter(({ content }) => content.kind === "value")).toEqual([]);
@@ -96,7 +96,7 @@ describe("members whose disks are full", () => {
   it("serve reads without causing a write on any member, even when they lag", async () => {
     const { cluster, disks } = await start(6);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-    fill(disks.slice(1, 2), "none");
+    setFreeSpace(disks.slice(1, 2), "none");
     await cluster.put(n1, "key", "after");
     const before = disks.map(({ writes }) => writes);
     // n2 reads its own store first, which has the previous value.
@@ -107,41 +107,41 @@ describe("members whose disks are full", () => {
   it("repair the keys they missed only after space is freed", async () => {
     const { cluster, disks } = await start(5);
     const [n1, , n3] = cluster.nodes as [TestNode, TestNode, TestNode];
-    const heldByN3 = async () => {
+    const countValuesOnN3 = async () => {
       const { registers } = await n3.replica.inspect({ prefix: "missed", after: undefined, entriesMax: 99 });
       return registers.filter(({ content }) => content.kind === "value").length;
     };
-    fill(disks.slice(2), "low");
+    setFreeSpace(disks.slice(2), "low");
     for (let key = 0; key < 20; key++) await cluster.put(n1, `missed ${key}`, "value");
     await cluster.until("n3 reports the missing keys", () =>
       n3.replica.status().standings.some(({ store, missing }) => store === n3.replica.status().store && missing === 20),
     );
-    expect(await heldByN3()).toBe(0);
-    fill(disks, "ample");
-    await cluster.until("n3 has all keys", async () => (await heldByN3()) === 20);
+    expect(await countValuesOnN3()).toBe(0);
+    setFreeSpace(disks, "ample");
+    await cluster.until("n3 has all keys", async () => (await countValuesOnN3()) === 20);
   });
 
   it("postpone removing an unused promise until there is space for the write", async () => {
     const { cluster, disks } = await start(7);
     const [n1] = cluster.nodes as [TestNode];
-    const held = () => n1.replica.status().registers;
-    const before = held();
+    const countRegisters = () => n1.replica.status().registers;
+    const before = countRegisters();
     // A change of a missing key leaves a temporary promise.
     await cluster.change(n1, "missing", () => ({ kind: "keep", output: undefined }));
-    expect(held()).toBe(before + 1);
-    fill(disks, "none");
+    expect(countRegisters()).toBe(before + 1);
+    setFreeSpace(disks, "none");
     const writes = disks.map((disk) => disk.writes);
     const sinceMs = cluster.now();
     await cluster.until("the removal of the promise is overdue", () => cluster.now() - sinceMs > 10_000);
     expect(disks.map((disk) => disk.writes)).toEqual(writes);
-    fill(disks, "low");
-    await cluster.until("the promise is gone", () => held() === before);
+    setFreeSpace(disks, "low");
+    await cluster.until("the promise is gone", () => countRegisters() === before);
   });
 
   it("write nothing when no space is left, but still serve reads on which they agree", async () => {
     const { cluster, disks } = await start(4);
     for (const node of cluster.nodes) await cluster.get(node, "key");
-    fill(disks, "none");
+    setFreeSpace(disks, "none");
     const before = disks.map(({ writes }) => writes);
     for (const node of cluster.nodes) {
       expect(await cluster.get(node, "key")).toBe("before");

@@ -1,50 +1,53 @@
 import { type Ballot, type Quorum, type StoreId, isQuorum, sameBallot } from "@quorate/synod";
-import { decodeContent, hasMarks } from "../content/envelope.ts";
-import { type ControlBody, type FencedBody, type Refusal, questionKinds } from "../api/frame.ts";
+import { decodeContent, hasTransactionState } from "../content/envelope.ts";
+import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
 import { isReserved } from "../content/keys.ts";
-import type { Room } from "../api/ports.ts";
-import type { Transaction } from "./transaction.ts";
+import type { FreeSpace } from "../api/ports.ts";
+import type { PendingBatch } from "./transaction.ts";
 
 /**
  * Returns the rejection for a request that the store has no disk space for, or undefined if it may proceed. A store
  * that is low on space rejects new data, but serves reads and their rounds, deletes, garbage collection and membership
  * changes. It also accepts the writes that finish a committed transaction, whose keys are unreadable until then (R23).
  */
-export function lackOfRoom(
-  room: Room,
+export function checkDiskSpace(
+  freeSpace: FreeSpace,
   body: FencedBody | ControlBody,
-  registers: Pick<Transaction, "get">,
-): Refusal | undefined {
-  if (room === "ample") return undefined;
-  if (room === "low" ? !isGrowth(body, registers) : !questionKinds[body.kind].isWritten) return undefined;
+  registers: Pick<PendingBatch, "get">,
+): Rejection | undefined {
+  if (freeSpace === "ample") return undefined;
+  if (freeSpace === "low" ? !addsData(body, registers) : !requestKinds[body.kind].isWritten) return undefined;
   return { kind: "refused", why: "not-voting", detail: "this member's disk is full" };
 }
 
-interface Asked {
+interface RoundTargets {
   readonly quorum: Quorum;
   readonly members: readonly { readonly store: StoreId }[];
 }
 
 /** Whether a quorum of the round's stores has disk space for its value. */
-export function hasQuorumWithRoom({ quorum, members }: Asked, isFull: (store: StoreId) => boolean): boolean {
+export function hasQuorumWithFreeSpace(
+  { quorum, members }: RoundTargets,
+  isFull: (store: StoreId) => boolean,
+): boolean {
   return isQuorum(
     quorum,
     members.flatMap(({ store }) => (isFull(store) ? [] : [store])),
   );
 }
 
-function isGrowth(body: FencedBody | ControlBody, registers: Pick<Transaction, "get">): boolean {
+function addsData(body: FencedBody | ControlBody, registers: Pick<PendingBatch, "get">): boolean {
   if (body.kind === "fill") return true;
-  if (body.kind !== "accept" || isReserved(body.key) || !bringsContent(body.value, body.ballot)) return false;
+  if (body.kind !== "accept" || isReserved(body.key) || !writesNewValue(body.value, body.ballot)) return false;
   const before = registers.get(body.key)?.value;
-  return before === undefined || !hasMarks(before);
+  return before === undefined || !hasTransactionState(before);
 }
 
 /**
  * Whether the round with this ballot wrote a new value. Any other round deletes the value, or repeats one that a quorum
  * may already hold.
  */
-function bringsContent(value: Uint8Array, ballot: Ballot): boolean {
+function writesNewValue(value: Uint8Array, ballot: Ballot): boolean {
   try {
     const content = decodeContent(value);
     return content.payload !== undefined && sameBallot(content.ballot, ballot);

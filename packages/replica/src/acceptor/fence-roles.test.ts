@@ -21,14 +21,14 @@ const degraded = failOver(pair, a.store, id("c4"));
 const returning = enterJoint(degraded, pair.members, id("c5"));
 
 const ballot = ballotOf(1);
-const roundOn = (key: string): readonly FencedBody[] => [
+const roundRequests = (key: string): readonly FencedBody[] => [
   { kind: "prepare", key, ballot },
   { kind: "accept", key, ballot, value: new Uint8Array(1), next: undefined },
   { kind: "read", key },
   { kind: "confirm", key, ballot },
 ];
 const data: readonly FencedBody[] = [
-  ...roundOn("k"),
+  ...roundRequests("k"),
   { kind: "collect", key: "k", ballot },
   { kind: "list", after: undefined },
   { kind: "scan", after: undefined, values: true },
@@ -44,16 +44,16 @@ const data: readonly FencedBody[] = [
   { kind: "follow", from: "", end: undefined, number: 1 },
 ];
 const membership: readonly FencedBody[] = [
-  ...roundOn(configurationKey),
+  ...roundRequests(configurationKey),
   { kind: "install", link: { configuration: pair, ballot } },
   { kind: "note", level: 4 },
   { kind: "meet" },
 ];
 
-function admitted(store: StoreId, configuration: Configuration): readonly FencedBody[] {
+function admittedRequests(store: StoreId, configuration: Configuration): readonly FencedBody[] {
   const state: DurableState = {
     identity: { store, cluster, forming: undefined, reservation: undefined },
-    chain: [{ configuration, ballot }],
+    history: [{ configuration, ballot }],
     seen: new Map(),
     floor: zeroBallot,
     level: 4,
@@ -73,10 +73,10 @@ describe("Fence roles", () => {
     ["a suspended voter", b.store, degraded],
     ["a suspended voter that is being removed", b.store, enterJoint(degraded, [a, w], id("c5"))],
   ])("on %s, rejects all data requests and admits votes on the configuration", (_, store, configuration) => {
-    expect(admitted(store, configuration)).toEqual(membership);
+    expect(admittedRequests(store, configuration)).toEqual(membership);
   });
 
   it("on a returning voter, admits data requests", () => {
-    expect(admitted(b.store, returning)).toEqual([...data, ...membership]);
+    expect(admittedRequests(b.store, returning)).toEqual([...data, ...membership]);
   });
 });

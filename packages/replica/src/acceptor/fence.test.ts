@@ -1,18 +1,18 @@
 import type { Link } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { ballotOf, changeTo, cluster, growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, changeTo, cluster, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import type { DurableState, Identity } from "../content/durable-state.ts";
 import { Fence } from "./fence.ts";
 import type { ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
 
 const self = memberOf("self");
-const { first, joint, last } = growthTo([self, memberOf("b"), memberOf("c")]);
+const { first, joint, last } = growthHistory([self, memberOf("b"), memberOf("c")]);
 const blank: Identity = { store: self.store, cluster: undefined, forming: undefined, reservation: undefined };
 
-const stateOf = (chain: readonly Link[], identity: Partial<Identity> = {}): DurableState => ({
-  identity: { ...blank, cluster: chain.length === 0 ? undefined : cluster, ...identity },
-  chain,
+const stateOf = (history: readonly Link[], identity: Partial<Identity> = {}): DurableState => ({
+  identity: { ...blank, cluster: history.length === 0 ? undefined : cluster, ...identity },
+  history,
   seen: new Map(),
   floor: zeroBallot,
   level: 1,
@@ -89,13 +89,13 @@ describe("R2: a request must carry the current configuration", () => {
   });
 
   it("returns at most 64 configurations in one rejection", () => {
-    const chain: Link[] = [first];
-    while (chain.length < 201) {
-      const change = changeTo(chain.at(-1) ?? first, [self]);
-      chain.push(change.joint, change.last);
+    const history: Link[] = [first];
+    while (history.length < 201) {
+      const change = changeTo(history.at(-1) ?? first, [self]);
+      history.push(change.joint, change.last);
     }
-    const refusal = check(stateOf(chain), headerOf(chain[9]), { kind: "read", key: "k" });
-    expect(refusal).toEqual({ kind: "refused", why: "stale", links: chain.slice(9, 73) });
+    const rejection = check(stateOf(history), headerOf(history[9]), { kind: "read", key: "k" });
+    expect(rejection).toEqual({ kind: "refused", why: "stale", links: history.slice(9, 73) });
   });
 });
 
@@ -124,7 +124,7 @@ describe("R12: a store outside the current configuration does not vote", () => {
     const probed = new Fence(
       () => retired,
       () => true,
-    ).probed("self");
+    ).probeResponse("self");
     expect(probed).toMatchObject({ kind: "probed", answer: { stage: "retired", cluster } });
   });
 });
@@ -134,8 +134,8 @@ describe("bootstrap: only a blank store can be reserved", () => {
     ["a blank store admits a reservation", [], undefined],
     ["a member rejects a reservation", [first], { why: "reserved" }],
     ["a joining store rejects a reservation", [joint], { why: "reserved" }],
-  ])("%s", (_, chain, expected) => {
-    const result = check(stateOf(chain), headerOf(undefined, { cluster: "", to: "" }), reserve);
+  ])("%s", (_, history, expected) => {
+    const result = check(stateOf(history), headerOf(undefined, { cluster: "", to: "" }), reserve);
     if (expected === undefined) expect(result).toBeUndefined();
     else expect(result).toMatchObject(expected);
   });
@@ -144,12 +144,12 @@ describe("bootstrap: only a blank store can be reserved", () => {
     ["blank", []],
     ["member", [first]],
     ["member", [joint]],
-  ] as const)("a probe reports the stage of a %s store", (stage, chain) => {
+  ] as const)("a probe reports the stage of a %s store", (stage, history) => {
     expect(
       new Fence(
-        () => stateOf(chain),
+        () => stateOf(history),
         () => true,
-      ).probed("self"),
+      ).probeResponse("self"),
     ).toMatchObject({ answer: { node: "self", stage } });
   });
 });

@@ -1,12 +1,12 @@
 import { type Configuration, cutOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
-import { listedPart } from "../ranges/store-part.ts";
-import { startOf } from "./store-requests.ts";
+import { scanRange } from "../ranges/store-part.ts";
+import { skipReservedKeys } from "./store-requests.ts";
 import type { Vote } from "./vote.ts";
 
-export interface KeptCutsOptions {
+export interface BackupSnapshotsOptions {
   readonly store: Pick<AcceptorStore, "snapshot">;
   readonly clock: Clock;
   readonly pageEntriesMax: number;
@@ -22,43 +22,43 @@ export interface KeptCutsOptions {
 }
 
 /** The requests that a backup sends to a store. */
-export type CutQuestion = Extract<FencedBody | ControlBody, { readonly kind: "meet" | "cut" | "release" }>;
+export type BackupRequest = Extract<FencedBody | ControlBody, { readonly kind: "meet" | "cut" | "release" }>;
 
-interface Kept {
+interface OpenSnapshot {
   readonly snapshot: StoreSnapshot;
   readonly registers: number;
   readonly sinceMs: number;
-  askedAtMs: number;
+  lastReadAtMs: number;
 }
 
-type CutBody = Extract<ControlBody, { readonly kind: "cut" }>;
+type SnapshotReadBody = Extract<ControlBody, { readonly kind: "cut" }>;
 
 /**
  * The maximum number of open snapshots. At the limit, the store takes no new snapshot, and the backup's coordinator
  * retries.
  */
-export const keptMax = 32;
+export const openSnapshotsMax = 32;
 
 /** A snapshot is closed after `idleMsMax` without a read, and at the latest after `lifetimeMsMax`. */
 const idleMsMax = 120_000;
-const msMax = 6 * 3_600_000;
-const lookMs = 5_000;
+const lifetimeMsMax = 6 * 3_600_000;
+const expiryCheckMs = 5_000;
 
 /**
  * The snapshots that this store took when it adopted a backup configuration. They stay open until the backup has read
  * them (R25).
  */
-export class KeptCuts {
-  readonly #options: KeptCutsOptions;
-  readonly #kept = new Map<number, Kept>();
+export class BackupSnapshots {
+  readonly #options: BackupSnapshotsOptions;
+  readonly #kept = new Map<number, OpenSnapshot>();
   /**
    * The highest epoch that was released. A release can arrive before a lagging store adopts the backup configuration.
    */
   #releasedEpoch = 0;
-  #cancelLook: (() => void) | undefined;
+  #cancelExpiryCheck: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(options: KeptCutsOptions) {
+  constructor(options: BackupSnapshotsOptions) {
     this.#options = options;
   }
 
@@ -68,59 +68,63 @@ export class KeptCuts {
   }
 
   /** Responds once the batch is durable, so that an adoption in the same batch has taken effect. */
-  vote(body: CutQuestion): Vote {
+  vote(body: BackupRequest): Vote {
     const { mayBegin, epoch, onFailure } = this.#options;
-    const asked = epoch();
-    return (answer) => {
+    const requestEpoch = epoch();
+    return (respond) => {
       if (body.kind === "meet") {
         // If a later epoch was adopted after the request, `mayBegin` refers to that epoch, not this one.
-        answer({ kind: "met", mayBegin: epoch() === asked && mayBegin(), isKept: this.#kept.has(asked) });
+        respond({
+          kind: "met",
+          mayBegin: epoch() === requestEpoch && mayBegin(),
+          isKept: this.#kept.has(requestEpoch),
+        });
       } else if (body.kind === "release") {
         this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
         this.#release(body.epoch);
-        answer({ kind: "released" });
-      } else this.#part(body).then((part) => void (this.#isStopped || answer(part)), onFailure);
+        respond({ kind: "released" });
+      } else this.#readPage(body).then((readPage) => void (this.#isStopped || respond(readPage)), onFailure);
     };
   }
 
   /** Takes the snapshot after an adoption is durable and before it is acknowledged. Later writes are excluded. */
-  keep(self: StoreId, configuration: Configuration, registers: number): void {
+  takeSnapshot(self: StoreId, configuration: Configuration, registers: number): void {
     const { store, clock } = this.#options;
     if (store.snapshot === undefined || !cutOf(configuration).includes(self)) return;
-    if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= keptMax) return;
+    if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= openSnapshotsMax) return;
     const now = clock.now();
-    this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, askedAtMs: now });
-    this.#cancelLook ??= clock.after(lookMs, () => this.#look());
+    this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, lastReadAtMs: now });
+    this.#cancelExpiryCheck ??= clock.after(expiryCheckMs, () => this.#closeExpired());
   }
 
   /** Reads a page of the snapshot. The values are omitted if the requester has the same ones. */
-  async #part({ epoch, after, end, entriesMax, sum }: CutBody): Promise<AnswerBody> {
+  async #readPage({ epoch, after, end, entriesMax, sum }: SnapshotReadBody): Promise<ResponseBody> {
     const { clock, pageEntriesMax, pageBytesMax } = this.#options;
     const kept = this.#kept.get(epoch);
-    if (kept === undefined) return lost(epoch);
-    kept.askedAtMs = clock.now();
+    if (kept === undefined) return snapshotMissingRejection(epoch);
+    kept.lastReadAtMs = clock.now();
     let isLost = false;
     const list: AcceptorStore["list"] = async (...range) => {
       const page = await kept.snapshot.list(...range);
       isLost = page === undefined;
-      return page ?? nothing;
+      return page ?? emptyPage;
     };
-    const question = {
+    const request = {
       kind: "scan",
-      after: startOf(after),
+      after: skipReservedKeys(after),
       values: true,
       // A store treats a limit below 1 as a bug in its own node, which would stop the process.
       entriesMax: Math.max(1, entriesMax),
       ...(end === undefined ? {} : { end }),
       ...(sum === undefined ? {} : { sum }),
     } as const;
-    const page = await listedPart(question, {
+    const page = await scanRange(request, {
       store: { list },
       pageEntriesMax,
       pageBytesMax,
       total: () => kept.registers,
     });
-    return isLost ? lost(epoch) : { kind: "scanned", page };
+    return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page };
   }
 
   #release(epoch: number): void {
@@ -133,21 +137,22 @@ export class KeptCuts {
   stop(): void {
     this.#isStopped = true;
     for (const epoch of this.#kept.keys()) this.#release(epoch);
-    this.#cancelLook?.();
+    this.#cancelExpiryCheck?.();
   }
 
-  #look(): void {
+  #closeExpired(): void {
     const { clock, isFull } = this.#options;
     const now = clock.now();
-    for (const [epoch, { sinceMs, askedAtMs }] of this.#kept) {
-      if (isFull() || now - askedAtMs > idleMsMax || now - sinceMs > msMax) this.#release(epoch);
+    for (const [epoch, { sinceMs, lastReadAtMs }] of this.#kept) {
+      if (isFull() || now - lastReadAtMs > idleMsMax || now - sinceMs > lifetimeMsMax) this.#release(epoch);
     }
-    this.#cancelLook = this.#kept.size === 0 ? undefined : clock.after(lookMs, () => this.#look());
+    this.#cancelExpiryCheck =
+      this.#kept.size === 0 ? undefined : clock.after(expiryCheckMs, () => this.#closeExpired());
   }
 }
 
-const nothing: StorePage = { entries: [], last: true };
+const emptyPage: StorePage = { entries: [], last: true };
 
-function lost(epoch: number): AnswerBody {
+function snapshotMissingRejection(epoch: number): ResponseBody {
   return { kind: "refused", why: "wrong-epoch", detail: `this store has no backup snapshot for epoch ${epoch}` };
 }

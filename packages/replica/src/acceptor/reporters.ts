@@ -1,7 +1,7 @@
 import type { Configuration } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import type { Ballots } from "./ballots.ts";
-import type { Refusal } from "../api/frame.ts";
+import type { Rejection } from "../api/frame.ts";
 import type { Observer } from "../api/ports.ts";
 
 /** The objects that report implausible ballot counters and invalid configurations from peers. */
@@ -13,16 +13,21 @@ export interface Reporters {
 }
 
 /** Rejects and reports a configuration of `epoch` that is not a successor of the adopted one (R3). */
-export function unfitLink({ observe }: Reporters, epoch: number, adopted: Configuration | undefined): Refusal {
-  const place = adopted === undefined ? "the first configuration received" : `${adopted.id} of epoch ${adopted.epoch}`;
-  const detail = `the configuration received for epoch ${epoch} is not a successor of ${place}`;
+export function rejectInvalidSuccessor(
+  { observe }: Reporters,
+  epoch: number,
+  adopted: Configuration | undefined,
+): Rejection {
+  const predecessor =
+    adopted === undefined ? "the first configuration received" : `${adopted.id} of epoch ${adopted.epoch}`;
+  const detail = `the configuration received for epoch ${epoch} is not a successor of ${predecessor}`;
   observe({ kind: "unfit-link", epoch, detail });
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
 /** Rejects a ballot with an implausibly high counter. Otherwise raises the local counter to the ballot's (R20). */
-export function absurdity({ ballots }: Pick<Reporters, "ballots">, ballot: Ballot): Refusal | undefined {
-  if (ballots.meet(ballot)) return undefined;
+export function checkBallotCounter({ ballots }: Pick<Reporters, "ballots">, ballot: Ballot): Rejection | undefined {
+  if (ballots.observeBallot(ballot)) return undefined;
   return {
     kind: "refused",
     why: "absurd-counter",

@@ -1,38 +1,38 @@
 import type { Register } from "@quorate/synod";
-import type { AnswerBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
-import type { Transaction } from "./transaction.ts";
+import type { PendingBatch } from "./transaction.ts";
 import { type Vote, keysOf } from "./vote.ts";
 
 /**
  * A request from a peer. It is processed in queue order, and the response is sent once every step up to it is durable.
  */
-export interface Asked {
+export interface QueuedPeerRequest {
   readonly kind: "asked";
   readonly header: FrameHeader;
   readonly body: FencedBody | ControlBody;
   readonly from: string;
-  readonly answer: (body: AnswerBody) => void;
+  readonly respond: (body: ResponseBody) => void;
   /** The approximate memory that the request occupies while it is queued, in bytes. */
   readonly bytes: number;
 }
 
 /** A request from this process. Its transaction delivers the result once that is durable. */
-export interface Local {
+export interface QueuedLocalRequest {
   readonly kind: "local";
   /** The registers that the step needs in memory. */
   readonly keys: readonly string[];
-  readonly step: (transaction: Transaction) => void;
+  readonly step: (pending: PendingBatch) => void;
   readonly bytes: number;
   /** Called if the host stops before the step is durable. */
   readonly abandon: () => void;
   /** Whether the step only stores copies, in which case its registers are not cached. */
-  readonly isPassing: boolean;
+  readonly bypassesCache: boolean;
 }
 
-export type Entry = Asked | Local;
+export type QueueEntry = QueuedPeerRequest | QueuedLocalRequest;
 
 /** The maximum number of requests in a batch. The rest wait for the next one. */
 const batchEntriesMax = 4096;
@@ -41,7 +41,7 @@ const batchEntriesMax = 4096;
  * The maximum number of requests queued for a slow disk. Further requests are dropped, like frames on a lossy network.
  */
 const entriesMax = 16 * batchEntriesMax;
-const usualBytesMax = 64 * 1024 * 1024;
+const defaultBytesMax = 64 * 1024 * 1024;
 
 /**
  * The maximum size of a batch, as a fraction of the queue's byte limit. The store holds several copies of a batch while
@@ -50,12 +50,12 @@ const usualBytesMax = 64 * 1024 * 1024;
 const batchShare = 1 / 8;
 
 /** The FIFO queue of requests that wait for the next batch. */
-export class Waiting {
+export class RequestQueue {
   readonly #bytesMax: number;
-  #entries: Entry[] = [];
+  #entries: QueueEntry[] = [];
   #bytes = 0;
 
-  constructor(bytesMax: number = usualBytesMax) {
+  constructor(bytesMax: number = defaultBytesMax) {
     this.#bytesMax = bytesMax;
   }
 
@@ -64,17 +64,17 @@ export class Waiting {
   }
 
   /** Whether the queue has capacity for a request of this size. */
-  hasRoom(bytes: number): boolean {
+  hasCapacity(bytes: number): boolean {
     return this.#entries.length < entriesMax && this.#bytes + bytes <= this.#bytesMax;
   }
 
-  add(entry: Entry): void {
+  add(entry: QueueEntry): void {
     this.#entries.push(entry);
     this.#bytes += entry.bytes;
   }
 
   /** Removes and returns as many entries as fit into one batch. */
-  takeBatch(): readonly Entry[] {
+  takeBatch(): readonly QueueEntry[] {
     const bytesMax = this.#bytesMax * batchShare;
     if (this.#entries.length <= batchEntriesMax && this.#bytes <= bytesMax) return this.takeAll();
     let [count, bytes] = [0, 0];
@@ -87,7 +87,7 @@ export class Waiting {
     return this.#entries.splice(0, count);
   }
 
-  takeAll(): readonly Entry[] {
+  takeAll(): readonly QueueEntry[] {
     const taken = this.#entries;
     this.#entries = [];
     this.#bytes = 0;
@@ -99,36 +99,40 @@ export class Waiting {
  * The registers read for a batch. Those in `uncached` only receive copies, and caching them would evict registers that
  * are in use.
  */
-export interface Loaded {
+export interface LoadedRegisters {
   readonly loaded: ReadonlyMap<string, Register | undefined>;
-  readonly passing: ReadonlySet<string>;
+  readonly uncached: ReadonlySet<string>;
 }
 
 /** Loads the uncached registers that a batch needs, in one read. */
-export async function load(store: AcceptorStore, cache: RegisterCache, entries: readonly Entry[]): Promise<Loaded> {
+export async function loadRegisters(
+  store: AcceptorStore,
+  cache: RegisterCache,
+  entries: readonly QueueEntry[],
+): Promise<LoadedRegisters> {
   const keys = new Set<string>();
-  const passing = new Set<string>();
+  const uncached = new Set<string>();
   for (const entry of entries) {
-    const isPassing = entry.kind === "asked" ? entry.body.kind === "fill" : entry.isPassing;
+    const bypassesCache = entry.kind === "asked" ? entry.body.kind === "fill" : entry.bypassesCache;
     for (const key of entry.kind === "asked" ? keysOf(entry.body) : entry.keys)
-      if (!cache.has(key)) (isPassing ? passing : keys).add(key);
+      if (!cache.has(key)) (bypassesCache ? uncached : keys).add(key);
   }
   // Adoption writes the configuration register, although the request does not contain its key.
   if (!cache.has(configurationKey)) keys.add(configurationKey);
-  for (const key of keys) passing.delete(key);
-  const wanted = passing.size === 0 ? [...keys] : [...keys, ...passing];
-  if (wanted.length === 0) return { loaded: new Map(), passing };
+  for (const key of keys) uncached.delete(key);
+  const wanted = uncached.size === 0 ? [...keys] : [...keys, ...uncached];
+  if (wanted.length === 0) return { loaded: new Map(), uncached };
   const registers = await store.get(wanted);
-  return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), passing };
+  return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), uncached };
 }
 
 /** Responds to the requests of a batch. Local entries already got their results from their transaction. */
-export function answerAll(batch: readonly Entry[], votes: readonly (Vote | void)[]): void {
+export function respondToBatch(batch: readonly QueueEntry[], votes: readonly (Vote | void)[]): void {
   let index = 0;
   for (const entry of batch) {
     const result = votes[index++];
     if (entry.kind === "local" || result === undefined) continue;
-    if (typeof result === "function") result(entry.answer);
-    else entry.answer(result);
+    if (typeof result === "function") result(entry.respond);
+    else entry.respond(result);
   }
 }

@@ -24,7 +24,7 @@ export class SeenBatches {
   readonly #clock: Clock;
   #persistedAt: number;
   /** Whether a voter has reported a batch that is not in the persisted record. */
-  #hasNews = false;
+  #isDirty = false;
 
   constructor(seen: ReadonlyMap<StoreId, readonly Sighting[]>, clock: Clock) {
     this.#seen = new Map(seen);
@@ -32,13 +32,13 @@ export class SeenBatches {
     this.#persistedAt = clock.now();
   }
 
-  of(store: StoreId): readonly Sighting[] {
+  sightingsOf(store: StoreId): readonly Sighting[] {
     return this.#seen.get(store) ?? [];
   }
 
   /** Records a store's durable batch. Only members vote, so other stores are ignored. */
-  note(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
-    const known = this.of(store);
+  record(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
+    const known = this.sightingsOf(store);
     const { process, durable } = sighting;
     const isSame = (each: Sighting) => mayShareStart(each.process, process);
     if (known.some((each) => isSame(each) && each.durable >= durable)) return;
@@ -50,7 +50,7 @@ export class SeenBatches {
         ? [sighting]
         : [sighting, ...others].toSorted((a, b) => b.durable - a.durable).slice(0, sightingsMax);
     this.#seen.set(store, highest);
-    this.#hasNews ||= memberWith(configuration, store)?.role === undefined;
+    this.#isDirty ||= memberWith(configuration, store)?.role === undefined;
   }
 
   /**
@@ -59,7 +59,7 @@ export class SeenBatches {
    * most once per interval.
    */
   needsOwnBatch(self: StoreId, configuration: Configuration | undefined): boolean {
-    if (!this.#hasNews || configuration === undefined || memberWith(configuration, self)?.role === undefined)
+    if (!this.#isDirty || configuration === undefined || memberWith(configuration, self)?.role === undefined)
       return false;
     const now = this.#clock.now();
     if (now - this.#persistedAt < persistMs) return false;
@@ -68,7 +68,7 @@ export class SeenBatches {
   }
 
   /** Forgets the stores that are not members of a new configuration. */
-  keepMembers(configuration: Configuration): void {
+  retainMembers(configuration: Configuration): void {
     for (const store of this.#seen.keys()) {
       if (memberWith(configuration, store) === undefined) this.#seen.delete(store);
     }
@@ -82,7 +82,7 @@ export class SeenBatches {
   /** Returns the record, which the caller must write. */
   take(): MetaEntry {
     this.#persistedAt = this.#clock.now();
-    this.#hasNews = false;
+    this.#isDirty = false;
     return seenMeta(this.#seen);
   }
 }

@@ -43,7 +43,7 @@ class Disk {
 
 /** Whether the history shows data loss, given that a peer saw `process` report this durable batch. */
 const isLost = (startHistory: StartHistory, process: ProposerId, durable: number) =>
-  durable > startHistory.limitOf(process);
+  durable > startHistory.batchLimitOf(process);
 
 describe("R19: the first start after all members confirmed the store", () => {
   it("detects a lost batch of an earlier process, regardless of later writes", () => {
@@ -109,7 +109,7 @@ describe("R19: after all members have confirmed the store", () => {
     const disk = new Disk();
     const first = disk.open();
     expect(first.takeDue()).toBeUndefined();
-    first.heard();
+    first.markConfirmed();
     disk.write(first, 5);
     expect(disk.meta.size).toBe(0);
     expect(first.takeDue()).toBeUndefined();
@@ -123,7 +123,7 @@ describe("R19: after all members have confirmed the store", () => {
   it("later reports are still checked against the batch at which this process started", () => {
     const disk = new Disk();
     const startHistory = disk.open();
-    startHistory.heard();
+    startHistory.markConfirmed();
     disk.write(startHistory, 5);
     expect(isLost(startHistory, foreign, 11)).toBe(true);
   });
@@ -131,7 +131,10 @@ describe("R19: after all members have confirmed the store", () => {
 
 describe("R19: a store that restarts many times while a member is down", () => {
   /** Opens a disk `times` times, and writes up to three batches after each start. */
-  function openedOften(disk: Disk, times: number): readonly { readonly process: ProposerId; readonly told: number }[] {
+  function restartRepeatedly(
+    disk: Disk,
+    times: number,
+  ): readonly { readonly process: ProposerId; readonly told: number }[] {
     return Array.from({ length: times }, () => {
       const startHistory = disk.open();
       disk.write(startHistory, random.uint32() % 4);
@@ -141,7 +144,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
 
   it("records at most eight starts, keeps the oldest, and gives every process a unique id (R1)", () => {
     const disk = new Disk();
-    const all = openedOften(disk, 50);
+    const all = restartRepeatedly(disk, 50);
     expect(disk.starts).toHaveLength(8);
     expect(new Set(all.map(({ process }) => process)).size).toBe(50);
     expect(new Set(all.map(({ process }) => process.length))).toEqual(new Set([24]));
@@ -153,7 +156,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
   it("does not mistake a batch that one of its processes reported for data loss", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
-      const before = openedOften(disk, times);
+      const before = restartRepeatedly(disk, times);
       const startHistory = disk.open();
       expect(before.filter(({ process, told }) => isLost(startHistory, process, told))).toEqual([]);
     }
@@ -162,7 +165,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
   it("detects at the next start that the last process's latest batch was lost", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
-      openedOften(disk, times - 1);
+      restartRepeatedly(disk, times - 1);
       const last = disk.open();
       const behind = disk.clone();
       disk.write(last, 1);

@@ -12,7 +12,7 @@ interface Start {
 /** The starts since all other members last confirmed this store's state, oldest first. */
 type Starts = readonly [Start, ...Start[]];
 
-const openingName: MetaName = "opening";
+const startsRecordName: MetaName = "opening";
 
 /** The number of starts that are recorded separately. All later ones share the last slot. */
 export const startsMax = 8;
@@ -47,7 +47,7 @@ export class StartHistory {
 
   /** Adds this start to the stored history. `fresh` is a new random id. */
   constructor({ sequence, meta }: Pick<StoreHead, "sequence" | "meta">, fresh: string) {
-    const bytes = meta.get(openingName);
+    const bytes = meta.get(startsRecordName);
     const before = bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as readonly Start[]);
     const [oldest, ...later] = before;
     const shared = before[startsMax - 1];
@@ -61,11 +61,11 @@ export class StartHistory {
 
   /** The record that must be durable before this process sends anything. */
   get meta(): MetaEntry {
-    return [openingName, encodeText(JSON.stringify(this.#starts))];
+    return [startsRecordName, encodeText(JSON.stringify(this.#starts))];
   }
 
   /** Returns the highest batch that `process` can have reported, unless batches have been lost since. */
-  limitOf(process: ProposerId): number {
+  batchLimitOf(process: ProposerId): number {
     if (process === this.process) return Number.POSITIVE_INFINITY;
     const index = this.#starts.findIndex(({ name }) => process.startsWith(name));
     if (index < 0) return this.#starts[0].at;
@@ -74,7 +74,7 @@ export class StartHistory {
   }
 
   /** Called once all other members have responded and none saw a missing batch. The record is then obsolete. */
-  heard(): void {
+  markConfirmed(): void {
     this.#isDue = true;
   }
 
@@ -82,6 +82,6 @@ export class StartHistory {
   takeDue(): readonly [MetaName, undefined] | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;
-    return [openingName, undefined];
+    return [startsRecordName, undefined];
   }
 }

@@ -1,11 +1,11 @@
 import type { Ballot } from "@quorate/synod";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { compareKeys, isWithin, reservedEnd } from "../content/keys.ts";
-import { scannedPage } from "../content/pages.ts";
+import { toScanPage } from "../content/pages.ts";
 import type { AcceptorStore, StorePage } from "../api/ports.ts";
-import type { Standing } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/standing.ts";
 import { digestOf } from "../content/digest.ts";
-import { type StoreRanges, listedPart } from "../ranges/store-part.ts";
+import { type StoreRanges, scanRange } from "../ranges/store-part.ts";
 import type { RegisterBody } from "./vote.ts";
 
 /** The requests that are served from the store, once all earlier steps are durable. */
@@ -18,7 +18,7 @@ export interface StoreContext extends StoreRanges {
   readonly store: AcceptorStore;
   /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
-  readonly standing: Standing;
+  readonly replicationLag: ReplicationLag;
 }
 
 /**
@@ -32,62 +32,66 @@ const pagesMax = 3;
 const firstRead = 8;
 
 /** Serves a request from the store. */
-export async function answerFromStore(body: StoreBody, context: StoreContext): Promise<AnswerBody> {
+export async function serveFromStore(body: StoreBody, context: StoreContext): Promise<ResponseBody> {
   switch (body.kind) {
     case "list": {
-      const { entries, last } = await listed(body.after, context);
+      const { entries, last } = await listPage(body.after, context);
       return { kind: "page", page: { keys: entries.map(([key]) => key), last, total: context.total() } };
     }
     case "scan": {
       // A full copy visits each key once, so only listings benefit from the cache.
       if (body.entriesMax !== undefined && body.isPassing !== true) {
-        return { kind: "scanned", page: await listedPart({ ...body, after: startOf(body.after) }, context) };
+        return { kind: "scanned", page: await scanRange({ ...body, after: skipReservedKeys(body.after) }, context) };
       }
-      const page = await listed(body.after, context, body.entriesMax);
-      return { kind: "scanned", page: scannedPage(page, context.total(), body.values) };
+      const page = await listPage(body.after, context, body.entriesMax);
+      return { kind: "scanned", page: toScanPage(page, context.total(), body.values) };
     }
     case "compare":
-      return comparedTo(body, context);
+      return compareRange(body, context);
     case "fetch":
-      return fetchedFrom(body, context);
+      return fetchValues(body, context);
   }
 }
 
 /** Reads a page of the store. It reflects all earlier steps, and any later write belongs to the current epoch (R5). */
-function listed(
+function listPage(
   after: string | undefined,
   { store, pageEntriesMax, pageBytesMax }: StoreContext,
   entriesMax: number = pageEntriesMax,
 ): Promise<StorePage> {
-  return store.list(startOf(after), Math.max(1, Math.min(entriesMax, pageEntriesMax)), pageBytesMax);
+  return store.list(skipReservedKeys(after), Math.max(1, Math.min(entriesMax, pageEntriesMax)), pageBytesMax);
 }
 
 /**
  * Compares a range with the requester's digest of its live registers. If they differ, returns what this store accepted
  * in the range (R29).
  */
-async function comparedTo({ after, end, digest }: CompareBody, context: StoreContext): Promise<AnswerBody> {
-  const { store, pageBytesMax, total, standing } = context;
-  const { page, isWhole } = await rangeIn(store, startOf(after), end, pageBytesMax);
+async function compareRange({ after, end, digest }: CompareBody, context: StoreContext): Promise<ResponseBody> {
+  const { store, pageBytesMax, total, replicationLag } = context;
+  const { page, isComplete } = await readRange(store, skipReservedKeys(after), end, pageBytesMax);
   const entries = page.entries.filter(([key]) => isWithin(key, end));
-  if (isWhole && digestOf(entries) === digest) return { kind: "same", standing };
-  const scanned = scannedPage({ entries, last: page.last }, total(), false);
-  return { kind: "differs", page: { ...scanned, end: isWhole ? end : entries.at(-1)?.[0] }, standing };
+  if (isComplete && digestOf(entries) === digest) return { kind: "same", standing: replicationLag };
+  const scanned = toScanPage({ entries, last: page.last }, total(), false);
+  return {
+    kind: "differs",
+    page: { ...scanned, end: isComplete ? end : entries.at(-1)?.[0] },
+    standing: replicationLag,
+  };
 }
 
 /** Reads the registers after a key, and reports whether they reach the end of the range. */
-async function rangeIn(
+async function readRange(
   store: AcceptorStore,
   after: string,
   end: string | undefined,
   bytesMax: number,
-): Promise<{ readonly page: StorePage; readonly isWhole: boolean }> {
+): Promise<{ readonly page: StorePage; readonly isComplete: boolean }> {
   const entries: StorePage["entries"][number][] = [];
   for (let read = 0; ; ) {
     const page = await store.list(entries.at(-1)?.[0] ?? after, pageEntries, bytesMax);
     entries.push(...page.entries);
-    const isWhole = page.last || (end !== undefined && compareKeys(entries.at(-1)?.[0] ?? "", end) >= 0);
-    if (isWhole || ++read === pagesMax) return { page: { entries, last: page.last }, isWhole };
+    const isComplete = page.last || (end !== undefined && compareKeys(entries.at(-1)?.[0] ?? "", end) >= 0);
+    if (isComplete || ++read === pagesMax) return { page: { entries, last: page.last }, isComplete };
   }
 }
 
@@ -95,7 +99,10 @@ async function rangeIn(
  * Returns this store's accepted values for the keys, in order, until the response is full. A key omitted before the
  * last returned one has no accepted value here.
  */
-async function fetchedFrom({ keys }: FetchBody, { store, pageBytesMax: bytesMax }: StoreContext): Promise<AnswerBody> {
+async function fetchValues(
+  { keys }: FetchBody,
+  { store, pageBytesMax: bytesMax }: StoreContext,
+): Promise<ResponseBody> {
   const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
   let bytes = 0;
   for (let start = 0; start < keys.length && bytes < bytesMax; ) {
@@ -115,6 +122,6 @@ async function fetchedFrom({ keys }: FetchBody, { store, pageBytesMax: bytesMax 
 }
 
 /** Returns the key after which a listing starts. Reserved keys are skipped, because they are not data. */
-export function startOf(after: string | undefined): string {
+export function skipReservedKeys(after: string | undefined): string {
   return after === undefined || compareKeys(after, reservedEnd) < 0 ? reservedEnd : after;
 }

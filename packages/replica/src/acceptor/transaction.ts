@@ -7,13 +7,13 @@ import type { RegisterCache } from "../cache/register-cache.ts";
  * The pending writes of one store batch, layered over the register cache. They are invisible to other code until the
  * batch is durable.
  */
-export class Transaction {
+export class PendingBatch {
   readonly #cache: RegisterCache;
   readonly #loaded: ReadonlyMap<string, Register | undefined>;
-  readonly #passing: ReadonlySet<string>;
+  readonly #uncached: ReadonlySet<string>;
   readonly #written = new Map<string, Register | undefined>();
   readonly #meta = new Map<string, Uint8Array | undefined>();
-  readonly #durably: (() => void)[] = [];
+  readonly #durableCallbacks: (() => void)[] = [];
   readonly #floorBefore: Ballot;
   #floor: Ballot;
   #growth = 0;
@@ -30,11 +30,11 @@ export class Transaction {
     cache: RegisterCache,
     loaded: ReadonlyMap<string, Register | undefined>,
     floor: Ballot,
-    passing: ReadonlySet<string> = new Set(),
+    uncached: ReadonlySet<string> = new Set(),
   ) {
     this.#cache = cache;
     this.#loaded = loaded;
-    this.#passing = passing;
+    this.#uncached = uncached;
     this.#floorBefore = floor;
     this.#floor = floor;
   }
@@ -104,7 +104,7 @@ export class Transaction {
 
   /** Registers a callback that runs when the batch is durable, before any reply is sent. */
   whenDurable(task: () => void): void {
-    this.#durably.push(task);
+    this.#durableCallbacks.push(task);
   }
 
   /** The registers written by this batch. Removed registers map to undefined. */
@@ -113,7 +113,7 @@ export class Transaction {
   }
 
   /** Returns the writes to pass to the store. */
-  batch(): Pick<StoreBatch, "registers" | "meta" | "level"> {
+  toStoreBatch(): Pick<StoreBatch, "registers" | "meta" | "level"> {
     const floor = sameBallot(this.#floor, this.#floorBefore) ? [] : [floorMeta(this.#floor)];
     const level = this.#level === undefined ? {} : { level: this.#level };
     return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };
@@ -123,16 +123,16 @@ export class Transaction {
    * Applies the writes to the cache. Call it once the batch is durable, and before {@link
    * PendingBatch.runDurableCallbacks}.
    */
-  settle(): void {
+  applyToCache(): void {
     const cache = (register: Register | undefined, key: string): void => {
-      if (!this.#passing.has(key)) this.#cache.set(key, register);
+      if (!this.#uncached.has(key)) this.#cache.set(key, register);
     };
     this.#loaded.forEach(cache);
     this.#written.forEach(cache);
   }
 
   /** Runs the callbacks registered with {@link PendingBatch.whenDurable}. */
-  tell(): void {
-    for (const task of this.#durably) task();
+  runDurableCallbacks(): void {
+    for (const task of this.#durableCallbacks) task();
   }
 }

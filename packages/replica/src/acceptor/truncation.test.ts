@@ -21,11 +21,11 @@ import { configurationKey } from "../content/keys.ts";
 import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
 import { adopt } from "./adoption.ts";
 import { Ballots } from "./ballots.ts";
-import { Transaction } from "./transaction.ts";
+import { PendingBatch } from "./transaction.ts";
 
 const [a, x, y] = [memberOf("a"), memberOf("x"), memberOf("y")];
 
-const linkOf = (configuration: Configuration): Link => ({
+const entryOf = (configuration: Configuration): Link => ({
   configuration,
   ballot: ballotOf(1, configuration.epoch - 1),
 });
@@ -45,7 +45,7 @@ const toggle =
 
 function historyOf(level: number, ...steps: readonly Step[]): readonly Link[] {
   let last: Configuration = formed(a, "c1" as ConfigurationId, level);
-  return [linkOf(last), ...steps.map((step) => linkOf((last = step(last))))];
+  return [entryOf(last), ...steps.map((step) => entryOf((last = step(last))))];
 }
 
 /** The records of a store, which is reopened for every adoption. */
@@ -63,14 +63,14 @@ class Disk {
   }
 
   get epochs(): readonly number[] {
-    return this.state.chain.map(({ configuration }) => configuration.epoch);
+    return this.state.history.map(({ configuration }) => configuration.epoch);
   }
 
-  adopt(links: readonly Link[]) {
-    const transaction = new Transaction(new RegisterCache(10), new Map([[configurationKey, undefined]]), zeroBallot);
+  adopt(entries: readonly Link[]) {
+    const pending = new PendingBatch(new RegisterCache(10), new Map([[configurationKey, undefined]]), zeroBallot);
     const reporters = { ballots: new Ballots("self" as ProposerId, 0, () => {}), observe: () => {} };
-    const { answer } = adopt(transaction, reporters, this.state, { cluster, links }, this.#retainedLinks);
-    const { meta, registers, level } = transaction.batch();
+    const { answer } = adopt(pending, reporters, this.state, { cluster, entries }, this.#retainedLinks);
+    const { meta, registers, level } = pending.toStoreBatch();
     for (const [name, value] of meta) {
       if (value === undefined) this.meta.delete(name);
       else this.meta.set(name, value);
@@ -95,7 +95,7 @@ describe("T1 to T3: all configuration histories of up to seven epochs", () => {
     const last = history.at(-1)?.configuration as Configuration;
     if (history.length === 7) return;
     for (const step of last.kind === "joint" ? [commit, abort] : [backup, toggle(x), toggle(y)]) {
-      yield* histories([...history, linkOf(step(last))]);
+      yield* histories([...history, entryOf(step(last))]);
     }
   }
 

@@ -6,9 +6,9 @@ afterEach(() => node.replica.close());
 
 it("rejects a request from a later protocol version, and serves the other requests of its frame", async () => {
   node = await startScriptedMember();
-  const answers = node.ask(node.b, node.last, { kind: "read", key: "k" }, { unread: [7] });
+  const responses = node.request(node.b, node.last, { kind: "read", key: "k" }, { unread: [7] });
   await node.clock.settle();
-  expect(answers.map((answer) => (answer.kind === "refused" ? answer.why : answer.kind)).toSorted()).toEqual([
+  expect(responses.map((answer) => (answer.kind === "refused" ? answer.why : answer.kind)).toSorted()).toEqual([
     "observed",
     "unknown-message",
   ]);

@@ -6,7 +6,7 @@ import type { Ballot } from "@quorate/synod";
  * before it was requested, and no write that started after it was returned. It is causally consistent, and contains
  * each transaction entirely or not at all.
  */
-export interface Cut {
+export interface BackupSnapshot {
   /** The epoch of the configuration that created the snapshot. */
   readonly epoch: number;
   /** The format level of the contents (R26). */
@@ -20,13 +20,13 @@ export interface Cut {
    * of bounded size. It may be called more than once. Rejects with an {@link OperationError} if a member has lost its
    * snapshot; take a new snapshot in that case.
    */
-  pages(): AsyncIterable<readonly CutEntry[]>;
+  pages(): AsyncIterable<readonly BackupSnapshotEntry[]>;
   /** Releases the members' snapshots. They are also released automatically after a period without reads. */
   close(): Promise<void>;
 }
 
 /** One register of a {@link BackupSnapshot}. Do not modify its bytes. */
-export interface CutEntry {
+export interface BackupSnapshotEntry {
   /** The stored key, including its namespace prefix. */
   readonly key: string;
   /** The highest ballot at which a member had accepted a value. */

@@ -48,7 +48,7 @@ export interface Delays {
 }
 
 /** Reports an operation that just ended, if it was slow. */
-export function tellOperation(
+export function reportSlowOperation(
   { clock, delays }: { readonly clock: Clock; readonly delays?: Delays },
   kind: SlowOperation["kind"],
   key: string,
@@ -59,6 +59,6 @@ export function tellOperation(
 }
 
 /** Reports a step, if it was slow. */
-export function tellStep(delays: Delays | undefined, step: SlowStep): void {
+export function reportSlowStep(delays: Delays | undefined, step: SlowStep): void {
   if (delays !== undefined && step.tookMs >= delays.stepMs) delays.onStep(step);
 }

@@ -10,7 +10,7 @@ import type {
   ProposerId,
   StoreId,
 } from "@quorate/synod";
-import type { Standing } from "./standing.ts";
+import type { ReplicationLag } from "./standing.ts";
 
 /**
  * A batch of messages from one peer to another, collected during one event loop tick. The header fields `cluster`,
@@ -73,27 +73,27 @@ export interface FrameSource {
 }
 
 /** A request to a peer. */
-export interface Question {
+export interface PeerRequest {
   readonly kind: "question";
   /** The request's id, which replies must repeat. A process never reuses one. */
   readonly attempt: number;
   /** The request. */
-  readonly body: QuestionBody;
+  readonly body: RequestBody;
 }
 
 /** A response to a {@link PeerRequest}. */
-export interface Reply {
+export interface PeerResponse {
   readonly kind: "answer";
   /** The id of the request. */
   readonly attempt: number;
   /** The process that sent the request. */
   readonly process: ProposerId;
   /** The reply. */
-  readonly body: AnswerBody;
+  readonly body: ResponseBody;
 }
 
 /** A request or a reply in the peer protocol. */
-export type Message = Question | Reply;
+export type Message = PeerRequest | PeerResponse;
 
 /** The requests that an acceptor processes only if the frame's epoch is its current one (R2). */
 export type FencedBody =
@@ -136,7 +136,7 @@ export type FencedBody =
       readonly after: string | undefined;
       readonly end: string | undefined;
       readonly digest: number;
-      readonly standing: Standing;
+      readonly standing: ReplicationLag;
     }
   /** Read the accepted ballots and values of these keys (R29). */
   | { readonly kind: "fetch"; readonly keys: readonly string[] }
@@ -201,7 +201,7 @@ export type ForwardReply =
    * An accept carrying the operations is about to be sent. The `answers`, one per operation, are valid if `ballot` is
    * chosen.
    */
-  | { readonly kind: "attempted"; readonly ballot: Ballot; readonly answers: readonly ForwardedAnswer[] }
+  | { readonly kind: "attempted"; readonly ballot: Ballot; readonly answers: readonly ForwardedResult[] }
   /**
    * A quorum accepted a value that records the operations as applied at `ballot`. `alone` is true if only their origin
    * changed the key in the last two rounds.
@@ -211,7 +211,7 @@ export type ForwardReply =
   | { readonly kind: "declined" };
 
 /** The result of one forwarded operation. It is valid only if the attempt that produced it is chosen. */
-export interface ForwardedAnswer {
+export interface ForwardedResult {
   /** The operation's output or failure. */
   readonly output: ForwardedOutput;
   /** The key's revision after the operation, or undefined if the key is then absent. */
@@ -250,10 +250,10 @@ export interface RelayReply {
 }
 
 /** The body of any request in the peer protocol. */
-export type QuestionBody = FencedBody | ControlBody | ForwardBody | RelayBody;
+export type RequestBody = FencedBody | ControlBody | ForwardBody | RelayBody;
 
 /** The body of any reply in the peer protocol. */
-export type AnswerBody =
+export type ResponseBody =
   | Promised
   | Accepted
   | Conflict
@@ -270,15 +270,15 @@ export type AnswerBody =
    */
   | { readonly kind: "filled"; readonly refused: readonly string[] }
   /** The compared range is identical on both stores. */
-  | { readonly kind: "same"; readonly standing: Standing }
+  | { readonly kind: "same"; readonly standing: ReplicationLag }
   /** The compared range differs. `page` lists this store's accepted ballots, without values. */
-  | { readonly kind: "differs"; readonly page: ScanPage; readonly standing: Standing }
+  | { readonly kind: "differs"; readonly page: ScanPage; readonly standing: ReplicationLag }
   /**
    * The requested values, in request order, up to the size limit. A key that is skipped before the last one returned
    * has no accepted value.
    */
   | { readonly kind: "fetched"; readonly copies: Copies }
-  | Told
+  | AcceptNotification
   | { readonly kind: "installed" }
   | { readonly kind: "announced" }
   /** The format level that the store has recorded, which may be higher than requested. */
@@ -295,13 +295,13 @@ export type AnswerBody =
   | { readonly kind: "reserved" }
   | ForwardReply
   | RelayReply
-  | Refusal;
+  | Rejection;
 
 /**
  * A notification for a `follow` subscription: the last ballot that the store accepted for each key in the range, in a
  * run of durable batches (R22). A gap between consecutive notifications means that the subscriber missed updates.
  */
-export interface Told {
+export interface AcceptNotification {
   readonly kind: "told";
   /** The `number` of the subscription. */
   readonly number: number;
@@ -319,7 +319,7 @@ export interface Told {
  * The reply to a request that was not processed. It does not prove that a delayed duplicate will not be processed
  * (R16).
  */
-export type Refusal =
+export type Rejection =
   | { readonly kind: "refused"; readonly why: "stale"; readonly links: readonly ConfigurationLink[] }
   /** The store is at an older epoch, and asks for the configurations since then. */
   | { readonly kind: "refused"; readonly why: "behind"; readonly epoch: number }
@@ -340,7 +340,7 @@ export type Refusal =
 export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuration">;
 
 /** The static properties of a request kind. */
-export interface QuestionKind {
+export interface RequestKind {
   /** The peer protocol version that introduced it. Release 0.1.0 has version 3. */
   readonly since: number;
   /** Whether the request makes the store write, and so is rejected on a full disk. */
@@ -356,7 +356,7 @@ export interface QuestionKind {
  * 4. Handle it in `acceptor/store-requests.ts`, or in `vote.ts` and `acceptor-host.ts` if it changes registers.
  * 5. Add samples, with and without their optional fields, to `testing/sample-frames.ts`.
  */
-export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>> = {
+export const requestKinds: Readonly<Record<RequestBody["kind"], RequestKind>> = {
   prepare: { since: 3, isWritten: true },
   accept: { since: 3, isWritten: true },
   read: { since: 3, isWritten: false },
@@ -382,7 +382,7 @@ export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>>
 };
 
 /** Every response kind, and the peer protocol version that introduced it. */
-export const answerKinds: Readonly<Record<AnswerBody["kind"], number>> = {
+export const responseKinds: Readonly<Record<ResponseBody["kind"], number>> = {
   promised: 3,
   accepted: 3,
   conflict: 3,

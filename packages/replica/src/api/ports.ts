@@ -73,7 +73,7 @@ export interface StoreSnapshot {
  * The state of a store's free disk space. With `low`, only writes that free space or serve existing data are allowed.
  * With `none`, any write would make the store fail.
  */
-export type Room = "ample" | "low" | "none";
+export type FreeSpace = "ample" | "low" | "none";
 
 /**
  * The durable storage of an acceptor. Batches are atomic, and are applied in call order. `write` resolves only after
@@ -107,7 +107,7 @@ export interface AcceptorStore {
    * Returns the state of free disk space. Called before each request is processed. Without this method, space is
    * assumed to be ample.
    */
-  room?(): Room;
+  room?(): FreeSpace;
   /**
    * Durably removes all records and resets the sequence number to 0. Used to reformat the store of a removed member
    * (R12).
@@ -118,7 +118,7 @@ export interface AcceptorStore {
 }
 
 /** A connection to a peer. Frames may be silently lost, delayed, duplicated or reordered. */
-export interface Link {
+export interface PeerConnection {
   /** Queues a frame for sending. It never throws or blocks, and drops the frame if the peer is unreachable. */
   send(frame: Frame): void;
   /**
@@ -131,7 +131,7 @@ export interface Link {
 }
 
 /** Handles a received frame. `from` is the connection on which to respond. */
-export type FrameReceiver = (frame: Frame, from: Link) => void;
+export type FrameReceiver = (frame: Frame, from: PeerConnection) => void;
 
 /**
  * The network between replicas. A transport must validate received frames, because the replica does not. It may deliver
@@ -143,7 +143,7 @@ export interface Transport {
    * Returns the connection to an address, always the same one for the same address. It connects on first use and
    * reconnects automatically.
    */
-  connect(address: string): Link;
+  connect(address: string): PeerConnection;
   /**
    * Registers the handler for all incoming frames, both requests and replies. Called once, before any frame is sent.
    */

@@ -1,4 +1,4 @@
-import { type Frame, type Message, type QuestionBody, answerKinds, questionKinds } from "./frame.ts";
+import { type Frame, type Message, type RequestBody, responseKinds, requestKinds } from "./frame.ts";
 
 /** The body of a request or a reply. */
 type Body = Message["body"];
@@ -8,8 +8,8 @@ export const leastPeerProtocol = 3;
 
 /** The highest peer protocol version that this release supports. */
 export const peerProtocol: number = Math.max(
-  ...Object.values(questionKinds).map(({ since }) => since),
-  ...Object.values(answerKinds),
+  ...Object.values(requestKinds).map(({ since }) => since),
+  ...Object.values(responseKinds),
 );
 
 /**
@@ -17,22 +17,22 @@ export const peerProtocol: number = Math.max(
  * newer than {@link leastPeerProtocol}: a node of release 0.1.0 drops the whole frame.
  */
 export function protocolOf(kind: Body["kind"]): number {
-  return isQuestionKind(kind) ? questionKinds[kind].since : answerKinds[kind];
+  return isRequestKind(kind) ? requestKinds[kind].since : responseKinds[kind];
 }
 
 /** Returns whether a message body is a request rather than a reply. */
-export function isQuestionBody(body: Body): body is QuestionBody {
-  return isQuestionKind(body.kind);
+export function isRequestBody(body: Body): body is RequestBody {
+  return isRequestKind(body.kind);
 }
 
-function isQuestionKind(kind: Body["kind"]): kind is QuestionBody["kind"] {
-  return Object.hasOwn(questionKinds, kind);
+function isRequestKind(kind: Body["kind"]): kind is RequestBody["kind"] {
+  return Object.hasOwn(requestKinds, kind);
 }
 
 /** Returns whether a node that supports this protocol version can decode a message. */
 export function isReadableBy(protocol: number, { body }: Message): boolean {
-  const isYounger = body.kind === "refused" && body.why === "unknown-message";
-  return (isYounger ? 4 : protocolOf(body.kind)) <= protocol;
+  const needsProtocol4 = body.kind === "refused" && body.why === "unknown-message";
+  return (needsProtocol4 ? 4 : protocolOf(body.kind)) <= protocol;
 }
 
 /**

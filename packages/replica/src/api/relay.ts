@@ -4,7 +4,7 @@ import type { StoreId } from "@quorate/synod";
  * Sends an application's requests to one member, the coordinator, so that conflicting transactions run on one node and
  * can commit as a group. The choice of coordinator is only a hint: any node may run any transaction at any time.
  */
-export interface Relay {
+export interface PeerChannel {
   /**
    * Whether this node's transactions have conflicted with other nodes on a key since `sinceMs`, by encountering a lock
    * or losing a ballot, or would encounter such a lock now.
@@ -33,4 +33,4 @@ export interface Relay {
 }
 
 /** Serves a request that the member `origin` sent with {@link PeerChannel.send}. The response must fit in a frame. */
-export type RelayHandler = (request: Uint8Array, origin: StoreId, deadline: number) => Promise<Uint8Array>;
+export type PeerChannelHandler = (request: Uint8Array, origin: StoreId, deadline: number) => Promise<Uint8Array>;

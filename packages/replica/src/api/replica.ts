@@ -13,12 +13,12 @@ import type {
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
 import type { Command, Commands } from "./command.ts";
-import type { Cut } from "./cut.ts";
+import type { BackupSnapshot } from "./cut.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";
-import type { AcceptorStore, Clock, Failpoint, Observer, Random, Room, Transport } from "./ports.ts";
-import type { Relay, RelayHandler } from "./relay.ts";
-import type { MemberStanding } from "./standing.ts";
+import type { AcceptorStore, Clock, Failpoint, Observer, Random, FreeSpace, Transport } from "./ports.ts";
+import type { PeerChannel, PeerChannelHandler } from "./relay.ts";
+import type { MemberReplicationLag } from "./standing.ts";
 import type { Contents, Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
 
@@ -66,7 +66,7 @@ export interface ReplicaLimits {
   /** The interval at which a member checks the configuration register and any running membership change (R9). */
   readonly watchMs: number;
   /** The rate of anti-entropy repair (R29). Default: 256 registers per second. */
-  readonly repair?: Tempo;
+  readonly repair?: RepairRate;
   /**
    * The number of configurations that the store retains, from format level 4 on (T4). A member that lags further jumps
    * to the latest configuration. Default: 256.
@@ -102,11 +102,11 @@ export interface ReplicaOptions {
   /** Reports slow operations. */
   readonly delays?: Delays;
   /** Subscribes to writes to this node's own store. */
-  readonly attention?: Attention;
+  readonly attention?: WriteSubscription;
   /** Decodes changes that other nodes forward to this one. Without it, this node applies no forwarded changes. */
   readonly commands?: Commands;
   /** Serves the requests that other nodes send with {@link Replica.relay}. */
-  readonly onRelay?: RelayHandler;
+  readonly onRelay?: PeerChannelHandler;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
@@ -121,7 +121,7 @@ export interface ReplicaOptions {
 }
 
 /** A subscription to the local store's writes of selected keys, such as those of leases and alarms (R24). */
-export interface Attention {
+export interface WriteSubscription {
   /** Selects all keys with this prefix. */
   readonly prefix: string;
   /** Selects one additional key. */
@@ -188,7 +188,7 @@ export interface ReplicaStatus {
   /** The number of registers in this store, including tombstones and internal registers. */
   readonly registers: number;
   /** The state of free disk space. Absent if the store does not report it. */
-  readonly room?: Room;
+  readonly room?: FreeSpace;
   /** The number of operations in progress on this node. */
   readonly pendingOperations: number;
   /** The number of registers in this store that belong to an unfinished transaction (R23). Default: 0. */
@@ -198,7 +198,7 @@ export interface ReplicaStatus {
   /** The state of garbage collection. */
   readonly collection: CollectionStatus;
   /** The replication lag of each member, including this one. Empty during a membership change (R29). */
-  readonly standings: readonly MemberStanding[];
+  readonly standings: readonly MemberReplicationLag[];
 }
 
 /** This node's view of the background garbage collection of deleted keys (R14). */
@@ -371,12 +371,12 @@ export interface Replica {
     keys: readonly string[],
     transform: Transform<Output>,
     deadline: number,
-    onHome?: (home: Omit<Applied<unknown>, "output">) => void,
-    onKey?: (key: string, became: Omit<Applied<unknown>, "output"> | undefined) => void,
+    onPrimary?: (home: Omit<Applied<unknown>, "output">) => void,
+    onKey?: (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void,
     shouldYield?: () => boolean,
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
-  readonly relay?: Relay;
+  readonly relay?: PeerChannel;
   /**
    * Requests the identity and stage of the node at an address, which need not be a member. Resolves with undefined if
    * it does not respond by the deadline.
@@ -388,7 +388,7 @@ export interface Replica {
    * Takes a consistent snapshot of all registers, for a backup (R25). Close it after reading. Concurrent requests are
    * queued or share a snapshot. A queued request rejects soon after `isWanted` returns false.
    */
-  cut(deadline: number, isWanted?: () => boolean): Promise<Cut>;
+  cut(deadline: number, isWanted?: () => boolean): Promise<BackupSnapshot>;
   /**
    * Returns the cluster time: the Unix time in milliseconds that a majority of the members' clocks has reached, based
    * on recent reports (R24). Undefined if there are too few reports, or if the clock has no `wall` method.
@@ -444,7 +444,7 @@ export interface InitialCluster {
 }
 
 /** The rate at which anti-entropy repair compares a store with the other members. */
-export interface Tempo {
+export interface RepairRate {
   /** The maximum number of registers compared in one step. */
   readonly entriesMax: number;
   /** The pause between steps while no register is known to be missing. */

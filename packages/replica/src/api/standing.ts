@@ -1,7 +1,7 @@
 import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 /** A store's own estimate of its replication lag (R29). */
-export interface Standing {
+export interface ReplicationLag {
   /**
    * Whether the store may be missing data, because it is still copying or has not been compared since it was opened.
    */
@@ -16,7 +16,7 @@ export interface Standing {
 }
 
 /** The last known replication lag of a member. */
-export interface MemberStanding extends Standing {
+export interface MemberReplicationLag extends ReplicationLag {
   /** The member's name. */
   readonly node: NodeId;
   /** The member's store id. */

@@ -3,7 +3,7 @@ import { type StoreId, zeroBallot } from "@quorate/synod";
 import { adopt } from "../acceptor/adoption.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { Transaction } from "../acceptor/transaction.ts";
+import { PendingBatch } from "../acceptor/transaction.ts";
 import { OperationError } from "../api/error.ts";
 import type { AcceptorStore, Random } from "../api/ports.ts";
 import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../content/durable-state.ts";
@@ -98,15 +98,15 @@ async function bear(
   const self = { node, store: state.identity.store, address };
   const configuration = formed(self, newId(random) as ConfigurationId, firstLevel);
   const link: Link = { configuration, ballot: ballots.draw(0) };
-  const transaction = new Transaction(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
+  const transaction = new PendingBatch(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
   const { answer, state: after } = adopt(transaction, { ballots, observe: () => {} }, state, {
     cluster,
-    links: [link],
+    entries: [link],
   });
   if (answer.kind !== "adopted")
     throw new Error(`internal error: the store rejected the configuration of the new cluster: ${answer.kind}`);
   await store.write({
-    ...transaction.batch(),
+    ...transaction.toStoreBatch(),
     counter: ballots.counter,
     registersTotal: registers + transaction.growth,
     level: after.level,

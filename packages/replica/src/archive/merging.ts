@@ -1,5 +1,5 @@
 import { type Ballot, isZeroBallot } from "@quorate/synod";
-import type { CutEntry } from "../api/cut.ts";
+import type { BackupSnapshotEntry } from "../api/cut.ts";
 import { reservedEnd } from "../content/keys.ts";
 import { type KeptPart, merged } from "../cuts/merged.ts";
 import type { Remains } from "./survey.ts";
@@ -12,7 +12,9 @@ const bytesMax = 1024 * 1024;
  * Merges the registers of several stores in key order, taking the value with the highest accepted ballot for each key
  * (R6).
  */
-export async function* mergedRegisters(stores: readonly Remains[]): AsyncGenerator<readonly CutEntry[], void, void> {
+export async function* mergedRegisters(
+  stores: readonly Remains[],
+): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
   for (let after: string | undefined = reservedEnd; after !== undefined; ) {
     const parts: KeptPart[] = [];
     for (const store of stores) parts.push(await partOf(store, after));

@@ -1,22 +1,30 @@
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import type { Finish, Marks } from "../content/marks.ts";
+import type { SecondaryUpdate, TransactionState } from "../content/marks.ts";
 import { encodeText } from "../content/text.ts";
 import { Settling } from "./settling.ts";
 
 const ballot = { epoch: 1, counter: 1, proposer: "p" as ProposerId };
 
-function stored(payload: string | undefined, marks?: Marks, more: Partial<Envelope> = {}): Uint8Array {
+function stored(payload: string | undefined, marks?: TransactionState, more: Partial<Envelope> = {}): Uint8Array {
   const version = payload === undefined ? 0 : 3;
   const content = { ballot, version, payload: payload === undefined ? undefined : encodeText(payload) };
-  return encodeEnvelope({ ...emptyEnvelope, ...content, ...more, ...(marks === undefined ? {} : { marks }) });
+  return encodeEnvelope({
+    ...emptyEnvelope,
+    ...content,
+    ...more,
+    ...(marks === undefined ? {} : { transactionState: marks }),
+  });
 }
 
-const heldBy = (transaction: string): Marks => ({ hold: { transaction, home: "a", attempt: 0 }, note: undefined });
-const noted = (transaction: string, rest: readonly Finish[]): Marks => ({
-  hold: undefined,
-  note: { transaction, rest },
+const heldBy = (transaction: string): TransactionState => ({
+  lock: { transaction, primaryKey: "a", attempt: 0 },
+  commitRecord: undefined,
+});
+const noted = (transaction: string, secondaryUpdates: readonly SecondaryUpdate[]): TransactionState => ({
+  lock: undefined,
+  commitRecord: { transaction, secondaryUpdates },
 });
 
 describe("BackupResolver", () => {

@@ -1,5 +1,5 @@
 import { decodeContent } from "../content/envelope.ts";
-import type { Hold, Write } from "../content/marks.ts";
+import type { Lock, Write } from "../content/marks.ts";
 import { copyOf } from "../content/slab.ts";
 import type { Kept } from "./kept.ts";
 
@@ -22,19 +22,19 @@ export class Settling {
 
   /** Returns the backup entry for a register's accepted `value`, or undefined if the key is deleted. */
   settle(key: string, value: Uint8Array): Kept | undefined {
-    const { payload, version, tag, marks } = decodeContent(value);
-    for (const { key: other, write } of marks?.note?.rest ?? []) {
+    const { payload, version, tag, transactionState: marks } = decodeContent(value);
+    for (const { key: other, write } of marks?.commitRecord?.secondaryUpdates ?? []) {
       // Copy the payload, so that one retained value does not keep the store's entire page in memory.
       const kept = write?.payload && { ...write, payload: copyOf(write.payload) };
-      this.#writes.set(placeOf(marks?.note?.transaction, other), kept ?? write);
+      this.#writes.set(placeOf(marks?.commitRecord?.transaction, other), kept ?? write);
     }
-    const write = marks?.hold && this.#writeOf(key, marks.hold);
+    const write = marks?.lock && this.#writeOf(key, marks.lock);
     if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
     return keptOf(key, payload, version, tag);
   }
 
   /** Returns the write of a lock's transaction to its key, or undefined if it leaves the key unchanged. */
-  #writeOf(key: string, { transaction }: Hold): Write | undefined {
+  #writeOf(key: string, { transaction }: Lock): Write | undefined {
     const place = placeOf(transaction, key);
     if (!this.#writes.has(place)) this.#undecided++;
     const write = this.#writes.get(place);

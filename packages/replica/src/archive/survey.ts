@@ -1,7 +1,7 @@
 import { type Configuration, type Member, dataQuorum, memberWith, membersOf, rejoinedAfter } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
 import type { StoreHead, StorePage } from "../api/ports.ts";
-import { type DurableState, adoptedIn, readDurableState, stageOf } from "../content/durable-state.ts";
+import { type DurableState, adoptedConfiguration, readDurableState, stageOf } from "../content/durable-state.ts";
 
 /** A read-only view of the store of a stopped node. */
 export interface Remains {
@@ -48,13 +48,13 @@ export interface Found<Store extends Remains> {
  */
 export function surveyOf<Store extends Remains>(stores: readonly Store[]): Survey<Store> | string {
   const states = stores.map((store) => ({ store, state: readDurableState(store.head) }));
-  const born = states.flatMap(({ store, state }) => (state && adoptedIn(state) ? [{ store, state }] : []));
+  const born = states.flatMap(({ store, state }) => (state && adoptedConfiguration(state) ? [{ store, state }] : []));
   const clusters = [...new Set(born.map(({ state }) => state.identity.cluster))];
   const [cluster, ...others] = clusters;
   if (cluster === undefined) return "none of these stores belongs to a cluster";
   if (others.length > 0) return `these stores belong to different clusters: ${clusters.join(", ")}`;
   const configuration = born
-    .flatMap(({ state }) => adoptedIn(state) ?? [])
+    .flatMap(({ state }) => adoptedConfiguration(state) ?? [])
     .reduce((newest, each) => (each.epoch > newest.epoch ? each : newest));
   const members = born.flatMap(({ store, state }) => {
     const member = memberWith(configuration, state.identity.store);
@@ -85,7 +85,7 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
  * T3).
  */
 function wasLeftOut(state: DurableState, configuration: Configuration): boolean {
-  const epoch = adoptedIn(state)?.epoch ?? 0;
+  const epoch = adoptedConfiguration(state)?.epoch ?? 0;
   return stageOf(state).kind === "retired" || rejoinedAfter(configuration, state.identity.store, epoch);
 }
 

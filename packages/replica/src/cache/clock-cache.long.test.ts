@@ -26,16 +26,16 @@ describe("ClockCache", () => {
     const cache = new ClockCache<number>(100);
     const weights = new Map<string, number>();
     let state = 7;
-    const draw = (below: number): number => {
+    const randomBelow = (below: number): number => {
       state = (state * 48271) % 2147483647;
       return state % below;
     };
     for (let step = 0; step < 20_000; step++) {
-      const key = `k${draw(60)}`;
-      if (draw(5) === 0) cache.delete(key);
-      else if (draw(3) === 0) cache.get(key);
+      const key = `k${randomBelow(60)}`;
+      if (randomBelow(5) === 0) cache.delete(key);
+      else if (randomBelow(3) === 0) cache.get(key);
       else {
-        const weight = 1 + draw(30);
+        const weight = 1 + randomBelow(30);
         weights.set(key, weight);
         cache.set(key, step, weight);
       }
@@ -48,7 +48,7 @@ describe("ClockCache", () => {
   it("evicts nothing after its limit is lowered until the next insert", () => {
     const cache = new ClockCache<number>(10);
     for (const key of ["a", "b", "c"]) cache.set(key, 1, 3);
-    cache.limit(4);
+    cache.setLimit(4);
     // A caller that found an entry relies on it until the next insert.
     expect(["a", "b", "c"].filter((key) => cache.has(key))).toHaveLength(3);
     cache.set("d", 1, 3);

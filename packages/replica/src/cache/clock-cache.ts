@@ -3,11 +3,11 @@ interface Slot<Value> {
   weight: number;
   used: boolean;
   /** The sweep of the clock hand during which the entry was inserted. */
-  readonly turn: number;
+  readonly sweep: number;
 }
 
 /** A small cache restarts its iterator after this many deletions. */
-const unseenMax = 1024;
+const deletionsMax = 1024;
 
 /**
  * A map with a weight limit. It evicts entries that were not used during a full sweep of its hand (the clock, or
@@ -19,9 +19,9 @@ export class ClockCache<Value> {
   #weight = 0;
   /** The iterator is kept between evictions, because a new one would scan all deleted entries at the front again. */
   #hand: Iterator<[string, Slot<Value>]> = this.#slots.entries();
-  #turn = 0;
+  #sweep = 0;
   /** The number of deletions since the current sweep began. */
-  #unseen = 0;
+  #deletions = 0;
 
   readonly #onEvicted: ((key: string, value: Value) => void) | undefined;
 
@@ -32,7 +32,7 @@ export class ClockCache<Value> {
   }
 
   /** Sets the weight limit. Nothing is evicted until the next entry is set. */
-  limit(weightMax: number): void {
+  setLimit(weightMax: number): void {
     this.#weightMax = weightMax;
   }
 
@@ -50,7 +50,7 @@ export class ClockCache<Value> {
   set(key: string, value: Value, weight: number): void {
     const slot = this.#slots.get(key);
     if (slot === undefined) {
-      this.#slots.set(key, { value, weight, used: false, turn: this.#turn });
+      this.#slots.set(key, { value, weight, used: false, sweep: this.#sweep });
       this.#weight += weight;
     } else {
       this.#weight += weight - slot.weight;
@@ -71,20 +71,20 @@ export class ClockCache<Value> {
     this.#weight -= slot.weight;
     this.#slots.delete(key);
     // An iterator that is not advanced keeps the map's old tables alive, with all deleted entries in them.
-    if (++this.#unseen > this.#slots.size + unseenMax) this.#beginTurn();
+    if (++this.#deletions > this.#slots.size + deletionsMax) this.#beginSweep();
   }
 
-  #beginTurn(): void {
+  #beginSweep(): void {
     this.#hand = this.#slots.entries();
-    this.#turn++;
-    this.#unseen = 0;
+    this.#sweep++;
+    this.#deletions = 0;
   }
 
   /** Advances the hand by one entry, and evicts that entry unless it was used since the last sweep. */
   #evict(): void {
     const next = this.#hand.next();
     // Entries added during this sweep come after all older ones, and have had no chance to be used.
-    if (next.done === true || next.value[1].turn === this.#turn) return this.#beginTurn();
+    if (next.done === true || next.value[1].sweep === this.#sweep) return this.#beginSweep();
     const [key, slot] = next.value;
     if (slot.used) slot.used = false;
     else {

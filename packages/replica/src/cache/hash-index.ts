@@ -2,7 +2,7 @@
 const tablesBits = 10;
 const slotsMin = 16;
 /** The maximum probe length, which bounds the cost of deliberately colliding keys. */
-const stepsMax = 64;
+const probesMax = 64;
 
 /**
  * An open-addressing hash index from 32-bit hashes to entry addresses. Several entries may share a hash. An address is
@@ -14,29 +14,29 @@ export class HashIndex {
   readonly #counts = new Uint32Array(2 ** tablesBits);
 
   /** Returns the address with this hash that satisfies `matches`, or 0 if there is none. */
-  find(hash: number, matches: (place: number) => boolean): number {
+  find(hash: number, matches: (address: number) => boolean): number {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     if (slots.length === 0) return 0;
     const mask = slots.length - 1;
     for (let slot = (hash * 2) & mask; ; slot = (slot + 2) & mask) {
-      const place = slots[slot + 1] as number;
-      if (place === 0 || (slots[slot] === hash && matches(place))) return place;
+      const address = slots[slot + 1] as number;
+      if (address === 0 || (slots[slot] === hash && matches(address))) return address;
     }
   }
 
-  has(hash: number, place: number): boolean {
-    return this.#slotOf(hash, place) >= 0;
+  has(hash: number, address: number): boolean {
+    return this.#slotOf(hash, address) >= 0;
   }
 
   /** Adds an entry. Returns false if the probe limit was reached and the entry was not added. */
-  add(hash: number, place: number): boolean {
+  add(hash: number, address: number): boolean {
     const table = hash >>> (32 - tablesBits);
-    const slots = this.#roomy(table);
+    const slots = this.#ensureCapacity(table);
     const mask = slots.length - 1;
     let slot = (hash * 2) & mask;
-    for (let steps = 0; slots[slot + 1] !== 0; slot = (slot + 2) & mask) if (++steps > stepsMax) return false;
+    for (let steps = 0; slots[slot + 1] !== 0; slot = (slot + 2) & mask) if (++steps > probesMax) return false;
     slots[slot] = hash;
-    slots[slot + 1] = place;
+    slots[slot + 1] = address;
     this.#counts[table] = (this.#counts[table] as number) + 1;
     return true;
   }
@@ -48,15 +48,15 @@ export class HashIndex {
   }
 
   /** Removes an existing entry. */
-  remove(hash: number, place: number): void {
+  remove(hash: number, address: number): void {
     const table = hash >>> (32 - tablesBits);
     const slots = this.#tables[table] as Uint32Array;
     const mask = slots.length - 1;
-    let free = this.#slotOf(hash, place);
+    let free = this.#slotOf(hash, address);
     // Backward-shift deletion: move up the later entries that were displaced by this one.
     for (let slot = (free + 2) & mask; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
-      const home = ((slots[slot] as number) * 2) & mask;
-      if (((slot - home) & mask) < ((slot - free) & mask)) continue;
+      const idealSlot = ((slots[slot] as number) * 2) & mask;
+      if (((slot - idealSlot) & mask) < ((slot - free) & mask)) continue;
       slots[free] = slots[slot] as number;
       slots[free + 1] = slots[slot + 1] as number;
       free = slot;
@@ -66,17 +66,17 @@ export class HashIndex {
   }
 
   /** Returns the slot of an entry, or -1 if it is absent. */
-  #slotOf(hash: number, place: number): number {
+  #slotOf(hash: number, address: number): number {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     const mask = slots.length - 1;
     for (let slot = (hash * 2) & mask; (slots[slot + 1] ?? 0) !== 0; slot = (slot + 2) & mask) {
-      if (slots[slot + 1] === place) return slot;
+      if (slots[slot + 1] === address) return slot;
     }
     return -1;
   }
 
   /** Returns the table, after growing it if one more entry would exceed a load factor of 3/4. */
-  #roomy(table: number): Uint32Array {
+  #ensureCapacity(table: number): Uint32Array {
     const slots = this.#tables[table] as Uint32Array;
     if (((this.#counts[table] as number) + 1) * 2 <= slots.length * (3 / 4)) return slots;
     const grown = new Uint32Array(Math.max(slotsMin, slots.length * 2));

@@ -5,7 +5,7 @@ const kibibyte = 1024;
 const bytesOf = (length: number, fill: number): Uint8Array => new Uint8Array(length).fill(fill);
 
 /** Returns a deterministic pseudo-random generator. */
-function draws(): (below: number) => number {
+function createRandom(): (below: number) => number {
   let state = 11;
   return (below) => {
     state = (state * 48271) % 2147483647;
@@ -31,7 +31,7 @@ describe("PackedMap", () => {
   ])("never returns a stale value, with %s memory", (_, kibibytes) => {
     const map = new PackedMap(kibibytes * kibibyte);
     const model = new Map<string, Uint8Array>();
-    const draw = draws();
+    const draw = createRandom();
     let found = 0;
     for (let step = 0; step < 200_000; step++) {
       const key = `${draw(2) === 0 ? "k" : "日"}${draw(400)}`;

@@ -18,9 +18,9 @@ const wordsMax = 2 ** 32;
  * An entry consists of three header words (hash, key length, value length), then the key and the value, padded to a
  * word boundary.
  */
-const headWords = 3;
+const headerWords = 3;
 /** A flag in the key length that marks a key stored with two bytes per character. */
-const wide = 2 ** 31;
+const wideFlag = 2 ** 31;
 
 interface Segment {
   readonly words: Uint32Array;
@@ -45,7 +45,8 @@ export class PackedMap {
   #liveWords = 0;
   readonly #index = new HashIndex();
   #wanted = "";
-  readonly #isWanted = (place: number): boolean => isKey(this.#segmentOf(place), this.#wordOf(place), this.#wanted);
+  readonly #isWanted = (address: number): boolean =>
+    keyEquals(this.#segmentOf(address), this.#wordOf(address), this.#wanted);
 
   constructor(bytesMax: number) {
     this.#segmentWords = Math.floor(Math.min(segmentBytesMax, bytesMax / segmentsMin) / 4);
@@ -58,35 +59,35 @@ export class PackedMap {
 
   /** Returns a view of a key's value, which is valid until the map is modified. */
   get(key: string): Uint8Array | undefined {
-    const place = this.#find(key);
-    if (place === 0) return undefined;
-    const { words, bytes } = this.#segmentOf(place);
-    const at = this.#wordOf(place);
-    const start = (at + headWords) * 4 + keyBytesOf(words, at);
+    const address = this.#find(key);
+    if (address === 0) return undefined;
+    const { words, bytes } = this.#segmentOf(address);
+    const at = this.#wordOf(address);
+    const start = (at + headerWords) * 4 + keyBytesOf(words, at);
     return bytes.subarray(start, start + (words[at + 2] as number));
   }
 
   delete(key: string): void {
-    const place = this.#find(key);
-    if (place === 0) return;
-    this.#drop(this.#segmentOf(place), this.#wordOf(place), place);
+    const address = this.#find(key);
+    if (address === 0) return;
+    this.#drop(this.#segmentOf(address), this.#wordOf(address), address);
   }
 
   /** Stores a copy of the value. The entry is silently dropped if it is too large or the index rejects it. */
   set(key: string, value: Uint8Array): void {
     this.delete(key);
-    const isWide = hasWide(key);
+    const isWide = hasWideCharacter(key);
     const keyBytes = key.length * (isWide ? 2 : 1);
-    const length = headWords + Math.ceil((keyBytes + value.length) / 4);
+    const length = headerWords + Math.ceil((keyBytes + value.length) / 4);
     if (length > this.#segmentWords * entryShare) return;
-    const segment = this.#roomFor(length);
+    const segment = this.#segmentWithSpace(length);
     const { words, bytes, end } = segment;
     const hash = hashOf(key);
     if (!this.#index.add(hash, this.#current * this.#segmentWords + end)) return;
     words[end] = hash;
-    words[end + 1] = keyBytes + (isWide ? wide : 0);
+    words[end + 1] = keyBytes + (isWide ? wideFlag : 0);
     words[end + 2] = value.length;
-    const start = (end + headWords) * 4;
+    const start = (end + headerWords) * 4;
     writeKey(bytes, start, key, isWide);
     bytes.set(value, start + keyBytes);
     segment.end += length;
@@ -99,21 +100,21 @@ export class PackedMap {
     return this.#index.find(hashOf(key), this.#isWanted);
   }
 
-  #segmentOf(place: number): Segment {
-    return this.#segments[Math.floor(place / this.#segmentWords)] as Segment;
+  #segmentOf(address: number): Segment {
+    return this.#segments[Math.floor(address / this.#segmentWords)] as Segment;
   }
 
-  #wordOf(place: number): number {
-    return place % this.#segmentWords;
+  #wordOf(address: number): number {
+    return address % this.#segmentWords;
   }
 
-  #drop({ words }: Segment, at: number, place: number): void {
+  #drop({ words }: Segment, at: number, address: number): void {
     this.#liveWords -= lengthOf(words, at);
-    this.#index.remove(words[at] as number, place);
+    this.#index.remove(words[at] as number, address);
   }
 
   /** Returns the current segment, with space for `length` words. */
-  #roomFor(length: number): Segment {
+  #segmentWithSpace(length: number): Segment {
     for (let full = 0; ; full++) {
       const segment = this.#segments[this.#current];
       if (segment !== undefined && segment.end + length <= this.#segmentWords) return segment;
@@ -121,7 +122,7 @@ export class PackedMap {
       if (this.#segments.length < this.#segmentsMax && (isTight || full >= fullMax)) this.#grow();
       else {
         this.#current = (this.#current + 1) % this.#segments.length;
-        this.#useAnew(this.#segments[this.#current] as Segment, full < fullMax);
+        this.#recycleSegment(this.#segments[this.#current] as Segment, full < fullMax);
       }
     }
   }
@@ -133,10 +134,10 @@ export class PackedMap {
     this.#current = this.#segments.length - 1;
   }
 
-  #useAnew(segment: Segment, isKept: boolean): void {
+  #recycleSegment(segment: Segment, keepsLiveEntries: boolean): void {
     const { words, end } = segment;
     const base = this.#current * this.#segmentWords;
-    const liveMax = isKept ? this.#segmentsMax * this.#segmentWords * liveShare : 0;
+    const liveMax = keepsLiveEntries ? this.#segmentsMax * this.#segmentWords * liveShare : 0;
     segment.end = 1;
     for (let at = 1, length = 0; at < end; at += length) {
       length = lengthOf(words, at);
@@ -158,15 +159,15 @@ export class PackedMap {
 }
 
 function keyBytesOf(words: Uint32Array, at: number): number {
-  return (words[at + 1] as number) % wide;
+  return (words[at + 1] as number) % wideFlag;
 }
 
 /** Returns the size of an entry in words. */
 function lengthOf(words: Uint32Array, at: number): number {
-  return headWords + Math.ceil((keyBytesOf(words, at) + (words[at + 2] as number)) / 4);
+  return headerWords + Math.ceil((keyBytesOf(words, at) + (words[at + 2] as number)) / 4);
 }
 
-function hasWide(key: string): boolean {
+function hasWideCharacter(key: string): boolean {
   for (let index = 0; index < key.length; index++) if (key.charCodeAt(index) > 0xff) return true;
   return false;
 }
@@ -179,10 +180,10 @@ function writeKey(bytes: Uint8Array, start: number, key: string, isWide: boolean
   }
 }
 
-function isKey({ words, bytes }: Segment, at: number, key: string): boolean {
-  const isWide = (words[at + 1] as number) >= wide;
+function keyEquals({ words, bytes }: Segment, at: number, key: string): boolean {
+  const isWide = (words[at + 1] as number) >= wideFlag;
   if (keyBytesOf(words, at) !== key.length * (isWide ? 2 : 1)) return false;
-  for (let index = 0, from = (at + headWords) * 4; index < key.length; index++) {
+  for (let index = 0, from = (at + headerWords) * 4; index < key.length; index++) {
     const low = bytes[from++] as number;
     const unit = isWide ? low + ((bytes[from++] as number) << 8) : low;
     if (unit !== key.charCodeAt(index)) return false;

@@ -19,12 +19,12 @@ describe("RegisterCache", () => {
     const cache = new RegisterCache(8 * 1024, 32 * 1024);
     const written = new Map<string, Register | undefined>();
     let [state, found] = [5, 0];
-    const draw = (below: number): number => {
+    const randomBelow = (below: number): number => {
       state = (state * 48271) % 2147483647;
       return state % below;
     };
     for (let step = 1; step < 30_000; step++) {
-      const key = `key ${draw(200)}`;
+      const key = `key ${randomBelow(200)}`;
       if (cache.has(key)) {
         found++;
         const held = cache.get(key);
@@ -33,7 +33,7 @@ describe("RegisterCache", () => {
         expect(held?.value?.length).toBe(last?.value?.length);
         expect(held?.value?.at(-1)).toBe(last?.value?.at(-1));
       } else expect(cache.get(key)).toBeUndefined();
-      const next = draw(5) === 0 ? undefined : registerOf(step);
+      const next = randomBelow(5) === 0 ? undefined : registerOf(step);
       written.set(key, next);
       cache.set(key, next);
     }

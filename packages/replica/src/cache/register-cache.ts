@@ -30,8 +30,8 @@ export class RegisterCache {
   }
 
   /** Changes the size limit from the next batch on. Registers that the current batch needs are kept. */
-  limit(bytesMax: number): void {
-    this.#registers.limit(bytesMax);
+  setLimit(bytesMax: number): void {
+    this.#registers.setLimit(bytesMax);
   }
 
   /** Returns whether the key is cached, either with a register or as absent. */

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { Change } from "../api/change.ts";
 import { type TestNode, reconfigure } from "../test-support/cluster.test-support.ts";
-import type { AnswerBody, Frame, QuestionBody } from "../api/frame.ts";
+import type { ResponseBody, Frame, RequestBody } from "../api/frame.ts";
 import { compareRevisions } from "../test-support/ledger.test-support.ts";
-import type { Link } from "../api/ports.ts";
+import type { PeerConnection } from "../api/ports.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
@@ -17,7 +17,7 @@ const limits = { settleMs: 100 };
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
-type Body = QuestionBody | AnswerBody;
+type Body = RequestBody | ResponseBody;
 const holds = ({ messages }: Frame, ...kinds: readonly Body["kind"][]): boolean =>
   messages.some(({ body }) => kinds.includes(body.kind));
 const holdsOf = ({ messages }: Frame, kind: "question" | "answer"): boolean =>
@@ -155,9 +155,9 @@ describe("interrupted garbage collection (R14)", () => {
 
 describe("replayed prepare, accept and collect messages (R14)", () => {
   it("have no effect, either before or after the key is recreated", async () => {
-    const sent: (readonly [Link, Frame])[] = [];
+    const sent: (readonly [PeerConnection, Frame])[] = [];
     let isRecording = true;
-    const recorded = (link: Link): Link => ({
+    const recorded = (link: PeerConnection): PeerConnection => ({
       send: (frame) => {
         if (isRecording && holds(frame, "prepare", "accept", "collect")) sent.push([link, structuredClone(frame)]);
         link.send(frame);

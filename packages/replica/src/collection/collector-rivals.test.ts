@@ -66,7 +66,7 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     const remove = node.replica.change(key, () => ({ kind: "delete", output: "gone" }), node.clock.now() + 9_000);
     await node.answered("prepare", promised());
     const [accept] = await node.take("accept");
-    for (const answer of [accept]) node.answer(answer, { kind: "accepted", nextPromised: true });
+    for (const answer of [accept]) node.respond(answer, { kind: "accepted", nextPromised: true });
     await remove;
     await node.clock.advance(settleMs * 1.2);
     const tombstone = { ...deleted(0), ballot: ballotIn(accept) };
@@ -84,12 +84,12 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     const remove = node.replica.change(key, () => ({ kind: "delete", output: "gone" }), node.clock.now() + 9_000);
     await node.answered("prepare", promised());
     const [accept] = await node.take("accept");
-    node.answer(accept, { kind: "accepted", nextPromised: true });
+    node.respond(accept, { kind: "accepted", nextPromised: true });
     await remove;
     await node.clock.advance(settleMs * 0.9);
-    node.store.hold("write");
+    node.store.block("write");
     const [toB] = await node.next("prepare");
-    node.answer(toB, { kind: "conflict", highest: rival(500) });
+    node.respond(toB, { kind: "conflict", highest: rival(500) });
     void write(key).catch(() => undefined);
     expect(await node.take("prepare", "accept")).toMatchObject([
       { question: { body: { kind: "prepare" } } },
@@ -101,7 +101,7 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB] = await node.next("prepare");
-    node.answer(toB, { kind: "conflict", highest: rival(500) });
+    node.respond(toB, { kind: "conflict", highest: rival(500) });
     await node.clock.advance(settleMs * 0.5);
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
     expect(await node.take("prepare", "accept")).toEqual([]);
@@ -118,7 +118,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     await node.clock.advance(60_000);
     expect(node.collection().blockedBy).toEqual([node.b.node, node.c.node]);
     const { joint, last } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
+    node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
     expect(node.collection().blockedBy).toEqual([]);
     await node.take("prepare");
@@ -131,7 +131,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.next("prepare");
     const { joint, last } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
+    node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
     expect(node.collection()).toMatchObject({ waiting: 1, blockedBy: [] });
   });
@@ -139,11 +139,11 @@ describe("tombstone collection during a configuration change (R14)", () => {
   it("does not run in a joint configuration", async () => {
     node = await startCollecting();
     const { joint } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, joint, { kind: "adopt", links: [node.last, joint] });
+    node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.settle();
     const key = node.keyOfRank(0);
     const value = encodeEnvelope({ ...deleted(9), ballot: ballotOf(9, 4) });
-    node.ask(node.b, joint, { kind: "accept", key, ballot: ballotOf(9, 4), value, next: undefined });
+    node.request(node.b, joint, { kind: "accept", key, ballot: ballotOf(9, 4), value, next: undefined });
     await node.clock.advance(10 * settleMs);
     expect(await node.take("prepare", "accept", "collect")).toEqual([]);
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
@@ -155,7 +155,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     await node.answered("prepare", promised(deleted(9)));
     await node.answered("accept", accepted);
     const { joint } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, joint, { kind: "adopt", links: [node.last, joint] });
+    node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.advance(5 * settleMs);
     expect(await node.take("collect")).toEqual([]);
     expect(node.collection().waiting).toBe(1);
@@ -185,7 +185,7 @@ describe("the collect request that removes a tombstone (R14)", () => {
   it("is not retried after a configuration change", async () => {
     await ripe();
     const { joint } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, joint, { kind: "adopt", links: [node.last, joint] });
+    node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.settle();
     await node.clock.advance(5 * settleMs);
     expect(await node.take("collect")).toEqual([]);
@@ -193,8 +193,8 @@ describe("the collect request that removes a tombstone (R14)", () => {
 
   it("is not retried if a member responds that it kept the register", async () => {
     const [toB, toC] = await ripe();
-    node.answer(toB, collected);
-    node.answer(toC, { kind: "kept" });
+    node.respond(toB, collected);
+    node.respond(toC, { kind: "kept" });
     await node.clock.advance(5 * settleMs);
     expect(await node.take("prepare", "accept", "collect")).toEqual([]);
     expect(node.collection()).toEqual({ waiting: 0, blockedBy: [], collected: 1 });

@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import type { AnswerBody, QuestionBody } from "../api/frame.ts";
+import type { ResponseBody, RequestBody } from "../api/frame.ts";
 import { rendezvous } from "./rendezvous.ts";
 import type { CollectionStatus } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
@@ -21,16 +21,16 @@ export const alive = (counter: number): Envelope => ({
   payload: Uint8Array.of(1),
 });
 
-export const promised = (envelope?: Envelope): AnswerBody => ({
+export const promised = (envelope?: Envelope): ResponseBody => ({
   kind: "promised",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
   floor: zeroBallot,
 });
 
-export const accepted: AnswerBody = { kind: "accepted", nextPromised: false };
+export const accepted: ResponseBody = { kind: "accepted", nextPromised: false };
 
-export const collected: AnswerBody = { kind: "collected" };
+export const collected: ResponseBody = { kind: "collected" };
 
 /** A member that collects tombstones. The test scripts the other two members. */
 export interface Collecting extends ScriptedMember {
@@ -39,9 +39,9 @@ export interface Collecting extends ScriptedMember {
   /** Writes a register to this member's store, through an accept from another member. */
   readonly stored: (key: string, envelope: Envelope) => Promise<void>;
   /** Advances the clock until requests of this kind are sent, and returns them. Returns none after `withinMs`. */
-  readonly next: (kind: QuestionBody["kind"], withinMs?: number) => Promise<readonly Sent[]>;
+  readonly next: (kind: RequestBody["kind"], withinMs?: number) => Promise<readonly Sent[]>;
   /** Waits for the next requests of this kind, responds to each with `body`, and resolves with the requests. */
-  readonly answered: (kind: QuestionBody["kind"], body: AnswerBody) => Promise<readonly Sent[]>;
+  readonly answered: (kind: RequestBody["kind"], body: ResponseBody) => Promise<readonly Sent[]>;
   readonly collection: () => CollectionStatus;
 }
 
@@ -67,13 +67,13 @@ export async function startCollecting(): Promise<Collecting> {
     },
     stored: async (key, envelope) => {
       const value = encodeEnvelope(envelope);
-      node.ask(node.b, node.last, { kind: "accept", key, ballot: envelope.ballot, value, next: undefined });
+      node.request(node.b, node.last, { kind: "accept", key, ballot: envelope.ballot, value, next: undefined });
       await node.clock.settle();
     },
     next,
     answered: async (kind, body) => {
       const sent = await next(kind);
-      for (const each of sent) node.answer(each, body);
+      for (const each of sent) node.respond(each, body);
       await node.clock.settle();
       return sent;
     },
@@ -82,7 +82,7 @@ export async function startCollecting(): Promise<Collecting> {
 }
 
 export function ballotIn(sent: Sent | undefined): Ballot {
-  const body = sent?.question.body;
+  const body = sent?.request.body;
   if (body === undefined || !("ballot" in body)) throw new Error("no ballot was sent");
   return body.ballot;
 }

@@ -30,14 +30,14 @@ describe("tombstone collection (R14)", () => {
     const accepts = await node.answered("accept", accepted);
     const ballot = ballotIn(prepares[0]);
     const value = encodeEnvelope(deleted(9));
-    expect(accepts.map(({ question }) => question.body)).toEqual(
+    expect(accepts.map(({ request }) => request.body)).toEqual(
       [1, 2].map(() => ({ kind: "accept", key, ballot, value, next: undefined })),
     );
     await node.clock.advance(settleMs * 0.9);
     expect(await node.take("collect")).toEqual([]);
     await node.clock.advance(settleMs * 0.3);
     const collects = await node.answered("collect", collected);
-    expect(collects.map(({ question }) => question.body)).toEqual([1, 2].map(() => ({ kind: "collect", key, ballot })));
+    expect(collects.map(({ request }) => request.body)).toEqual([1, 2].map(() => ({ kind: "collect", key, ballot })));
     expect(node.collection()).toEqual({ waiting: 0, blockedBy: [], collected: 1 });
     expect(node.replica.status().registers).toBe(1);
     await node.clock.advance(10 * settleMs);
@@ -48,10 +48,10 @@ describe("tombstone collection (R14)", () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB, toC] = await node.next("prepare");
-    node.answer(toB, promised(deleted(20)));
-    node.answer(toC, promised());
+    node.respond(toB, promised(deleted(20)));
+    node.respond(toC, promised());
     const [accept] = await node.take("accept");
-    expect(accept?.question.body).toMatchObject({ value: encodeEnvelope(deleted(20)) });
+    expect(accept?.request.body).toMatchObject({ value: encodeEnvelope(deleted(20)) });
   });
 
   it.each([1, 2])("waits longer if %d other members rank before it for the key", async (rank) => {
@@ -70,9 +70,9 @@ describe("tombstone collection (R14)", () => {
     await node.stored(late, deleted(10));
     await node.stored(early, alive(11));
     const prepares = await node.next("prepare");
-    expect(prepares.map(({ question }) => "key" in question.body && question.body.key)).toEqual([late, late]);
-    node.answer(prepares[0], promised(alive(15)));
-    node.answer(prepares[1], promised(deleted(10)));
+    expect(prepares.map(({ request }) => "key" in request.body && request.body.key)).toEqual([late, late]);
+    node.respond(prepares[0], promised(alive(15)));
+    node.respond(prepares[1], promised(deleted(10)));
     await node.clock.advance(5 * settleMs);
     expect(await node.take("accept", "collect")).toEqual([]);
     expect(node.collection().waiting).toBe(0);
@@ -84,7 +84,7 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB] = await node.next("prepare");
-    node.answer(toB, promised(deleted(9)));
+    node.respond(toB, promised(deleted(9)));
     await node.clock.advance(timeoutMs);
     expect(await node.take("accept", "collect")).toEqual([]);
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [node.c.node], collected: 0 });
@@ -95,7 +95,7 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
     await node.stored(node.keyOfRank(0), deleted(9));
     await node.answered("prepare", promised(deleted(9)));
     const [toB] = await node.take("accept");
-    node.answer(toB, accepted);
+    node.respond(toB, accepted);
     await node.clock.advance(timeoutMs);
     expect(node.collection()).toMatchObject({ waiting: 1, blockedBy: [node.c.node] });
     await node.clock.advance(3 * settleMs);
@@ -128,11 +128,11 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
     await node.clock.advance(30_000);
     expect(node.collection().blockedBy).toEqual([node.b.node, node.c.node]);
     await node.take("prepare");
-    node.ask(node.b, node.last, { kind: "read", key: "x" });
-    node.ask(node.c, node.last, { kind: "read", key: "x" });
+    node.request(node.b, node.last, { kind: "read", key: "x" });
+    node.request(node.c, node.last, { kind: "read", key: "x" });
     const probe = await node.next("prepare", 2_000);
     expect(probe).toHaveLength(2);
-    for (const sent of probe) node.answer(sent, promised(deleted(9)));
+    for (const sent of probe) node.respond(sent, promised(deleted(9)));
     await node.answered("accept", accepted);
     expect(node.collection().blockedBy).toEqual([]);
     expect(await node.answered("prepare", promised(deleted(9)))).toHaveLength(8);
@@ -142,7 +142,7 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
     node = await startCollecting();
     await node.stored(node.keyOfRank(0), deleted(9));
     const [, toC] = await node.next("prepare");
-    node.answer(toC, { kind: "refused", why: "not-voting", detail: "" });
+    node.respond(toC, { kind: "refused", why: "not-voting", detail: "" });
     await node.clock.settle();
     expect(node.collection().blockedBy).toEqual([node.c.node]);
   });
@@ -152,14 +152,14 @@ describe("garbage collection of promise-only registers (R14)", () => {
   it("drops them after a delay unless a value was accepted, and still rejects lower ballots", async () => {
     node = await startCollecting();
     for (let index = 0; index < 50; index++) {
-      node.ask(node.b, node.last, { kind: "prepare", key: `k${index}`, ballot: rival(10 + index) });
+      node.request(node.b, node.last, { kind: "prepare", key: `k${index}`, ballot: rival(10 + index) });
     }
     await node.clock.settle();
     expect(node.replica.status().registers).toBe(51);
     await node.stored("k7", { ...alive(17), ballot: rival(17) });
     await node.clock.advance(4 * settleMs);
     expect(node.replica.status()).toMatchObject({ registers: 2, collection: { waiting: 0, collected: 0 } });
-    const answers = node.ask(node.b, node.last, { kind: "prepare", key: "k3", ballot: rival(13) });
+    const answers = node.request(node.b, node.last, { kind: "prepare", key: "k3", ballot: rival(13) });
     await node.clock.settle();
     expect(answers).toEqual([{ kind: "conflict", highest: rival(59) }]);
   });

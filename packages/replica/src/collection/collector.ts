@@ -122,7 +122,7 @@ export class Collector {
     const { key } = tombstone;
     const { configuration } = inForce.context();
     const wasBlocked = this.#blockage !== undefined;
-    const settling = await proposer.whileIdle(key, (arrival) => settleTombstone(this.#options, key, arrival));
+    const settling = await proposer.runIfIdle(key, (arrival) => settleTombstone(this.#options, key, arrival));
     this.#trying--;
     if (this.#stopped) return;
     // If the configuration changed during the attempt, missing replies do not mean that members are down.

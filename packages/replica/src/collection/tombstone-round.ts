@@ -3,14 +3,14 @@ import type { Ballot, StoreId } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { isTombstone } from "../content/envelope.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
-import type { Electorate, PhaseOptions } from "../rounds/phase.ts";
+import type { QuorumContext, PhaseOptions } from "../rounds/phase.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 
 /** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
 export interface Settled {
   readonly kind: "settled";
   readonly ballot: Ballot;
-  readonly electorate: Electorate;
+  readonly electorate: QuorumContext;
 }
 
 export type Settling =
@@ -65,7 +65,7 @@ class Waiter implements PhaseOptions {
     this.until = arrival.then(() => void (this.isWanted = true));
   }
 
-  readonly heard = (store: StoreId, counts: boolean): void => void this.stores.set(store, counts);
+  readonly onResponse = (store: StoreId, counts: boolean): void => void this.stores.set(store, counts);
 }
 
 function unsettled(

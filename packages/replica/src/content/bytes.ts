@@ -60,8 +60,8 @@ export class ByteWriter {
 
   /** Writes an id in full the first time; later in the same record, only its position among the ids. */
   id(value: string): this {
-    for (let place = 0; place < this.#idsTotal; place++) {
-      if (this.#ids[place] === value) return this.number(place + 1);
+    for (let position = 0; position < this.#idsTotal; position++) {
+      if (this.#ids[position] === value) return this.number(position + 1);
     }
     this.#ids[this.#idsTotal++] = value;
     return this.number(0).text(value);
@@ -92,11 +92,11 @@ export class ByteWriter {
   finish(): Uint8Array {
     const { written } = this;
     const isLarge = this.#buffer.length > keptBytesMax;
-    const isSnug = this.#buffer.length - this.#length <= spareBytes;
+    const hasLittleSpare = this.#buffer.length - this.#length <= spareBytes;
     this.reset();
     // Do not retain the buffer of one large record indefinitely.
     if (isLarge) this.#buffer = new Uint8Array(256);
-    return isLarge && isSnug ? written : copyOf(written);
+    return isLarge && hasLittleSpare ? written : copyOf(written);
   }
 
   #reserve(size: number): void {
@@ -139,7 +139,7 @@ export class ByteReader {
     const length = this.number();
     const start = this.#skip(length);
     // The same few ids are read repeatedly. Reusing a recent one avoids the decoder and a new string.
-    for (const text of recentTexts) if (text.length === length && this.#holds(text, start)) return text;
+    for (const text of recentTexts) if (text.length === length && this.#matchesAt(text, start)) return text;
     const text = decodeText(this.#buffer.subarray(start, this.#offset));
     if (text.length === length && length <= shortText) {
       recentTexts[nextRecent] = text;
@@ -156,7 +156,7 @@ export class ByteReader {
   }
 
   /** Whether the bytes at `start` are this ASCII text. */
-  #holds(text: string, start: number): boolean {
+  #matchesAt(text: string, start: number): boolean {
     for (let index = 0; index < text.length; index++) {
       if (text.charCodeAt(index) !== this.#buffer[start + index]) return false;
     }
@@ -165,9 +165,9 @@ export class ByteReader {
 
   /** Reads an id, which may be a reference to an earlier id in the same record. */
   id(): string {
-    const place = this.number();
-    if (place > 0) {
-      const known = this.#ids?.[place - 1];
+    const position = this.number();
+    if (position > 0) {
+      const known = this.#ids?.[position - 1];
       assert(known !== undefined, "malformed record: reference to an id that is not defined yet");
       return known;
     }
@@ -187,8 +187,8 @@ export class ByteReader {
   skipFirstBallot(): void {
     this.number();
     this.number();
-    const place = this.number();
-    assert(place === 0, "malformed record: the first id must not be a reference");
+    const position = this.number();
+    assert(position === 0, "malformed record: the first id must not be a reference");
     const length = this.number();
     this.#offset += length;
   }

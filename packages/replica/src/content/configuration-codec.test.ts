@@ -7,30 +7,35 @@ import {
   leaveJoint,
 } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
-import { decodeConfiguration, decodeLink, encodeConfiguration, encodeLink } from "./configuration-codec.ts";
+import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
+import {
+  decodeConfiguration,
+  decodeHistoryEntry,
+  encodeConfiguration,
+  encodeHistoryEntry,
+} from "./configuration-codec.ts";
 import { decodeText, encodeText } from "./text.ts";
 
-const { first, joint, last } = growthTo([memberOf("a"), memberOf("b"), memberOf("c")]);
+const { first, joint, last } = growthHistory([memberOf("a"), memberOf("b"), memberOf("c")]);
 
 /** The same data with the properties of every object in the opposite order. */
-function turned<Value>(value: Value): Value {
-  if (Array.isArray(value)) return value.map((each: unknown) => turned(each)) as Value;
+function reverseProperties<Value>(value: Value): Value {
+  if (Array.isArray(value)) return value.map((each: unknown) => reverseProperties(each)) as Value;
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).toReversed();
-  return Object.fromEntries(entries.map(([name, part]) => [name, turned(part)])) as Value;
+  return Object.fromEntries(entries.map(([name, part]) => [name, reverseProperties(part)])) as Value;
 }
 
 describe("the configuration codec", () => {
   it.each([first, joint, last])("round-trips $configuration.kind@$configuration.epoch", (link) => {
     expect(decodeConfiguration(encodeConfiguration(link.configuration))).toEqual(link.configuration);
-    expect(decodeLink(encodeLink(link))).toEqual(link);
+    expect(decodeHistoryEntry(encodeHistoryEntry(link))).toEqual(link);
   });
 
   it("produces the same bytes for any property order, so that a duplicate accept is recognized", () => {
     const made: readonly Configuration[] = [first, joint, last].map(({ configuration }) => configuration);
     for (const configuration of made) {
-      expect(encodeConfiguration(turned(configuration))).toEqual(encodeConfiguration(configuration));
+      expect(encodeConfiguration(reverseProperties(configuration))).toEqual(encodeConfiguration(configuration));
     }
   });
 

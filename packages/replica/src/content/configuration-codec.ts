@@ -7,26 +7,26 @@ import { decodeText, encodeText } from "./text.ts";
  * recognize a duplicate accept.
  */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
-  return encodeText(JSON.stringify(configurationFrom(configuration)));
+  return encodeText(JSON.stringify(canonicalConfiguration(configuration)));
 }
 
 /** Decodes the output of {@link encodeConfiguration}. Throws if the configuration is invalid. */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
-  return configurationFrom(JSON.parse(decodeText(bytes)));
+  return canonicalConfiguration(JSON.parse(decodeText(bytes)));
 }
 
-export function encodeLink({ configuration, ballot }: Link): Uint8Array {
-  return encodeText(JSON.stringify({ configuration: configurationFrom(configuration), ballot }));
+export function encodeHistoryEntry({ configuration, ballot }: Link): Uint8Array {
+  return encodeText(JSON.stringify({ configuration: canonicalConfiguration(configuration), ballot }));
 }
 
-export function decodeLink(bytes: Uint8Array): Link {
+export function decodeHistoryEntry(bytes: Uint8Array): Link {
   const { configuration, ballot } = JSON.parse(decodeText(bytes)) as Record<string, unknown>;
   assert(isBallot(ballot as Ballot), "a stored configuration must have a valid ballot");
-  return { configuration: configurationFrom(configuration), ballot: ballot as Ballot };
+  return { configuration: canonicalConfiguration(configuration), ballot: ballot as Ballot };
 }
 
 /** Returns a validated copy with its properties in canonical order. */
-function configurationFrom(value: unknown): Configuration {
+function canonicalConfiguration(value: unknown): Configuration {
   const {
     kind,
     epoch,
@@ -45,30 +45,30 @@ function configurationFrom(value: unknown): Configuration {
     id,
     parent,
     ...levelFields(level as number | undefined),
-    ...lineageFrom(since, joined),
+    ...parseLineage(since, joined),
   } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "since" | "joined">;
   assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
   return checked(
     kind === "stable"
-      ? { ...common, kind, members: membersFrom(members), ...cutFrom(cut) }
-      : { ...common, kind, old: membersFrom(old), new: membersFrom(joining) },
+      ? { ...common, kind, members: parseMembers(members), ...parseSnapshotStores(cut) }
+      : { ...common, kind, old: parseMembers(old), new: parseMembers(joining) },
   );
 }
 
 /** Copies the lineage fields. Their values are validated with the rest of the configuration. */
-function lineageFrom(since: unknown, joined: unknown): Lineage {
+function parseLineage(since: unknown, joined: unknown): Lineage {
   if (since === undefined && joined === undefined) return {};
   assert(Array.isArray(joined), "joined must be a list of epochs");
   return { since: since as number, joined: [...(joined as number[])] };
 }
 
-function cutFrom(value: unknown): { readonly cut?: readonly StoreId[] } {
+function parseSnapshotStores(value: unknown): { readonly cut?: readonly StoreId[] } {
   if (value === undefined) return {};
   assert(Array.isArray(value) && value.every((store) => typeof store === "string"), "cut must be a list of store ids");
   return { cut: [...value] as StoreId[] };
 }
 
-function membersFrom(value: unknown): readonly Member[] {
+function parseMembers(value: unknown): readonly Member[] {
   assert(Array.isArray(value), "a configuration's members must be a list");
   return value.map(({ node, store, address, role }: Record<string, unknown>) => {
     for (const part of [node, store, address])

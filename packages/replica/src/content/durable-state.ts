@@ -1,6 +1,6 @@
 import { type Chain, type Configuration, type Link, memberWith, newestLevel } from "@quorate/membership";
 import { type Ballot, type StoreId, assert, isBallot, zeroBallot } from "@quorate/synod";
-import { decodeLink, encodeLink } from "./configuration-codec.ts";
+import { decodeHistoryEntry, encodeHistoryEntry } from "./configuration-codec.ts";
 import { formatVersion } from "./envelope.ts";
 import type { Sighting } from "../api/frame.ts";
 import type { MetaName, StoreHead } from "../api/ports.ts";
@@ -47,7 +47,7 @@ export interface DurableState {
   /** The store's identity. */
   readonly identity: Identity;
   /** The chosen configurations that this store adopted and retains, oldest first (R3, T4). */
-  readonly chain: Chain;
+  readonly history: Chain;
   /** The highest durable batches that each other store was seen to report (R19). */
   readonly seen: ReadonlyMap<StoreId, readonly Sighting[]>;
   /** The promise floor: the implied promise of every absent register (R14). It never decreases. */
@@ -59,7 +59,7 @@ export interface DurableState {
 const identityName: MetaName = "identity";
 const seenName: MetaName = "seen";
 const floorName: MetaName = "floor";
-const linkPrefix = "link/";
+const historyPrefix = "link/";
 
 /** The name and encoded value of a metadata record. */
 export type MetaEntry = readonly [MetaName, Uint8Array];
@@ -68,12 +68,12 @@ export function identityMeta(identity: Identity): MetaEntry {
   return [identityName, encodeText(JSON.stringify({ format: formatVersion, ...identity }))];
 }
 
-export function linkMeta(link: Link): MetaEntry {
-  return [linkName(link), encodeLink(link)];
+export function historyEntryMeta(link: Link): MetaEntry {
+  return [historyEntryName(link), encodeHistoryEntry(link)];
 }
 
-export function linkName({ configuration }: Link): MetaName {
-  return `${linkPrefix}${String(configuration.epoch).padStart(16, "0")}`;
+export function historyEntryName({ configuration }: Link): MetaName {
+  return `${historyPrefix}${String(configuration.epoch).padStart(16, "0")}`;
 }
 
 export function seenMeta(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
@@ -102,10 +102,10 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
     format === formatVersion,
     `the store's identity record has format ${format}; this release supports format ${formatVersion}`,
   );
-  const names = [...meta.keys()].filter((name) => name.startsWith(linkPrefix)).toSorted();
-  const chain = names.map((name) => decodeLink(meta.get(name) ?? new Uint8Array()));
-  for (const [index, { configuration }] of chain.entries()) {
-    const before = chain[index - 1];
+  const names = [...meta.keys()].filter((name) => name.startsWith(historyPrefix)).toSorted();
+  const history = names.map((name) => decodeHistoryEntry(meta.get(name) ?? new Uint8Array()));
+  for (const [index, { configuration }] of history.entries()) {
+    const before = history[index - 1];
     assert(
       before === undefined || before.configuration.epoch + 1 === configuration.epoch,
       "stored configurations must have consecutive epochs (rule R3)",
@@ -121,14 +121,14 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
       reservation: identity.reservation,
       ...(identity.retired === undefined ? {} : { retired: identity.retired }),
     },
-    chain,
+    history,
     seen: new Map(pairs),
-    floor: floorIn(meta.get(floorName)),
+    floor: decodeFloor(meta.get(floorName)),
     level,
   };
 }
 
-function floorIn(bytes: Uint8Array | undefined): Ballot {
+function decodeFloor(bytes: Uint8Array | undefined): Ballot {
   if (bytes === undefined) return zeroBallot;
   const floor = JSON.parse(decodeText(bytes)) as Ballot;
   assert(isBallot(floor) && typeof floor.proposer === "string", "the stored promise floor must be a valid ballot");
@@ -138,12 +138,12 @@ function floorIn(bytes: Uint8Array | undefined): Ballot {
 /** The state of a store that was never formatted, with its new id. */
 export function blankState(store: StoreId): DurableState {
   const identity = { store, cluster: undefined, forming: undefined, reservation: undefined };
-  return { identity, chain: [], seen: new Map(), floor: zeroBallot, level: 1 };
+  return { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 };
 }
 
 /** Returns the configuration that this store has adopted. */
-export function adoptedIn({ chain }: DurableState): Configuration | undefined {
-  return chain.at(-1)?.configuration;
+export function adoptedConfiguration({ history }: DurableState): Configuration | undefined {
+  return history.at(-1)?.configuration;
 }
 
 /**
@@ -153,26 +153,26 @@ export function adoptedIn({ chain }: DurableState): Configuration | undefined {
 const stages = new WeakMap<Chain, { readonly identity: Identity; readonly stage: Stage }>();
 
 /** Returns a store's lifecycle stage (R12). */
-export function stageOf({ identity, chain }: Pick<DurableState, "identity" | "chain">): Stage {
-  const known = stages.get(chain);
+export function stageOf({ identity, history }: Pick<DurableState, "identity" | "history">): Stage {
+  const known = stages.get(history);
   if (known?.identity === identity) return known.stage;
-  const stage = findStage(identity, chain);
-  stages.set(chain, { identity, stage });
+  const stage = findStage(identity, history);
+  stages.set(history, { identity, stage });
   return stage;
 }
 
-function findStage(identity: Identity, chain: Chain): Stage {
-  const configuration = chain.at(-1)?.configuration;
+function findStage(identity: Identity, history: Chain): Stage {
+  const configuration = history.at(-1)?.configuration;
   if (configuration === undefined) return { kind: "blank" };
   if (identity.retired !== undefined) return { kind: "retired", removed: identity.retired.removed };
-  const names = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
+  const includesStore = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
   // A store that was excluded once stays retired, even if a later configuration includes it again, because its data is
   // out of date. Entries before the first one that includes the store are only history that it was given. Releases up
   // to 0.2.0 do not store the retirement, but never delete an entry.
-  const joined = chain.findIndex(names);
-  if (joined < 0 || !chain.slice(joined).every(names)) {
+  const joined = history.findIndex(includesStore);
+  if (joined < 0 || !history.slice(joined).every(includesStore)) {
     // After a jump, the old set of a joint configuration may be the only record that the store was a member (T3).
-    return { kind: "retired", removed: chain.some((link) => isCommitted(link.configuration, identity.store)) };
+    return { kind: "retired", removed: history.some((link) => isCommitted(link.configuration, identity.store)) };
   }
   if (identity.forming !== undefined) return { kind: "forming" };
   return isCommitted(configuration, identity.store) ? { kind: "member" } : { kind: "joining" };

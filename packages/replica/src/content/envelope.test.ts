@@ -8,17 +8,17 @@ import {
   decodeEnvelope,
   emptyEnvelope,
   encodeEnvelope,
-  hasMarks,
+  hasTransactionState,
   isTombstone,
   originsMax,
   presenceOf,
-  recorded,
+  recordApplied,
 } from "./envelope.ts";
 
 const origin = "origin-a" as ProposerId;
 const ballot = (counter: number, epoch = 1): Ballot => ({ epoch, counter, proposer: "p" as ProposerId });
 const withEntry = (number: number, counter: number): Envelope =>
-  recorded(
+  recordApplied(
     { ...emptyEnvelope, ballot: ballot(counter), payload: new Uint8Array([7]), version: 1 },
     {
       origin,
@@ -28,25 +28,25 @@ const withEntry = (number: number, counter: number): Envelope =>
   );
 
 describe("R17: detecting whether an in-doubt operation was applied", () => {
-  const suspect = { origin, number: 5, birth: ballot(10) };
-  const present = (envelope: Envelope) => presenceOf(suspect, envelope);
+  const suspect = { origin, number: 5, lowerBound: ballot(10) };
+  const checkPresence = (envelope: Envelope) => presenceOf(suspect, envelope);
 
   it("reports it as applied, at the entry's ballot, if its origin's entry has the same or a higher number", () => {
-    expect(present(withEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
-    expect(present(withEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
+    expect(checkPresence(withEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
+    expect(checkPresence(withEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
   });
 
   it("reports it as not applied if its origin's entry has a lower number", () => {
-    expect(present(withEntry(4, 12))).toEqual({ kind: "not-in" });
+    expect(checkPresence(withEntry(4, 12))).toEqual({ kind: "not-in" });
   });
 
   it("reports it as not applied if it has no entry and none above its lower-bound ballot was evicted", () => {
-    expect(present({ ...emptyEnvelope, forgotten: ballot(10) })).toEqual({ kind: "not-in" });
-    expect(present({ ...emptyEnvelope, forgotten: zeroBallot })).toEqual({ kind: "not-in" });
+    expect(checkPresence({ ...emptyEnvelope, forgotten: ballot(10) })).toEqual({ kind: "not-in" });
+    expect(checkPresence({ ...emptyEnvelope, forgotten: zeroBallot })).toEqual({ kind: "not-in" });
   });
 
   it("reports unknown if an entry above its lower-bound ballot was evicted", () => {
-    expect(present({ ...emptyEnvelope, forgotten: ballot(11) })).toEqual({ kind: "unknown" });
+    expect(checkPresence({ ...emptyEnvelope, forgotten: ballot(11) })).toEqual({ kind: "unknown" });
   });
 
   it.each([
@@ -62,7 +62,7 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
   it("evicts the origins with the lowest ballots, and records the highest evicted ballot", () => {
     let envelope = emptyEnvelope;
     for (let index = 1; index <= originsMax + 2; index++) {
-      envelope = recorded(envelope, { origin: `o${index}` as ProposerId, number: 1, ballot: ballot(index) });
+      envelope = recordApplied(envelope, { origin: `o${index}` as ProposerId, number: 1, ballot: ballot(index) });
     }
     expect(envelope.entries.map((entry) => entry.origin)).toHaveLength(originsMax);
     expect(envelope.entries.some((entry) => entry.origin === "o1" || entry.origin === "o2")).toBe(false);
@@ -70,7 +70,7 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
   });
 
   it("throws if an origin's operations are recorded out of order", () => {
-    expect(() => recorded(withEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(/sequence order/);
+    expect(() => recordApplied(withEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(/sequence order/);
   });
 });
 
@@ -84,37 +84,37 @@ describe("the envelope codec", () => {
   });
 
   it("round-trips locks and commit records, and does not treat such a register as a tombstone (R23)", () => {
-    const hold = { transaction: "p.7", home: "a", attempt: 2 };
+    const lock = { transaction: "p.7", primaryKey: "a", attempt: 2 };
     const payload = Uint8Array.of(1, 2);
-    const rest = [
+    const secondaryUpdates = [
       { key: "b", write: { payload } },
       { key: "c", write: { payload: undefined } },
       { key: "d", write: undefined },
     ];
-    const note = { transaction: "p.6", rest };
+    const commitRecord = { transaction: "p.6", secondaryUpdates: rest };
     const deleted: Envelope = { ...withEntry(5, 12), payload: undefined, version: 0 };
-    for (const marks of [
-      { hold, note: undefined },
-      { hold: undefined, note },
-      { hold, note },
+    for (const transactionState of [
+      { lock: hold, commitRecord: undefined },
+      { lock: undefined, commitRecord: note },
+      { lock: hold, commitRecord: note },
     ]) {
-      const bytes = encodeEnvelope({ ...deleted, marks });
-      expect(decodeEnvelope(bytes)).toEqual({ ...deleted, marks });
-      expect(decodeContent(bytes).marks).toEqual(marks);
-      expect([hasMarks(bytes), isTombstone(bytes)]).toEqual([true, false]);
+      const bytes = encodeEnvelope({ ...deleted, transactionState });
+      expect(decodeEnvelope(bytes)).toEqual({ ...deleted, marks: transactionState });
+      expect(decodeContent(bytes).transactionState).toEqual(transactionState);
+      expect([hasTransactionState(bytes), isTombstone(bytes)]).toEqual([true, false]);
     }
-    expect([hasMarks(encodeEnvelope(deleted)), isTombstone(encodeEnvelope(deleted))]).toEqual([false, true]);
+    expect([hasTransactionState(encodeEnvelope(deleted)), isTombstone(encodeEnvelope(deleted))]).toEqual([false, true]);
   });
 
   it("round-trips a tag, with or without transaction state", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, tag: "a lease" };
-    const rest = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
-    const marks = { hold: undefined, note: { transaction: "p.6", rest } };
-    for (const envelope of [live, { ...live, marks }]) {
+    const secondaryUpdates = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
+    const transactionState = { lock: undefined, commitRecord: { transaction: "p.6", secondaryUpdates: rest } };
+    for (const envelope of [live, { ...live, transactionState: marks }]) {
       const bytes = encodeEnvelope(envelope);
       expect(decodeEnvelope(bytes)).toEqual(envelope);
       expect(decodeContent(bytes)).toMatchObject({ tag: "a lease", version: 1 });
-      expect([hasMarks(bytes), isTombstone(bytes)]).toEqual(["marks" in envelope, false]);
+      expect([hasTransactionState(bytes), isTombstone(bytes)]).toEqual(["transactionState" in envelope, false]);
     }
   });
 
@@ -122,7 +122,7 @@ describe("the envelope codec", () => {
     const process = "a-process-with-a-long-id" as ProposerId;
     const by = (counter: number): Ballot => ({ epoch: 1, counter, proposer: process });
     const written: Envelope = { ...emptyEnvelope, ballot: by(9), version: 1, payload: Uint8Array.of(7) };
-    const envelope = recorded(written, { origin: process, number: 3, ballot: by(9) });
+    const envelope = recordApplied(written, { origin: process, number: 3, ballot: by(9) });
     const text = Buffer.from(encodeEnvelope(envelope)).toString("latin1");
     expect(text.split(process)).toHaveLength(2);
     expect(decodeEnvelope(encodeEnvelope(envelope))).toEqual(envelope);

@@ -10,10 +10,10 @@ import {
 } from "@quorate/synod";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Current } from "../api/change.ts";
-import { type Marks, type Position, readMarks, writeMarks } from "./marks.ts";
+import { type TransactionState, type Position, readTransactionState, writeTransactionState } from "./marks.ts";
 
 /** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
-export interface Entry {
+export interface AppliedEntry {
   /** The process that submitted the operation. */
   readonly origin: ProposerId;
   /** The highest operation number applied. The origin's lower-numbered operations were applied earlier or abandoned. */
@@ -45,7 +45,7 @@ export interface Content {
   /** The last transaction that wrote the register. Later single-key writes and deletes keep it. */
   readonly stamp?: Stamp;
   /** The transaction lock and commit record, if any (R23). */
-  readonly marks?: Marks;
+  readonly transactionState?: TransactionState;
 }
 
 /**
@@ -54,17 +54,17 @@ export interface Content {
  */
 export interface Envelope extends Content {
   /** The last applied operation of each recent origin. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly AppliedEntry[];
   /** Entries up to this ballot may be missing, because they were evicted or the key was garbage-collected. */
   readonly forgotten: Ballot;
 }
 
 /** An operation that may have been applied by an earlier attempt (R17). */
-export interface Suspect {
+export interface InDoubtOperation {
   readonly origin: ProposerId;
   readonly number: number;
   /** A ballot lower than that of every round that ever carried the operation. */
-  readonly birth: Ballot;
+  readonly lowerBound: Ballot;
 }
 
 /**
@@ -88,10 +88,10 @@ export const formatVersion = 2;
  * The flags that an envelope adds to {@link formatVersion} for its optional parts. Transaction state and tags require
  * the transactions format level, and stamps require level 4.
  */
-const markedFlag = 1;
+const transactionStateFlag = 1;
 const taggedFlag = 2;
 const stampedFlag = 4;
-const formatMax = formatVersion + markedFlag + taggedFlag + stampedFlag;
+const formatMax = formatVersion + transactionStateFlag + taggedFlag + stampedFlag;
 
 /** The envelope of a register that has never been written or garbage-collected. */
 export const emptyEnvelope: Envelope = {
@@ -122,20 +122,20 @@ export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; reado
  * Determines whether an in-doubt operation was applied (R17). `envelope` is the value that a prepare quorum returned,
  * or {@link absentEnvelope}.
  */
-export function presenceOf(suspect: Suspect, envelope: Envelope): Presence {
+export function presenceOf(operation: InDoubtOperation, envelope: Envelope): Presence {
   const notIn: Presence = { kind: "not-in" };
-  const entry = envelope.entries.find(({ origin }) => origin === suspect.origin);
-  if (entry !== undefined) return entry.number >= suspect.number ? { kind: "in", ballot: entry.ballot } : notIn;
+  const entry = envelope.entries.find(({ origin }) => origin === operation.origin);
+  if (entry !== undefined) return entry.number >= operation.number ? { kind: "in", ballot: entry.ballot } : notIn;
   // If the operation had been applied and its entry evicted, `forgotten` would be above its lower-bound ballot.
-  return compareBallots(envelope.forgotten, suspect.birth) <= 0 ? notIn : { kind: "unknown" };
+  return compareBallots(envelope.forgotten, operation.lowerBound) <= 0 ? notIn : { kind: "unknown" };
 }
 
 /**
  * Records that an origin's operation was applied. If there are too many origins, evicts the entry with the lowest
  * ballot.
  */
-export function recorded(envelope: Envelope, entry: Entry): Envelope {
-  const entries: Entry[] = [];
+export function recordApplied(envelope: Envelope, entry: AppliedEntry): Envelope {
+  const entries: AppliedEntry[] = [];
   for (const each of envelope.entries) {
     if (each.origin !== entry.origin) entries.push(each);
     else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (rule R17)");
@@ -152,13 +152,13 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
 
 /** Returns the state that a change sees in an unlocked register. A tombstone's revision is never visible. */
 export function currentOf(content: Content): Current | undefined {
-  const { payload, marks } = content;
-  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");
-  return payload && new Seen(content, payload);
+  const { payload, transactionState } = content;
+  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");
+  return payload && new LazyCurrent(content, payload);
 }
 
 /** Computes the revision lazily, because few changes read it. */
-class Seen implements Current {
+class LazyCurrent implements Current {
   readonly #content: Content;
   readonly payload: Uint8Array;
 
@@ -190,7 +190,7 @@ const writer = new ByteWriter();
 
 /** Encodes an envelope as the value of a register. */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
-  const { payload, tag, stamp, entries, forgotten, marks } = envelope;
+  const { payload, tag, stamp, entries, forgotten, transactionState } = envelope;
   // The reset also discards the partial output of an earlier encoding that threw.
   writer.reset();
   writer.number(formatOf(envelope)).ballot(envelope.ballot).number(envelope.index);
@@ -201,12 +201,12 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
   writer.number(entries.length);
   for (const { origin, number, ballot } of entries) writer.id(origin).number(number).ballot(ballot);
   writer.ballot(forgotten);
-  if (marks !== undefined) writeMarks(writer, marks);
+  if (transactionState !== undefined) writeTransactionState(writer, transactionState);
   return writer.finish();
 }
 
-function formatOf({ marks, tag, stamp }: Envelope): number {
-  const flags = (marks === undefined ? 0 : markedFlag) + (tag === undefined ? 0 : taggedFlag);
+function formatOf({ transactionState, tag, stamp }: Envelope): number {
+  const flags = (transactionState === undefined ? 0 : transactionStateFlag) + (tag === undefined ? 0 : taggedFlag);
   return formatVersion + flags + (stamp === undefined ? 0 : stampedFlag);
 }
 
@@ -221,8 +221,8 @@ export function hasStamp(bytes: Uint8Array): boolean {
 }
 
 /** Returns whether an encoded envelope has a transaction lock or a commit record. */
-export function hasMarks(bytes: Uint8Array): boolean {
-  return hasFlag(bytes[0], markedFlag);
+export function hasTransactionState(bytes: Uint8Array): boolean {
+  return hasFlag(bytes[0], transactionStateFlag);
 }
 
 /** Returns whether an encoded envelope has a tag. */
@@ -255,21 +255,21 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const content = readContent(reader);
   const count = reader.number();
   assert(count <= originsMax, `a value envelope must record at most ${originsMax} origins, got ${count}`);
-  const entries: Entry[] = [];
+  const entries: AppliedEntry[] = [];
   for (let position = 0; position < count; position++) {
     entries.push({ origin: reader.id() as ProposerId, number: reader.number(), ballot: reader.ballot() });
   }
   const forgotten = reader.ballot();
-  const marks = hasMarks(bytes) ? readMarks(reader) : undefined;
+  const transactionState = hasTransactionState(bytes) ? readTransactionState(reader) : undefined;
   reader.end();
   const envelope = { ...content, entries, forgotten };
-  return marks === undefined ? envelope : { ...envelope, marks };
+  return transactionState === undefined ? envelope : { ...envelope, transactionState };
 }
 
 /** Decodes the content and the transaction state. The deduplication entries are skipped where possible. */
 export function decodeContent(bytes: Uint8Array): Content {
   // The transaction state is at the end of the envelope.
-  return hasMarks(bytes) ? decodeEnvelope(bytes) : readContent(new ByteReader(bytes));
+  return hasTransactionState(bytes) ? decodeEnvelope(bytes) : readContent(new ByteReader(bytes));
 }
 
 function readContent(reader: ByteReader): Content {

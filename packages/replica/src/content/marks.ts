@@ -2,17 +2,17 @@ import { type Ballot, assert } from "@quorate/synod";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 
 /** A transaction's lock on a register. Until it is released, no other operation reads or writes the register (R23). */
-export interface Hold {
+export interface Lock {
   /** The transaction's id. */
   readonly transaction: string;
   /** The transaction's primary key, whose register decides whether it commits. */
-  readonly home: string;
+  readonly primaryKey: string;
   /** How often the transaction has been aborted. Conflicting operations wait longer for a higher number. */
   readonly attempt: number;
 }
 
 /** The update that a committed transaction applies to one of its secondary keys. */
-export interface Finish {
+export interface SecondaryUpdate {
   /** The key to update and unlock. */
   readonly key: string;
   /** The write, or undefined if the key was only read. */
@@ -44,80 +44,85 @@ export interface Position {
 export const assignedLevel = 4;
 
 /** A transaction's commit record. It stays on the primary key until all other keys are updated. */
-export interface Note {
+export interface CommitRecord {
   /** The transaction's id. */
   readonly transaction: string;
   /** The updates of the other keys. */
-  readonly rest: readonly Finish[];
+  readonly secondaryUpdates: readonly SecondaryUpdate[];
 }
 
 /** The transaction state stored in a register. */
-export interface Marks {
+export interface TransactionState {
   /** The lock, if any. */
-  readonly hold: Hold | undefined;
+  readonly lock: Lock | undefined;
   /** The commit record, if any. */
-  readonly note: Note | undefined;
+  readonly commitRecord: CommitRecord | undefined;
 }
 
 /** Builds the transaction state, or returns undefined if there is neither a lock nor a commit record. */
-export function marksOf(hold: Hold | undefined, note: Note | undefined): Marks | undefined {
-  return hold === undefined && note === undefined ? undefined : { hold, note };
+export function transactionStateOf(
+  lock: Lock | undefined,
+  commitRecord: CommitRecord | undefined,
+): TransactionState | undefined {
+  return lock === undefined && commitRecord === undefined ? undefined : { lock, commitRecord };
 }
 
-const finishes = ["keep", "delete", "write", "write with a tag"] as const;
+const updateKinds = ["keep", "delete", "write", "write with a tag"] as const;
 
 /** Added to the code of an update that is followed by an assigned revision and version. */
-const assignedFlag = finishes.length;
+const assignedFlag = updateKinds.length;
 
-export function writeMarks(writer: ByteWriter, { hold, note }: Marks): void {
-  writer.number(hold === undefined ? 0 : 1);
-  if (hold !== undefined) writer.text(hold.transaction).text(hold.home).number(hold.attempt);
-  writer.number(note === undefined ? 0 : 1);
-  if (note === undefined) return;
-  writer.text(note.transaction).number(note.rest.length);
-  for (const { key, write } of note.rest) {
+export function writeTransactionState(writer: ByteWriter, { lock, commitRecord }: TransactionState): void {
+  writer.number(lock === undefined ? 0 : 1);
+  if (lock !== undefined) writer.text(lock.transaction).text(lock.primaryKey).number(lock.attempt);
+  writer.number(commitRecord === undefined ? 0 : 1);
+  if (commitRecord === undefined) return;
+  writer.text(commitRecord.transaction).number(commitRecord.secondaryUpdates.length);
+  for (const { key, write } of commitRecord.secondaryUpdates) {
     const assigned = write?.assigned;
-    writer.text(key).number(finishes.indexOf(finishOf(write)) + (assigned === undefined ? 0 : assignedFlag));
+    writer.text(key).number(updateKinds.indexOf(updateKindOf(write)) + (assigned === undefined ? 0 : assignedFlag));
     if (write?.payload !== undefined) writer.bytes(write.payload);
     if (write?.tag !== undefined) writer.text(write.tag);
     if (assigned !== undefined) writer.ballot(assigned.ballot).number(assigned.index).number(assigned.version);
   }
 }
 
-function finishOf(write: Write | undefined): (typeof finishes)[number] {
+function updateKindOf(write: Write | undefined): (typeof updateKinds)[number] {
   if (write === undefined) return "keep";
   if (write.payload === undefined) return "delete";
   return write.tag === undefined ? "write" : "write with a tag";
 }
 
 /** Decodes the transaction state. Payloads are views of the reader's buffer. */
-export function readMarks(reader: ByteReader): Marks {
-  const hold =
-    reader.number() === 0 ? undefined : { transaction: reader.text(), home: reader.text(), attempt: reader.number() };
-  const note = reader.number() === 0 ? undefined : readNote(reader);
-  const marks = marksOf(hold, note);
-  assert(marks !== undefined, "a register in this format must have a transaction lock or a commit record");
-  return marks;
+export function readTransactionState(reader: ByteReader): TransactionState {
+  const lock =
+    reader.number() === 0
+      ? undefined
+      : { transaction: reader.text(), primaryKey: reader.text(), attempt: reader.number() };
+  const commitRecord = reader.number() === 0 ? undefined : readCommitRecord(reader);
+  const state = transactionStateOf(lock, commitRecord);
+  assert(state !== undefined, "a register in this format must have a transaction lock or a commit record");
+  return state;
 }
 
-function readNote(reader: ByteReader): Note {
+function readCommitRecord(reader: ByteReader): CommitRecord {
   const transaction = reader.text();
-  const rest: Finish[] = [];
+  const secondaryUpdates: SecondaryUpdate[] = [];
   for (let left = reader.number(); left > 0; left--) {
     const key = reader.text();
     const code = reader.number();
     const isAssigned = code > assignedFlag;
-    const finish = finishes[isAssigned ? code - assignedFlag : code];
-    assert(finish !== undefined, "a commit record must keep, delete or write each key");
-    const write = finish === "keep" ? undefined : readWrite(reader, finish);
+    const updateKind = updateKinds[isAssigned ? code - assignedFlag : code];
+    assert(updateKind !== undefined, "a commit record must keep, delete or write each key");
+    const write = updateKind === "keep" ? undefined : readWrite(reader, updateKind);
     const assigned = isAssigned && { ballot: reader.ballot(), index: reader.number(), version: reader.number() };
-    rest.push({ key, write: write && assigned ? { ...write, assigned } : write });
+    secondaryUpdates.push({ key, write: write && assigned ? { ...write, assigned } : write });
   }
-  return { transaction, rest };
+  return { transaction, secondaryUpdates };
 }
 
-function readWrite(reader: ByteReader, finish: (typeof finishes)[number]): Write {
-  if (finish === "delete") return { payload: undefined };
+function readWrite(reader: ByteReader, updateKind: (typeof updateKinds)[number]): Write {
+  if (updateKind === "delete") return { payload: undefined };
   const payload = reader.bytes();
-  return finish === "write" ? { payload } : { payload, tag: reader.text() };
+  return updateKind === "write" ? { payload } : { payload, tag: reader.text() };
 }

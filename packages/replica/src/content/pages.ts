@@ -3,7 +3,7 @@ import type { Ballot } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
 
 /** Converts a store's page to a scan reply, without bare promises. `total` is the number of registers in the store. */
-export function scannedPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
+export function toScanPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
   const keys: string[] = [];
   const ballots: Ballot[] = [];
   const values: Uint8Array[] = [];

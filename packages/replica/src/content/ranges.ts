@@ -2,7 +2,7 @@ import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "./keys.ts";
 
 /** The highest code point, and the surrogate range. */
-const last = 0x10ffff;
+const codePointMax = 0x10ffff;
 const [surrogates, afterSurrogates] = [0xd800, 0xe000];
 
 /** Returns the range of all keys that start with `prefix`. */
@@ -26,13 +26,13 @@ export function textBefore(key: string): string {
   // No string sorts between `before` and `before` followed by NUL.
   if (point === undefined || point === 0) return before;
   const lower = point === afterSurrogates ? surrogates - 1 : point - 1;
-  return `${before}${String.fromCodePoint(lower, last)}`;
+  return `${before}${String.fromCodePoint(lower, codePointMax)}`;
 }
 
 /** Returns the exclusive upper bound of the keys with a prefix, or undefined if there is none. */
 function afterPrefix(prefix: string): string | undefined {
   const points = Array.from(prefix);
-  while (points.at(-1)?.codePointAt(0) === last) points.pop();
+  while (points.at(-1)?.codePointAt(0) === codePointMax) points.pop();
   const point = points.pop()?.codePointAt(0);
   if (point === undefined) return undefined;
   return `${points.join("")}${String.fromCodePoint(point === surrogates - 1 ? afterSurrogates : point + 1)}`;

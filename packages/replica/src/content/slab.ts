@@ -29,25 +29,25 @@ class Slab {
 }
 
 /** Separate slabs, so that short-lived copies leave no holes between long-lived ones. */
-const [kept, passing, given] = [new Slab(), new Slab(), new Slab()];
+const [longLived, shortLived, callerOwned] = [new Slab(), new Slab(), new Slab()];
 
 /**
  * Returns a long-lived copy of `bytes`. It is allocated from a pool, so its underlying buffer is shared with other
  * copies.
  */
 export function copyOf(bytes: Uint8Array): Uint8Array {
-  return kept.copyOf(bytes);
+  return longLived.copyOf(bytes);
 }
 
 /** Like {@link copyOf}, for a copy that lives no longer than one round or batch. */
-export function copyBriefly(bytes: Uint8Array): Uint8Array {
-  return passing.copyOf(bytes);
+export function copyShortLived(bytes: Uint8Array): Uint8Array {
+  return shortLived.copyOf(bytes);
 }
 
 /**
  * Returns a copy to hand to a caller. A caller can access an array's entire buffer, so this slab contains only copies
  * that were handed to callers.
  */
-export function copyFor(bytes: Uint8Array): Uint8Array {
-  return given.copyOf(bytes);
+export function copyForCaller(bytes: Uint8Array): Uint8Array {
+  return callerOwned.copyOf(bytes);
 }

@@ -14,12 +14,12 @@ import { stageOf } from "./durable-state.ts";
 const member = (name: string): Member =>
   ({ node: name, store: `store-${name}`, address: `memory://${name}` }) as Member;
 const id = (text: string): Configuration["id"] => text as Configuration["id"];
-const chainOf = (...configurations: readonly Configuration[]): Chain =>
+const historyOf = (...configurations: readonly Configuration[]): Chain =>
   configurations.map((configuration) => ({ configuration, ballot: { ...zeroBallot, counter: configuration.epoch } }));
 const identityOf = (name: string) => {
   return { store: member(name).store, cluster: "c", forming: undefined, reservation: undefined };
 };
-const stage = (name: string, chain: Chain) => stageOf({ identity: identityOf(name), chain });
+const stage = (name: string, history: Chain) => stageOf({ identity: identityOf(name), history });
 
 const alone = formed(member("a"), id("1"));
 const joint = enterJoint(alone, [member("a"), member("b")], id("2"));
@@ -28,45 +28,45 @@ const aborted = abortJoint(joint, id("4"));
 
 describe("R12: a store's lifecycle stage", () => {
   it.each([
-    ["blank without any configuration", "b", chainOf(), { kind: "blank" }],
-    ["joining while only the new member set includes it", "b", chainOf(joint), { kind: "joining" }],
-    ["member while it is in the old set of a joint configuration", "a", chainOf(alone, joint), { kind: "member" }],
-    ["member once its addition is committed", "b", chainOf(joint, both), { kind: "member" }],
+    ["blank without any configuration", "b", historyOf(), { kind: "blank" }],
+    ["joining while only the new member set includes it", "b", historyOf(joint), { kind: "joining" }],
+    ["member while it is in the old set of a joint configuration", "a", historyOf(alone, joint), { kind: "member" }],
+    ["member once its addition is committed", "b", historyOf(joint, both), { kind: "member" }],
     [
       "retired, but not removed, after its addition is aborted",
       "b",
-      chainOf(joint, aborted),
+      historyOf(joint, aborted),
       { kind: "retired", removed: false },
     ],
-  ] as const)("is %s", (_, name, chain, expected) => {
-    expect(stage(name, chain)).toEqual(expected);
+  ] as const)("is %s", (_, name, history, expected) => {
+    expect(stage(name, history)).toEqual(expected);
   });
 
   it("is retired and removed once a later configuration excludes it", () => {
     const leaving = enterJoint(both, [member("a")], id("5"));
     const without = leaveJoint(leaving, id("6"));
-    expect(stage("b", chainOf(joint, both, leaving, without))).toEqual({ kind: "retired", removed: true });
+    expect(stage("b", historyOf(joint, both, leaving, without))).toEqual({ kind: "retired", removed: true });
   });
 
   it("stays retired even if a later configuration includes the store again", () => {
     const again = enterJoint(aborted, [member("a"), member("b")], id("7"));
-    expect(stage("b", chainOf(joint, aborted, again))).toEqual({ kind: "retired", removed: false });
+    expect(stage("b", historyOf(joint, aborted, again))).toEqual({ kind: "retired", removed: false });
   });
 
   it("is cached per configuration history, and recomputed if the identity changes", () => {
-    let looks = 0;
-    const links = chainOf(joint, both).map((link) => ({
+    let reads = 0;
+    const links = historyOf(joint, both).map((link) => ({
       ...link,
       get configuration() {
-        looks++;
+        reads++;
         return link.configuration;
       },
     }));
-    const state = { identity: identityOf("b"), chain: links };
+    const state = { identity: identityOf("b"), history: links };
     expect(stageOf(state)).toEqual({ kind: "member" });
-    const before = looks;
+    const before = reads;
     expect(stageOf({ ...state })).toEqual({ kind: "member" });
-    expect(looks).toBe(before);
+    expect(reads).toBe(before);
     const forming = { token: "t", list: [] };
     expect(stageOf({ ...state, identity: { ...state.identity, forming } })).toEqual({ kind: "forming" });
   });

@@ -18,7 +18,7 @@ export function hashOf(key: string, { epoch, counter, proposer }: Ballot): numbe
 }
 
 /** Adds a hash to a checksum. Addition is commutative, so a partial range can be summed without its keys. */
-export function added(sum: number, hash: number): number {
+export function addToChecksum(sum: number, hash: number): number {
   const result = sum + hash;
   return result >= modulus ? result - modulus : result;
 }

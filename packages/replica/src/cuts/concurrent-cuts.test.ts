@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { keptMax } from "../acceptor/kept-cuts.ts";
-import type { Cut } from "../api/cut.ts";
+import { openSnapshotsMax } from "../acceptor/kept-cuts.ts";
+import type { BackupSnapshot } from "../api/cut.ts";
 import type { AcceptorStore, StoreSnapshot } from "../api/ports.ts";
 import { type TestNode, reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
@@ -41,7 +41,7 @@ async function start(names: readonly string[], seed = 1) {
 const cutAt = ({ replica }: TestNode, isWanted?: () => boolean) => replica.cut(cluster.now() + 20_000, isWanted);
 const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch ?? 0;
 
-async function keysOf(cut: Cut): Promise<readonly string[]> {
+async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
   const keys: string[] = [];
   for await (const page of cut.pages()) keys.push(...page.map(({ key }) => key));
   return keys;
@@ -102,9 +102,9 @@ describe("concurrent backup snapshots (R25)", () => {
     const { allFreed } = await start(["a"]);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
-    const open: Cut[] = [];
-    while (open.length < keptMax) open.push(await cutAt(a));
-    await expect(a.replica.cut(cluster.now() + 1_000)).rejects.toThrow(`already holds ${keptMax} snapshots`);
+    const open: BackupSnapshot[] = [];
+    while (open.length < openSnapshotsMax) open.push(await cutAt(a));
+    await expect(a.replica.cut(cluster.now() + 1_000)).rejects.toThrow(`already holds ${openSnapshotsMax} snapshots`);
     const queued = cutAt(a);
     for (const cut of open) expect(await keysOf(cut)).toEqual(["key"]);
     for (const cut of open) await cut.close();

@@ -1,4 +1,4 @@
-import type { Cut } from "../api/cut.ts";
+import type { BackupSnapshot } from "../api/cut.ts";
 import { OperationError, type Reason } from "../api/error.ts";
 import type { Clock, Random } from "../api/ports.ts";
 
@@ -15,7 +15,7 @@ export class NoCut extends Error {
 /** A confirmed snapshot, which any number of backups may read. */
 export interface TakenCut {
   /** Opens a reader, which calls `onClosed` once. */
-  readonly open: (onClosed: () => void) => Cut;
+  readonly open: (onClosed: () => void) => BackupSnapshot;
   /** Notifies the members to close their store snapshots. */
   readonly release: () => void;
 }
@@ -33,7 +33,7 @@ export interface CutQueueOptions {
 
 interface Request {
   readonly isWanted: () => boolean;
-  readonly resolve: (cut: Cut) => void;
+  readonly resolve: (cut: BackupSnapshot) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -65,13 +65,13 @@ export class CutQueue {
   }
 
   /** See `Replica.cut`. */
-  async take(deadline: number, isWanted: () => boolean): Promise<Cut> {
+  async take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
     const { clock } = this.#options;
     this.#dropCancelled();
     if (this.#waiting.size >= waitingMax) {
       throw refused("OVERLOADED", `${waitingMax} backups are already waiting on this node; try again later`);
     }
-    const { promise, resolve, reject } = Promise.withResolvers<Cut>();
+    const { promise, resolve, reject } = Promise.withResolvers<BackupSnapshot>();
     const request = { isWanted, resolve, reject };
     this.#waiting.add(request);
     const expire = (): void => {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import type { Cut } from "../api/cut.ts";
+import type { BackupSnapshot } from "../api/cut.ts";
 import { decodeContent } from "../content/envelope.ts";
 import { decodeText } from "../content/text.ts";
 import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
@@ -13,7 +13,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Returns each key of a snapshot with its text, or with `deleted` for a tombstone. */
-async function contentsOf(cut: Cut): Promise<Record<string, string>> {
+async function contentsOf(cut: BackupSnapshot): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
   for await (const page of cut.pages()) {
     for (const { key, content } of page) {

@@ -9,10 +9,10 @@ import {
   withCut,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
-import { keptMax } from "../acceptor/kept-cuts.ts";
-import type { Cut } from "../api/cut.ts";
+import { openSnapshotsMax } from "../acceptor/kept-cuts.ts";
+import type { BackupSnapshot } from "../api/cut.ts";
 import { OperationError } from "../api/error.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
 import { CutQueue, NoCut, type TakenCut, refused } from "./cut-queue.ts";
 import { type GatekeeperOptions, spread } from "./gatekeeper.ts";
@@ -57,7 +57,7 @@ export class Cutter {
   }
 
   /** See `Replica.cut`. */
-  take(deadline: number, isWanted: () => boolean): Promise<Cut> {
+  take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
     return this.#queue.take(deadline, isWanted);
   }
 
@@ -90,7 +90,7 @@ export class Cutter {
     await failpoint("cut-adopt");
     await spread(this.#options, decided.link);
     if (!isChosen || inForce.configuration?.id !== next.id) throw overtaken();
-    if ((await inForce.gate?.opened(clock.now() + gateRoundsMax * roundMs)) === false) {
+    if ((await inForce.gate?.waitUntilOpen(clock.now() + gateRoundsMax * roundMs)) === false) {
       throw new NoCut("MEMBER_UNREACHABLE", "a member did not answer");
     }
     await failpoint("cut-confirm");
@@ -122,7 +122,7 @@ export class Cutter {
     const { inForce, self } = this.#options;
     const { quorum } = inForce.dataElectorate();
     const present = [self];
-    const isEnough = (store: StoreId, body: AnswerBody): boolean => {
+    const isEnough = (store: StoreId, body: ResponseBody): boolean => {
       if (body.kind === "met" && !present.includes(store) && !isQuorum(quorum, present)) present.push(store);
       return isQuorum(quorum, present);
     };
@@ -139,11 +139,11 @@ export class Cutter {
     if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();
     const remained = new Set<StoreId>();
     let failure: NoCut | undefined;
-    const isDone = (store: StoreId, body: AnswerBody): boolean => {
+    const isDone = (store: StoreId, body: ResponseBody): boolean => {
       if (body.kind !== "met") failure = overtaken();
       else if (body.isKept) remained.add(store);
       else {
-        const detail = `${memberWith(next, store)?.node} restarted, or already holds ${keptMax} snapshots for other backups`;
+        const detail = `${memberWith(next, store)?.node} restarted, or already holds ${openSnapshotsMax} snapshots for other backups`;
         failure = new NoCut("MEMBER_UNREACHABLE", detail);
       }
       return failure !== undefined || countsAsCut(next, remained);
@@ -155,7 +155,7 @@ export class Cutter {
   /**
    * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
    */
-  #ask(members: readonly Member[], isDone: (store: StoreId, body: AnswerBody) => boolean): Promise<boolean> {
+  #ask(members: readonly Member[], isDone: (store: StoreId, body: ResponseBody) => boolean): Promise<boolean> {
     const { exchange, inForce, clock, roundMs } = this.#options;
     return new Promise((resolve) => {
       const end = (isAnswered: boolean) => {
@@ -166,7 +166,7 @@ export class Cutter {
       const cancel = clock.after(roundMs, () => end(false));
       let forget = () => {};
       let isOver = false;
-      forget = exchange.ask(members, inForce.context(), { kind: "meet" }, (store, body) => {
+      forget = exchange.request(members, inForce.context(), { kind: "meet" }, (store, body) => {
         if (isOver || !isDone(store, body)) return;
         isOver = true;
         end(true);
@@ -191,7 +191,7 @@ export class Cutter {
    */
   #release(cut: Stable): void {
     const { exchange, inForce } = this.#options;
-    const forget = exchange.ask(
+    const forget = exchange.request(
       namedIn(cut),
       inForce.context(),
       { kind: "release", epoch: cut.epoch },

@@ -3,7 +3,7 @@ import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { CutGate } from "../rounds/cut-gate.ts";
+import { SnapshotGate } from "../rounds/cut-gate.ts";
 import { Gatekeeper, type GatekeeperOptions } from "./gatekeeper.ts";
 
 const [a, b] = ["a", "b"].map((name) => ({ node: name as NodeId, store: name as StoreId, address: name })) as [
@@ -23,7 +23,7 @@ it("the write barrier bounds its outstanding requests while isolated after a sna
   const inForce = {
     adopted: { configuration, ballot: { epoch: 1, counter: 1, proposer: "p" } },
     configuration,
-    gate: new CutGate(configuration, a.store, clock),
+    gate: new SnapshotGate(configuration, a.store, clock),
     onAdopted: () => () => undefined,
     context: () => ({ cluster: "x", epoch: configuration.epoch, configuration: configuration.id }),
     memberOf: () => b,
@@ -33,12 +33,12 @@ it("the write barrier bounds its outstanding requests while isolated after a sna
     self: a.store,
     inForce,
     exchange: {
-      ask: () => {
+      request: () => {
         const question = {};
         kept.add(question);
         return () => void kept.delete(question);
       },
-      tell: () => undefined,
+      notify: () => undefined,
     },
     register: {
       decide: async () => {

@@ -8,7 +8,7 @@ import type { ConfigurationRegister } from "../membership/register.ts";
 export interface GatekeeperOptions {
   readonly self: StoreId;
   readonly inForce: ConfigurationInForce;
-  readonly exchange: Pick<Exchange, "ask" | "tell">;
+  readonly exchange: Pick<Exchange, "request" | "notify">;
   readonly register: Pick<ConfigurationRegister, "decide">;
   readonly clock: Clock;
   readonly random: Random;
@@ -90,10 +90,10 @@ export class Gatekeeper {
     const { inForce, exchange, clock, roundMs } = this.#options;
     const { gate, configuration } = inForce;
     if (gate === undefined || gate.isOpen || configuration === undefined) return;
-    const forget = exchange.ask(votersOf(configuration), inForce.context(), { kind: "meet" }, (store, body) => {
+    const forget = exchange.request(votersOf(configuration), inForce.context(), { kind: "meet" }, (store, body) => {
       if (body.kind !== "met") return;
       if (body.mayBegin) gate.open();
-      else gate.heard(store);
+      else gate.recordAdoption(store);
     });
     this.#questions.push(forget);
     if (this.#questions.length > questionsMax) this.#questions.shift()?.();
@@ -132,7 +132,7 @@ export async function spread(
   // Include the previous history entry, which a member may be missing.
   const links = inForce.adopted === undefined ? [link] : [inForce.adopted, link];
   for (const member of membersOf(link.configuration)) {
-    if (member.store !== self) exchange.tell(member, inForce.context(), { kind: "adopt", links });
+    if (member.store !== self) exchange.notify(member, inForce.context(), { kind: "adopt", links });
   }
   await inForce.adopt([link]);
 }

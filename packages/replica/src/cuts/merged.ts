@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
-import type { CutEntry } from "../api/cut.ts";
+import type { BackupSnapshotEntry } from "../api/cut.ts";
 import { compareKeys, isWithin } from "../content/keys.ts";
 
 /** One store's page of a range, as parallel arrays. It extends to `end`, or to the last key. */
@@ -15,11 +15,11 @@ export interface KeptPart {
  * highest ballot, up to the lowest end of any page.
  */
 export function merged(parts: readonly KeptPart[]): {
-  readonly entries: readonly CutEntry[];
+  readonly entries: readonly BackupSnapshotEntry[];
   readonly end: string | undefined;
 } {
   const [end] = parts.flatMap((part) => part.end ?? []).toSorted(compareKeys);
-  const found = new Map<string, CutEntry>();
+  const found = new Map<string, BackupSnapshotEntry>();
   let isSorted = true;
   for (const [index, { keys, ballots, values }] of parts.entries()) {
     for (const [row, key] of keys.entries()) {

@@ -1,17 +1,17 @@
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import type { Cut, CutEntry } from "../api/cut.ts";
+import type { BackupSnapshot, BackupSnapshotEntry } from "../api/cut.ts";
 import { OperationError } from "../api/error.ts";
-import type { AnswerBody, ControlBody } from "../api/frame.ts";
+import type { ResponseBody, ControlBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import { keyAfter } from "../content/ranges.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import { type KeptPart, merged } from "./merged.ts";
 
-export interface ReadableCutOptions extends Pick<Cut, "epoch" | "level" | "registers"> {
+export interface ReadableCutOptions extends Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
   readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "ask">;
+  readonly exchange: Pick<Exchange, "request">;
   readonly inForce: Pick<ConfigurationInForce, "context">;
   readonly clock: Clock;
   readonly roundMs: number;
@@ -49,7 +49,7 @@ const pageMs = 8;
 const triesMax = 10;
 
 /** Reads a backup snapshot from the members that hold it (R25). */
-export class ReadableCut implements Cut {
+export class ReadableCut implements BackupSnapshot {
   readonly epoch: number;
   readonly level: number;
   readonly members: readonly NodeId[];
@@ -67,7 +67,7 @@ export class ReadableCut implements Cut {
     this.registers = options.registers;
   }
 
-  async *pages(): AsyncGenerator<readonly CutEntry[], void, void> {
+  async *pages(): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
     let row = this.#row(undefined);
     for (let begun = await row.shift(); begun !== undefined; begun = await row.shift()) {
       row.push(this.#after(row.at(-1) ?? Promise.resolve(begun)));
@@ -144,10 +144,10 @@ export class ReadableCut implements Cut {
     );
   }
 
-  #ask(member: Member, question: ControlBody): Promise<AnswerBody | undefined> {
+  #ask(member: Member, question: ControlBody): Promise<ResponseBody | undefined> {
     const { exchange, inForce, clock, roundMs } = this.#options;
     return new Promise((resolve) => {
-      const forget = exchange.ask([member], inForce.context(), question, (_, body) => {
+      const forget = exchange.request([member], inForce.context(), question, (_, body) => {
         cancel();
         resolve(body);
       });

@@ -12,14 +12,14 @@ import {
 import { batchMax } from "../operations/batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
-import type { AnswerBody, ForwardReply } from "../api/frame.ts";
+import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
-import { type KeyQueue, type Operation, isDoubted } from "../operations/key-queue.ts";
-import { carried } from "../operations/operation.ts";
+import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
+import { withAttempt } from "../operations/operation.ts";
 import type { Peers } from "../rounds/peers.ts";
 import type { Clock } from "../api/ports.ts";
-import { Sharing } from "./sharing.ts";
+import { SharedKeyDetector } from "./sharing.ts";
 import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */
@@ -31,19 +31,19 @@ export interface Owner {
 }
 
 /** The result of forwarding. Unless the operations were chosen, the origin runs them itself immediately. */
-export type ForwardEnd =
+export type ForwardResult =
   /** The result of each operation. Undefined for a read whose result is unknown, which is then repeated. */
-  | { readonly kind: "chosen"; readonly answers: readonly (Applied<unknown> | undefined)[] }
+  | { readonly kind: "chosen"; readonly results: readonly (Applied<unknown> | undefined)[] }
   | { readonly kind: "declined" }
   | { readonly kind: "late" };
 
 export interface ForwarderOptions {
   readonly self: { readonly store: StoreId; readonly process: ProposerId };
   readonly exchange: Exchange;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly peers: Peers;
   /** Whether forwarding is enabled on this node. */
-  readonly isOn: boolean;
+  readonly isEnabled: boolean;
   /** Returns the local store's promise for a key, if it is above the accepted ballot and the register is cached. */
   readonly promisedOf: (key: string) => Ballot | undefined;
   readonly clock: Clock;
@@ -57,8 +57,8 @@ interface OpenForward {
   readonly operations: readonly Operation[];
   readonly sentAtMs: number;
   /** The attempts that the owner reported. Each duplicate of the batch can start another. */
-  readonly attempts: { readonly ballot: Ballot; readonly answers: readonly Applied<unknown>[] }[];
-  readonly end: (end: ForwardEnd) => void;
+  readonly attempts: { readonly ballot: Ballot; readonly results: readonly Applied<unknown>[] }[];
+  readonly end: (end: ForwardResult) => void;
 }
 
 /**
@@ -68,7 +68,7 @@ interface Wait {
   readonly owner: StoreId;
   readonly sentAtMs: number;
   readonly timeouts: ForwardTimeouts;
-  end: (end: ForwardEnd) => void;
+  end: (end: ForwardResult) => void;
 }
 
 /** The maximum number of attempts kept per batch. Each comes from another duplicate. */
@@ -88,59 +88,61 @@ export class Forwarder {
   readonly #options: ForwarderOptions;
   /** For each key, how many batches of this node were applied in a row without a change by any other node. */
   readonly #streaks = new Map<string, number>();
-  readonly #sharing: Sharing;
+  readonly #sharing: SharedKeyDetector;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
   /** For each owner, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
-  #looksAtMs: number = Number.POSITIVE_INFINITY;
-  #cancelLook: () => void = () => {};
+  #nextCheckAtMs: number = Number.POSITIVE_INFINITY;
+  #cancelCheck: () => void = () => {};
   /** Whether the last timeout check was postponed to read the messages that arrived during a stall. */
-  #hasHeardOut = false;
+  #wasCheckPostponed = false;
   readonly #replyBarrier: ReplyBarrier;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
     this.#replyBarrier = new ReplyBarrier(options);
-    this.#sharing = new Sharing(options.self.store, options.peers, options.clock);
+    this.#sharing = new SharedKeyDetector(options.self.store, options.peers, options.clock);
   }
 
   /** Returns the preferred proposer of a queue's key, or undefined if this node should propose itself. */
-  ownerOf({ key, rival, isLeft }: KeyQueue): Owner | undefined {
-    const { self, peers, promisedOf, inForce, isOn } = this.#options;
-    if (!isOn) return undefined;
+  ownerOf({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
+    const { self, peers, promisedOf, currentConfiguration, isEnabled } = this.#options;
+    if (!isEnabled) return undefined;
     const known = promisedOf(key);
     // A competing ballot alone may be just a promise floor. An operation whose lower-bound ballot is below the floor
     // could not be proven unapplied on an absent register.
     if (known === undefined) return undefined;
-    const promised = rival === undefined ? known : maxBallot(known, rival);
+    const promised = competingBallot === undefined ? known : maxBallot(known, competingBallot);
     if (promised.proposer === self.process) return undefined;
-    const { configuration } = inForce;
+    const { configuration } = currentConfiguration;
     if (promised.epoch !== configuration?.epoch) return undefined;
     const store = peers.storeOf(promised.proposer);
     const member = store === undefined ? undefined : memberWith(configuration, store);
     // A suspended voter can hold a promise from an operation that it began before the failover.
-    if (member === undefined || member.role !== undefined || peers.isGone(member.store)) return undefined;
+    if (member === undefined || member.role !== undefined || peers.isUnresponsive(member.store)) return undefined;
     // Only this node has changed the key recently, so it takes over the key.
     const streakMax = this.#sharing.streakMax(member.store);
     if ((this.#streaks.get(key) ?? 0) >= streakMax && this.#streaks.delete(key)) return undefined;
-    const gatherer = isLeft ? undefined : this.#sharing.gathererFor(member, configuration);
-    if (gatherer !== undefined)
-      return gatherer.store === self.store ? undefined : { member: gatherer, promised, isNew: true };
-    return this.#isWorthIt(member.store, configuration) ? { member, promised } : undefined;
+    const preferred = staysWithOwner ? undefined : this.#sharing.preferredProposerFor(member, configuration);
+    if (preferred !== undefined)
+      return preferred.store === self.store ? undefined : { member: preferred, promised, isNew: true };
+    return this.#shouldForwardTo(member.store, configuration) ? { member, promised } : undefined;
   }
 
   /** Whether this node takes shared keys over when others forward their operations to it. */
-  get gathers(): boolean {
-    const { isOn, inForce } = this.#options;
+  get takesOverSharedKeys(): boolean {
+    const { isEnabled, currentConfiguration } = this.#options;
     return (
-      isOn && inForce.configuration !== undefined && this.#sharing.mayGather(votersOf(inForce.configuration).length)
+      isEnabled &&
+      currentConfiguration.configuration !== undefined &&
+      this.#sharing.mayOwnSharedKeys(votersOf(currentConfiguration.configuration).length)
     );
   }
 
   /** Selects the operations of a queue that can be forwarded to this owner. */
-  parcelOf({ operations }: KeyQueue, { promised }: Owner): Parcel {
-    return parcelOf(operations, promised, this.#options.batchBytesMax);
+  selectBatch({ operations }: KeyQueue, { promised }: Owner): ForwardedBatch {
+    return selectForwardable(operations, promised, this.#options.batchBytesMax);
   }
 
   /**
@@ -150,15 +152,15 @@ export class Forwarder {
   forward(
     owner: Owner,
     key: string,
-    { operations, commands, bytes, birth }: Parcel,
-  ): { readonly end: Promise<ForwardEnd>; readonly forget: () => void } {
-    const { exchange, inForce, clock } = this.#options;
+    { operations, commands, bytes, lowerBound }: ForwardedBatch,
+  ): { readonly end: Promise<ForwardResult>; readonly forget: () => void } {
+    const { exchange, currentConfiguration, clock } = this.#options;
     const sent = operations.map(({ doubt }, index) => ({ number: doubt?.number ?? 0, command: commands[index] }));
     let forget = (): void => {};
-    const end = new Promise<ForwardEnd>((resolve) => {
-      const finish = (result: ForwardEnd): void => {
+    const end = new Promise<ForwardResult>((resolve) => {
+      const finish = (result: ForwardResult): void => {
         if (this.#waiting.delete(wait)) this.#addPending(wait.owner, -bytes);
-        wait.end = over;
+        wait.end = noop;
         resolve(result);
       };
       const pendingBytes = this.#addPending(owner.member.store, bytes);
@@ -166,9 +168,11 @@ export class Forwarder {
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);
-      this.#lookAt(sentAtMs + timeouts.silentMs);
-      const body = { kind: "forward", key, birth, operations: sent } as const;
-      forget = exchange.forward(owner.member, inForce.context(), body, (_, reply) => this.#hear(forwarded, key, reply));
+      this.#scheduleTimeoutCheck(sentAtMs + timeouts.silentMs);
+      const body = { kind: "forward", key, birth: lowerBound, operations: sent } as const;
+      forget = exchange.forward(owner.member, currentConfiguration.context(), body, (_, reply) =>
+        this.#handleReply(forwarded, key, reply),
+      );
     });
     return { end, forget };
   }
@@ -181,55 +185,55 @@ export class Forwarder {
   /**
    * Records that a round with local changes was chosen. `isAlone` is true if the previous round was also this node's.
    */
-  applied(isAlone: boolean): void {
-    this.#sharing.note(isAlone);
+  recordLocalRound(isAlone: boolean): void {
+    this.#sharing.recordChange(isAlone);
   }
 
   /** Ends all pending waits with a timeout. */
   stop(): void {
     this.#replyBarrier.stop();
-    this.#cancelLook();
+    this.#cancelCheck();
     for (const { end } of this.#waiting) end({ kind: "late" });
   }
 
-  #hear(forwarded: OpenForward, key: string, reply: AnswerBody): void {
+  #handleReply(forwarded: OpenForward, key: string, reply: ResponseBody): void {
     switch (reply.kind) {
       case "attempted":
-        return this.#attempted(forwarded, reply);
+        return this.#recordAttempt(forwarded, reply);
       case "chosen": {
         const { peers, clock } = this.#options;
-        const answers = answersAt(forwarded, reply.ballot);
+        const results = resultsAt(forwarded, reply.ballot);
         // The operations were chosen, but their results are unknown here. Duplicate detection must resolve them (R17).
-        if (answers === undefined) return forwarded.end({ kind: "late" });
-        peers.applied(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
-        if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, true);
-        if (forwarded.operations.some(({ kind }) => kind === "change")) this.#sharing.note(reply.alone);
-        this.#count(key, reply.alone);
-        return forwarded.end({ kind: "chosen", answers });
+        if (results === undefined) return forwarded.end({ kind: "late" });
+        peers.recordForwardLatency(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
+        if (forwarded.owner.isNew === true) this.#sharing.recordTakeoverResponse(forwarded.owner.member.store, true);
+        if (forwarded.operations.some(({ kind }) => kind === "change")) this.#sharing.recordChange(reply.alone);
+        this.#updateStreak(key, reply.alone);
+        return forwarded.end({ kind: "chosen", results });
       }
       default:
         // The batch was declined, or rejected by a release that does not support forwarding.
         this.#streaks.delete(key);
-        if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, false);
+        if (forwarded.owner.isNew === true) this.#sharing.recordTakeoverResponse(forwarded.owner.member.store, false);
         return forwarded.end({ kind: "declined" });
     }
   }
 
   /** The owner may now apply the operations with these results, so they are in doubt as after a local accept (R17). */
-  #attempted(
+  #recordAttempt(
     { operations, attempts }: OpenForward,
     reply: Extract<ForwardReply, { readonly kind: "attempted" }>,
   ): void {
     if (reply.answers.length !== operations.length || attempts.length >= attemptsMax) return;
     const { ballot } = reply;
-    const answers = readAnswers(operations, reply);
-    if (answers === undefined) return;
-    attempts.push({ ballot, answers });
-    this.#replyBarrier.told(ballot);
+    const results = decodeResults(operations, reply);
+    if (results === undefined) return;
+    attempts.push({ ballot, results });
+    this.#replyBarrier.onResults(ballot);
     for (const [index, operation] of operations.entries()) {
-      const answer = answers[index];
+      const answer = results[index];
       if (operation.doubt === undefined || answer === undefined) continue;
-      operation.doubt = carried(operation.doubt, ballot, answer);
+      operation.doubt = withAttempt(operation.doubt, ballot, answer);
     }
   }
 
@@ -243,44 +247,44 @@ export class Forwarder {
 
   #timeoutFor({ member }: Owner, pendingBytes: number): ForwardTimeouts {
     const { peers } = this.#options;
-    const { leastMs, typicalMs } = peers.forwardingTo(member.store);
+    const { leastMs, typicalMs } = peers.forwardLatencyOf(member.store);
     return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0), pendingBytes);
   }
 
-  #lookAt(atMs: number): void {
-    if (this.#looksAtMs <= atMs) return;
-    this.#cancelLook();
-    this.#looksAtMs = atMs;
+  #scheduleTimeoutCheck(atMs: number): void {
+    if (this.#nextCheckAtMs <= atMs) return;
+    this.#cancelCheck();
+    this.#nextCheckAtMs = atMs;
     const { clock } = this.#options;
-    this.#cancelLook = clock.after(Math.max(0, atMs - clock.now()), () => this.#look());
+    this.#cancelCheck = clock.after(Math.max(0, atMs - clock.now()), () => this.#checkTimeouts());
   }
 
   /** Times out owners that are unresponsive, or alive but too slow. */
-  #look(): void {
+  #checkTimeouts(): void {
     const { clock, peers, exchange } = this.#options;
     const nowMs = clock.now();
     // If this process stalled, first read the messages that arrived in the meantime. Postpone only once in a row,
     // because the process may stall constantly.
-    const isStalled = nowMs - this.#looksAtMs > stallMs && !this.#hasHeardOut;
+    const isStalled = nowMs - this.#nextCheckAtMs > stallMs && !this.#wasCheckPostponed;
     let nextMs = Number.POSITIVE_INFINITY;
-    this.#looksAtMs = nextMs;
-    this.#hasHeardOut = isStalled;
-    if (isStalled) return this.#lookAt(nowMs + 1);
+    this.#nextCheckAtMs = nextMs;
+    this.#wasCheckPostponed = isStalled;
+    if (isStalled) return this.#scheduleTimeoutCheck(nowMs + 1);
     for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting) {
-      const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
+      const silentSinceMs = Math.max(sentAtMs, peers.lastFrameAtMs(store) ?? sentAtMs);
       const endMs = Math.min(silentSinceMs + timeouts.silentMs, sentAtMs + timeouts.longestMs);
       if (nowMs < endMs) {
         nextMs = Math.min(nextMs, endMs);
         continue;
       }
-      peers.gone(store, exchange.lastAttempt);
-      this.#sharing.wasLate(store);
+      peers.markUnresponsive(store, exchange.lastAttempt);
+      this.#sharing.recordTimeout(store);
       end({ kind: "late" });
     }
-    if (nextMs < Number.POSITIVE_INFINITY) this.#lookAt(nextMs);
+    if (nextMs < Number.POSITIVE_INFINITY) this.#scheduleTimeoutCheck(nextMs);
   }
 
-  #isWorthIt(owner: StoreId, configuration: Configuration): boolean {
+  #shouldForwardTo(owner: StoreId, configuration: Configuration): boolean {
     const { self, peers } = this.#options;
     const distance = peers.distanceOf(owner);
     if (distance === undefined || isNear(distance)) return distance !== undefined;
@@ -290,13 +294,13 @@ export class Forwarder {
     const others = votersOf(configuration).flatMap(({ store }) => (store === self.store ? [] : [distanceOf(store)]));
     return isWorthForwarding({
       owner: distance,
-      forwarded: peers.forwardingTo(owner).leastMs,
+      forwarded: peers.forwardLatencyOf(owner).leastMs,
       own: quorumDistance(groups, distanceOf),
       others,
     });
   }
 
-  #count(key: string, isAlone: boolean): void {
+  #updateStreak(key: string, isAlone: boolean): void {
     const streak = isAlone ? (this.#streaks.get(key) ?? 0) + 1 : 0;
     this.#streaks.delete(key);
     if (streak === 0) return;
@@ -308,20 +312,20 @@ export class Forwarder {
 }
 
 /** Replaces the `end` callback of a finished wait, so that a Set's old tables do not keep the batch alive. */
-function over(): void {}
+function noop(): void {}
 
 /**
  * Returns the results of operations that were applied at this ballot. Returns undefined if none is known, or if the
  * result of a change is missing.
  */
-function answersAt(
+function resultsAt(
   { operations, attempts }: OpenForward,
   ballot: Ballot,
 ): readonly (Applied<unknown> | undefined)[] | undefined {
-  const told = attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.answers;
+  const reported = attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.results;
   const answers = operations.map(
     ({ doubt }, index) =>
-      told?.[index] ?? doubt?.attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.answer,
+      reported?.[index] ?? doubt?.attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.result,
   );
   const isKnown = operations.every(({ kind }, index) => kind === "read" || answers[index] !== undefined);
   // Without at least one result, a batch of reads would be forwarded indefinitely.
@@ -329,15 +333,15 @@ function answersAt(
 }
 
 /** Decodes the results of forwarded operations. Returns undefined if any result is invalid for its operation. */
-function readAnswers(
+function decodeResults(
   operations: readonly Operation[],
   { answers }: Extract<ForwardReply, { readonly kind: "attempted" }>,
 ): readonly Applied<unknown>[] | undefined {
   try {
     return answers.map(({ output, revision, version, tag }, index) => {
-      const { travel } = operations[index] ?? {};
-      assert(travel !== undefined, "a forwarded operation must have a decoder for its result");
-      return { output: travel.decode(output, revision, version, tag), revision, version };
+      const { codec } = operations[index] ?? {};
+      assert(codec !== undefined, "a forwarded operation must have a decoder for its result");
+      return { output: codec.decode(output, revision, version, tag), revision, version };
     });
   } catch {
     return undefined;
@@ -345,61 +349,63 @@ function readAnswers(
 }
 
 /** Operations that are forwarded in one request. */
-export interface Parcel {
+export interface ForwardedBatch {
   readonly operations: readonly Operation[];
   /** The encoded command of each operation, or undefined for a read. */
   readonly commands: readonly (Uint8Array | undefined)[];
   /** The total size of the commands. */
   readonly bytes: number;
   /** A ballot lower than that of every round that has carried or will carry one of the operations (R17). */
-  readonly birth: Ballot;
+  readonly lowerBound: Ballot;
 }
 
 /**
  * Selects the operations at the front of a queue that can be forwarded in one batch to the holder of `promised`, with
  * at most `bytesMax` of commands. The batch is empty if the first operation cannot be forwarded.
  */
-function parcelOf(operations: readonly Operation[], promised: Ballot, bytesMax: number): Parcel {
+function selectForwardable(operations: readonly Operation[], promised: Ballot, bytesMax: number): ForwardedBatch {
   const [first] = operations;
-  const isInDoubt = first !== undefined && isDoubted(first);
+  const startsInDoubt = first !== undefined && hasUnknownOutcome(first);
   // The owner's next round has at least the ballot `promised`, so a lower bound just below it is low enough.
-  const birth = isInDoubt ? birthOf(operations) : ballotBefore(promised);
+  const lowerBound = startsInDoubt ? sharedLowerBound(operations) : ballotBefore(promised);
   const taken: Operation[] = [];
   const commands: (Uint8Array | undefined)[] = [];
   // Every node declines operations whose lower-bound ballot is from another epoch (R2).
-  if (birth.epoch !== promised.epoch) return { operations: taken, commands, bytes: 0, birth };
+  if (lowerBound.epoch !== promised.epoch) return { operations: taken, commands, bytes: 0, lowerBound };
   let bytes = 0;
   for (const operation of operations) {
-    const { travel } = operation;
-    if (travel === undefined || taken.length === batchMax) break;
+    const { codec } = operation;
+    if (codec === undefined || taken.length === batchMax) break;
     // In-doubt operations are not forwarded together with new ones, because a batch is applied entirely or not at all.
-    if (isDoubted(operation) !== isInDoubt || !mayHaveBirth(operation, birth)) break;
-    const command = travel.encode();
+    if (hasUnknownOutcome(operation) !== startsInDoubt || !allowsLowerBound(operation, lowerBound)) break;
+    const command = codec.encode();
     const length = command?.length ?? 0;
     if (bytes + length > bytesMax) break;
     bytes += length;
     taken.push(operation);
     commands.push(command);
   }
-  return { operations: taken, commands, bytes, birth };
+  return { operations: taken, commands, bytes, lowerBound };
 }
 
 /**
  * Returns a lower-bound ballot that the in-doubt operations can share. Operations that were forwarded before keep
  * theirs, because duplicates of them may still arrive. Otherwise the lowest is used.
  */
-function birthOf(doubted: readonly Operation[]): Ballot {
-  const births = doubted.flatMap(({ doubt }) => (doubt === undefined ? [] : [doubt.birth]));
-  const travelled = doubted.find(({ doubt }) => doubt?.hasTravelled === true)?.doubt;
-  return travelled?.birth ?? births.reduce((lowest, each) => (compareBallots(each, lowest) < 0 ? each : lowest));
+function sharedLowerBound(inDoubt: readonly Operation[]): Ballot {
+  const lowerBounds = inDoubt.flatMap(({ doubt }) => (doubt === undefined ? [] : [doubt.lowerBound]));
+  const forwarded = inDoubt.find(({ doubt }) => doubt?.wasForwarded === true)?.doubt;
+  return (
+    forwarded?.lowerBound ?? lowerBounds.reduce((lowest, each) => (compareBallots(each, lowest) < 0 ? each : lowest))
+  );
 }
 
 /**
  * Whether an operation may use this lower-bound ballot. It must be below all of the operation's rounds, and unchanged
  * if the operation was forwarded before.
  */
-function mayHaveBirth({ doubt }: Operation, birth: Ballot): boolean {
+function allowsLowerBound({ doubt }: Operation, lowerBound: Ballot): boolean {
   if (doubt === undefined) return true;
-  const order = compareBallots(birth, doubt.birth);
-  return order === 0 || (order < 0 && !doubt.hasTravelled);
+  const order = compareBallots(lowerBound, doubt.lowerBound);
+  return order === 0 || (order < 0 && !doubt.wasForwarded);
 }

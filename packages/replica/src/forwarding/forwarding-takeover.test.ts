@@ -2,8 +2,14 @@ import { zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { testLimits } from "../test-support/cluster.test-support.ts";
 import type { Envelope } from "../content/envelope.ts";
-import { type Forwarding, attempted, chosen, forwardedIn, startForwarding } from "./forwarding.test-support.ts";
-import { accepted, promised, proposalIn, rival, written } from "../proposer/proposer.test-support.ts";
+import {
+  type Forwarding,
+  attemptedReply,
+  chosenReply,
+  forwardBodyOf,
+  startForwarding,
+} from "./forwarding.test-support.ts";
+import { accepted, promised, proposalOf, rivalBallot, rivalEnvelope } from "../proposer/proposer.test-support.ts";
 import type { Sent } from "../test-support/scripted.test-support.ts";
 import { encodeText } from "../content/text.ts";
 
@@ -14,8 +20,8 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 /** Returns the operation numbers that an accept's value records for the forwarding node. */
-function recordedOf(accept: Sent | undefined, { frame }: Sent): readonly number[] {
-  const { entries } = proposalIn(accept).envelope;
+function recordedNumbers(accept: Sent | undefined, { frame }: Sent): readonly number[] {
+  const { entries } = proposalOf(accept).envelope;
   return entries.flatMap(({ origin, number }) => (origin === frame.from.process ? [number] : []));
 }
 
@@ -26,45 +32,45 @@ function entryAt20({ frame }: Sent): Envelope["entries"][number] {
 
 describe("forwarding: taking a key over from its owner", () => {
   it("starts immediately if the owner declines, and applies the operation exactly once", async () => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
+    const change = node.startAppend("a");
+    const sent = await node.takeForward();
     await node.reply(sent, { kind: "declined" });
-    await node.promise(written("x", 25));
+    await node.promise(rivalEnvelope("x", 25));
     const [toB] = await node.take("accept");
-    expect(proposalIn(toB).text).toBe("xa");
-    expect(recordedOf(toB, sent)).toEqual([1]);
-    node.say(toB, accepted());
+    expect(proposalOf(toB).text).toBe("xa");
+    expect(recordedNumbers(toB, sent)).toEqual([1]);
+    node.respondTo(toB, accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "xa" });
   });
 
   it("starts after 30 ms if the owner does not respond, and stops further forwarding to that owner", async () => {
-    node.started("a");
-    await node.forwarded();
+    node.startAppend("a");
+    await node.takeForward();
     await node.clock.advance(29);
     expect(await node.take("prepare")).toEqual([]);
     await node.clock.advance(2);
-    const ofC = (sent: Sent): boolean => sent.to === node.c.address;
+    const isToC = (sent: Sent): boolean => sent.to === node.c.address;
     const prepares = await node.take("prepare");
-    node.say(prepares.find(ofC), promised());
+    node.respondTo(prepares.find(isToC), promised());
     const accepts = await node.take("accept");
-    node.say(accepts.find(ofC), accepted());
+    node.respondTo(accepts.find(isToC), accepted());
     await node.clock.settle();
     await node.prepare("k", 60);
-    node.started("b");
-    const kinds = (await node.take("prepare", "forward")).map(({ question }) => question.body.kind);
+    node.startAppend("b");
+    const kinds = (await node.take("prepare", "forward")).map(({ request }) => request.body.kind);
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
   it("records the number of an operation that changes nothing, so that a delayed duplicate is ignored", async () => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
+    const change = node.startAppend("a");
+    const sent = await node.takeForward();
     await node.reply(sent, { kind: "declined" });
-    await node.promise(written("x.", 25));
+    await node.promise(rivalEnvelope("x.", 25));
     const [toB] = await node.take("accept");
-    expect(proposalIn(toB).text).toBe("x.");
-    expect(recordedOf(toB, sent)).toEqual([1]);
-    node.say(toB, accepted());
+    expect(proposalOf(toB).text).toBe("x.");
+    expect(recordedNumbers(toB, sent)).toEqual([1]);
+    node.respondTo(toB, accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "closed" });
   });
@@ -77,53 +83,53 @@ describe("forwarding: taking a key over from its owner", () => {
       node.clock.now() + 10_000,
       close,
     );
-    const sent = await node.forwarded();
+    const sent = await node.takeForward();
     // Only the local store accepted a value, which was never chosen, and that store is not in the quorum.
-    const letGo = node.store.hold("write");
+    const release = node.store.block("write");
     await node.reply(sent, { kind: "declined" });
     await node.promise();
     const accepts = await node.take("accept");
-    for (const each of accepts) node.say(each, accepted());
-    expect(recordedOf(accepts[0], sent)).toEqual([1]);
+    for (const each of accepts) node.respondTo(each, accepted());
+    expect(recordedNumbers(accepts[0], sent)).toEqual([1]);
     expect(await change).toMatchObject({ output: "nothing", revision: undefined });
-    letGo();
+    release();
   });
 
   it("returns the result that the owner reported before it failed, without applying the operation again", async () => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
-    await node.reply(sent, attempted(node.ballotOfB(20), "told"));
+    const change = node.startAppend("a");
+    const sent = await node.takeForward();
+    await node.reply(sent, attemptedReply(node.ballotOfB(20), "told"));
     await node.clock.advance(100);
-    await node.promise({ ...written("xa", 25), entries: [entryAt20(sent)] });
+    await node.promise({ ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] });
     const [toB] = await node.take("accept");
-    expect(proposalIn(toB).text).toBe("xa");
-    node.say(toB, accepted());
+    expect(proposalOf(toB).text).toBe("xa");
+    node.respondTo(toB, accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "told" });
   });
 
   it("uses a result that the owner reports after the timeout", async () => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
+    const change = node.startAppend("a");
+    const sent = await node.takeForward();
     await node.clock.advance(130);
-    await node.reply(sent, attempted(node.ballotOfB(20), "late"));
-    await node.promise({ ...written("xa", 25), entries: [entryAt20(sent)] });
-    node.say((await node.take("accept"))[0], accepted());
+    await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
+    await node.promise({ ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] });
+    node.respondTo((await node.take("accept"))[0], accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "late" });
   });
 
   it("waits for the owner's result if a promise first shows that the operation was applied", async () => {
-    const change = node.started("a");
-    const sent = await node.forwarded();
+    const change = node.startAppend("a");
+    const sent = await node.takeForward();
     await node.clock.advance(130);
-    const found = { ...written("xa", 25), entries: [entryAt20(sent)] };
+    const found = { ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] };
     await node.promise(found);
     expect(change.result()).toBe("pending");
-    await node.reply(sent, attempted(node.ballotOfB(20), "late"));
+    await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
     await node.clock.advance(4 * testLimits.backoffMinMs);
     await node.promise(found);
-    node.say((await node.take("accept"))[0], accepted());
+    node.respondTo((await node.take("accept"))[0], accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "late" });
   });
@@ -134,14 +140,14 @@ describe("forwarding: taking a key over from its owner", () => {
   ])(
     "reports an unknown outcome for an operation applied by an unreported attempt if the owner %s",
     async (_, awaitedBallot) => {
-      const change = node.started("a");
-      const sent = await node.forwarded();
+      const change = node.startAppend("a");
+      const sent = await node.takeForward();
       await node.reply(sent, { kind: "declined" });
-      const found = { ...written("xa", 25), entries: [entryAt20(sent)] };
+      const found = { ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] };
       await node.promise(found);
       await node.clock.advance(4 * testLimits.backoffMinMs);
       const asked = await node.take("forward", "prepare");
-      expect(asked.map(({ question }) => question.body.kind)).toEqual(["forward"]);
+      expect(asked.map(({ request }) => request.body.kind)).toEqual(["forward"]);
       expect(change.result()).toBe("pending");
       await awaitedBallot(asked[0]);
       await node.clock.advance(4 * testLimits.backoffMinMs);
@@ -151,8 +157,8 @@ describe("forwarding: taking a key over from its owner", () => {
   );
 
   it("starts if the owner reports a chosen ballot without having reported its attempt", async () => {
-    const change = node.started("a");
-    await node.reply(await node.forwarded(), chosen(node.ballotOfB(20)));
+    const change = node.startAppend("a");
+    await node.reply(await node.takeForward(), chosenReply(node.ballotOfB(20)));
     expect(change.result()).toBe("pending");
     expect(await node.take("prepare")).toHaveLength(2);
   });
@@ -164,72 +170,73 @@ describe("forwarding: taking a key over from its owner", () => {
       (error: unknown) => (read = error),
     );
     const [asked] = await node.take("confirm");
-    node.say(asked, { kind: "observed", accepted: zeroBallot, value: undefined });
-    const sent = await node.forwarded();
-    expect(forwardedIn(sent).operations).toEqual([{ number: 0, command: undefined }]);
-    await node.reply(sent, chosen(node.ballotOfB(20)));
+    node.respondTo(asked, { kind: "observed", accepted: zeroBallot, value: undefined });
+    const sent = await node.takeForward();
+    expect(forwardBodyOf(sent).operations).toEqual([{ number: 0, command: undefined }]);
+    await node.reply(sent, chosenReply(node.ballotOfB(20)));
     const [again] = await node.take("forward", "prepare");
-    expect(again?.question.body.kind).toBe("prepare");
-    node.say(again, promised(written("x", 25)));
-    for (const each of await node.take("accept")) node.say(each, accepted());
+    expect(again?.request.body.kind).toBe("prepare");
+    node.respondTo(again, promised(rivalEnvelope("x", 25)));
+    for (const each of await node.take("accept")) node.respondTo(each, accepted());
     await node.clock.settle();
     expect(read).toMatchObject({ payload: encodeText("x") });
   });
 
   it("forwards the operation with the same number and lower bound after losing to a competing proposer", async () => {
-    const change = node.started("a");
-    const first = await node.forwarded();
+    const change = node.startAppend("a");
+    const first = await node.takeForward();
     await node.reply(first, { kind: "declined" });
-    const before = forwardedIn(first);
-    for (const sent of await node.take("prepare")) node.say(sent, { kind: "conflict", highest: node.ballotOfB(50) });
-    const again = await node.forwarded();
-    expect(forwardedIn(again)).toEqual(before);
-    await node.reply(again, attempted(node.ballotOfB(50), "a"));
-    await node.reply(again, chosen(node.ballotOfB(50)));
+    const before = forwardBodyOf(first);
+    for (const sent of await node.take("prepare"))
+      node.respondTo(sent, { kind: "conflict", highest: node.ballotOfB(50) });
+    const again = await node.takeForward();
+    expect(forwardBodyOf(again)).toEqual(before);
+    await node.reply(again, attemptedReply(node.ballotOfB(50), "a"));
+    await node.reply(again, chosenReply(node.ballotOfB(50)));
     expect(change.result()).toMatchObject({ output: "a" });
   });
 });
 
 describe("forwarding: a key whose owner responds", () => {
   /** Returns how many operations are forwarded before this node takes the key over, or 100 if it never does. */
-  async function forwardedWhile(isAlone: (count: number) => boolean): Promise<number> {
+  async function countForwardsUntilTakeover(isAlone: (count: number) => boolean): Promise<number> {
     for (let count = 0; count < 100; count++) {
-      node.started("a");
+      node.startAppend("a");
       const [sent] = await node.take("forward", "prepare");
-      if (sent?.question.body.kind !== "forward") return count;
-      await node.reply(sent, attempted(node.ballotOfB(20), "a"));
-      await node.reply(sent, chosen(node.ballotOfB(20), isAlone(count)));
+      if (sent?.request.body.kind !== "forward") return count;
+      await node.reply(sent, attemptedReply(node.ballotOfB(20), "a"));
+      await node.reply(sent, chosenReply(node.ballotOfB(20), isAlone(count)));
     }
     return 100;
   }
 
   it("is taken over after three consecutive operations without another writer", async () => {
-    expect(await forwardedWhile(() => true)).toBe(3);
+    expect(await countForwardsUntilTakeover(() => true)).toBe(3);
   });
 
   it("is taken over by the preferred proposer once both nodes evidently write the same keys", async () => {
     expect(node.replica.status().store < node.b.store).toBe(true);
-    expect(await forwardedWhile((count) => count % 2 === 0)).toBe(16);
+    expect(await countForwardsUntilTakeover((count) => count % 2 === 0)).toBe(16);
   });
 
   it("is not taken over if other nodes write it between all forwarded operations", async () => {
-    expect(await forwardedWhile(() => false)).toBe(100);
+    expect(await countForwardsUntilTakeover(() => false)).toBe(100);
   });
 });
 
 describe("forwarding: a local operation that is in doubt", () => {
   it("is forwarded to the winning proposer, and resolves with its local result if its own round was chosen", async () => {
-    const prepare = { kind: "prepare", key: "k", ballot: rival(30) } as const;
-    node.ask(node.c, node.last, prepare);
+    const prepare = { kind: "prepare", key: "k", ballot: rivalBallot(30) } as const;
+    node.request(node.c, node.last, prepare);
     await node.clock.settle();
-    const change = node.started("a");
+    const change = node.startAppend("a");
     await node.promise();
     const accepts = await node.take("accept");
-    const own = proposalIn(accepts[0]).ballot;
-    for (const sent of accepts) node.say(sent, { kind: "conflict", highest: node.ballotOfB(own.counter + 5) });
-    const sent = await node.forwarded();
-    expect(forwardedIn(sent).birth).toEqual({ ...own, counter: own.counter - 1 });
-    await node.reply(sent, chosen(own));
+    const own = proposalOf(accepts[0]).ballot;
+    for (const sent of accepts) node.respondTo(sent, { kind: "conflict", highest: node.ballotOfB(own.counter + 5) });
+    const sent = await node.takeForward();
+    expect(forwardBodyOf(sent).birth).toEqual({ ...own, counter: own.counter - 1 });
+    await node.reply(sent, chosenReply(own));
     expect(change.result()).toMatchObject({ output: "a" });
   });
 });

@@ -4,7 +4,7 @@ import type { Applied, Change } from "../api/change.ts";
 import type { Command, Commands } from "../api/command.ts";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { OperationError } from "../api/error.ts";
-import type { AnswerBody, ForwardBody, ForwardReply } from "../api/frame.ts";
+import type { ResponseBody, ForwardBody, ForwardReply } from "../api/frame.ts";
 import { append, promised } from "../proposer/proposer.test-support.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
@@ -14,7 +14,7 @@ import { decodeText, encodeText } from "../content/text.ts";
 export const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as ProposerId;
 
 /** Appends a letter. If the text ends with a full stop, it changes nothing and outputs "closed". */
-const appendOpen =
+const appendUnlessClosed =
   (letter: string): Change<string> =>
   (current) =>
     current !== undefined && decodeText(current.payload).endsWith(".")
@@ -30,7 +30,7 @@ const appendCommand = (letter: string): Command<string> => ({
 /** Decodes append commands into changes. Returns undefined for an empty command. */
 const commands: Commands = (bytes) => {
   if (bytes.length === 0) return undefined;
-  const change = appendOpen(decodeText(bytes));
+  const change = appendUnlessClosed(decodeText(bytes));
   return (current) => {
     const decision = change(current);
     return { ...decision, output: encodeText(decision.output) };
@@ -38,19 +38,19 @@ const commands: Commands = (bytes) => {
 };
 
 /** A change in progress. `result()` returns "pending" until it settles. */
-export interface Started {
+export interface PendingChange {
   result(): Applied<string> | OperationError | "pending";
 }
 
 export interface Forwarding extends ScriptedMember {
   /** Returns how many commands this node has decoded. */
-  readonly made: () => number;
+  readonly decodedCount: () => number;
   /** A ballot of b's process. */
   readonly ballotOfB: (counter: number) => Ballot;
   /** Starts a forwardable change that appends a letter. The key defaults to "k". */
-  readonly started: (letter: string, timeoutMs?: number, key?: string) => Started;
+  readonly startAppend: (letter: string, timeoutMs?: number, key?: string) => PendingChange;
   /** Returns the batch that this node forwarded since the last call. */
-  readonly forwarded: () => Promise<Sent>;
+  readonly takeForward: () => Promise<Sent>;
   /** Sends b's reply to a forwarded batch. */
   readonly reply: (sent: Sent | undefined, reply: ForwardReply) => Promise<void>;
   /** Sends a prepare from b to the local store. */
@@ -58,7 +58,7 @@ export interface Forwarding extends ScriptedMember {
   /** Forwards operations on the key "k" from b to this node. */
   readonly forward: (body?: Partial<ForwardBody>) => Promise<void>;
   /** Responds to a request as its recipient, b or c. */
-  readonly say: (sent: Sent | undefined, body: AnswerBody) => void;
+  readonly respondTo: (sent: Sent | undefined, body: ResponseBody) => void;
   /** Responds to the pending prepares with promises from b and c. */
   readonly promise: (envelope?: Envelope, floor?: Ballot) => Promise<void>;
 }
@@ -68,9 +68,9 @@ export interface Forwarding extends ScriptedMember {
  * at counter 20.
  */
 export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Promise<Forwarding> {
-  let made = 0;
+  let decodedCount = 0;
   const node = await startScriptedMember(limits, undefined, (bytes) => {
-    made++;
+    decodedCount++;
     return commands(bytes);
   });
   const { b, c, last, clock, replica } = node;
@@ -78,55 +78,55 @@ export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Prom
   const ballotOfB = (counter: number): Ballot => ({ epoch: 3, counter, proposer: processOf(b) });
   const read = replica.read("elsewhere", clock.now() + 10_000);
   const [asked] = await node.take("read");
-  node.answer(asked, { kind: "observed", accepted: zeroBallot, value: undefined }, { from });
+  node.respond(asked, { kind: "observed", accepted: zeroBallot, value: undefined }, { from });
   await read;
   const value = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOfB(19), version: 1, payload: encodeText("") });
-  node.ask(b, last, { kind: "accept", key: "k", ballot: ballotOfB(19), value, next: ballotOfB(20) }, { from });
+  node.request(b, last, { kind: "accept", key: "k", ballot: ballotOfB(19), value, next: ballotOfB(20) }, { from });
   await clock.settle();
-  const say = (sent: Sent | undefined, body: AnswerBody): void => {
+  const respondTo = (sent: Sent | undefined, body: ResponseBody): void => {
     const member = sent?.to === b.address ? b : c;
-    node.answer(sent, body, { from: { node: member.node, store: member.store, process: processOf(member) } });
+    node.respond(sent, body, { from: { node: member.node, store: member.store, process: processOf(member) } });
   };
   return {
     ...node,
-    made: () => made,
+    decodedCount: () => decodedCount,
     ballotOfB,
-    say,
-    started: (letter, timeoutMs = 10_000, key = "k") => {
-      let result: ReturnType<Started["result"]> = "pending";
-      replica.change(key, appendOpen(letter), clock.now() + timeoutMs, appendCommand(letter)).then(
+    respondTo,
+    startAppend: (letter, timeoutMs = 10_000, key = "k") => {
+      let result: ReturnType<PendingChange["result"]> = "pending";
+      replica.change(key, appendUnlessClosed(letter), clock.now() + timeoutMs, appendCommand(letter)).then(
         (applied) => (result = applied),
         (error: unknown) => (result = error as OperationError),
       );
       return { result: () => result };
     },
-    forwarded: async () => {
+    takeForward: async () => {
       const [sent] = await node.take("forward");
       if (sent === undefined) throw new Error("nothing was forwarded");
       return sent;
     },
     reply: async (sent, body) => {
-      node.answer(sent, body, { from });
+      node.respond(sent, body, { from });
       await clock.settle();
     },
     prepare: async (key, counter) => {
-      node.ask(b, last, { kind: "prepare", key, ballot: ballotOfB(counter) }, { from });
+      node.request(b, last, { kind: "prepare", key, ballot: ballotOfB(counter) }, { from });
       await clock.settle();
     },
     forward: async (body = {}) => {
       const operations = [{ number: 7, command: encodeText("x") }];
-      node.ask(b, last, { kind: "forward", key: "k", birth: ballotOfB(1), operations, ...body }, { from });
+      node.request(b, last, { kind: "forward", key: "k", birth: ballotOfB(1), operations, ...body }, { from });
       await clock.settle();
     },
     promise: async (envelope, floor) => {
-      for (const each of await node.take("prepare")) say(each, promised(envelope, floor));
+      for (const each of await node.take("prepare")) respondTo(each, promised(envelope, floor));
       await clock.settle();
     },
   };
 }
 
 /** Builds the reply that reports an attempt with these outputs. */
-export function attempted(ballot: Ballot, ...outputs: readonly string[]): ForwardReply {
+export function attemptedReply(ballot: Ballot, ...outputs: readonly string[]): ForwardReply {
   return {
     kind: "attempted",
     ballot,
@@ -138,19 +138,19 @@ export function attempted(ballot: Ballot, ...outputs: readonly string[]): Forwar
   };
 }
 
-export function chosen(ballot: Ballot, alone = false): ForwardReply {
+export function chosenReply(ballot: Ballot, alone = false): ForwardReply {
   return { kind: "chosen", ballot, alone };
 }
 
 /** Filters the responses down to the replies to forwarded operations. */
-export function repliesIn(answers: readonly AnswerBody[]): readonly ForwardReply[] {
+export function forwardRepliesOf(answers: readonly ResponseBody[]): readonly ForwardReply[] {
   return answers.filter(
     (body): body is ForwardReply => body.kind === "attempted" || body.kind === "chosen" || body.kind === "declined",
   );
 }
 
 /** Returns the body of a forward request, and throws for any other request. */
-export function forwardedIn(sent: Sent | undefined): ForwardBody {
-  if (sent?.question.body.kind !== "forward") throw new Error("nothing was forwarded");
-  return sent.question.body;
+export function forwardBodyOf(sent: Sent | undefined): ForwardBody {
+  if (sent?.request.body.kind !== "forward") throw new Error("nothing was forwarded");
+  return sent.request.body;
 }

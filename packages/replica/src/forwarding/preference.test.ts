@@ -35,15 +35,15 @@ describe("the decision to forward", () => {
 
 describe("quorumDistance", () => {
   const distances = new Map(Object.entries({ self: 0, b: 2, c: 30, d: 5, e: Number.POSITIVE_INFINITY }));
-  const of = (...groups: readonly (readonly string[])[]) =>
+  const distanceOfQuorum = (...groups: readonly (readonly string[])[]) =>
     quorumDistance(groups, (store) => distances.get(store) ?? Number.NaN);
 
   it("returns the distance of the farthest member needed for a majority of every group", () => {
-    expect(of(["self"])).toBe(0);
-    expect(of(["self", "b", "c"])).toBe(2);
-    expect(of(["self", "b", "c", "d", "e"])).toBe(5);
-    expect(of(["self", "b", "c"], ["c", "d", "e"])).toBe(30);
-    expect(of(["self", "e"])).toBe(Number.POSITIVE_INFINITY);
+    expect(distanceOfQuorum(["self"])).toBe(0);
+    expect(distanceOfQuorum(["self", "b", "c"])).toBe(2);
+    expect(distanceOfQuorum(["self", "b", "c", "d", "e"])).toBe(5);
+    expect(distanceOfQuorum(["self", "b", "c"], ["c", "d", "e"])).toBe(30);
+    expect(distanceOfQuorum(["self", "e"])).toBe(Number.POSITIVE_INFINITY);
   });
 });
 

@@ -1,26 +1,26 @@
 import type { ProposerId } from "@quorate/synod";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
-import type { RelayHandler } from "../api/relay.ts";
+import type { PeerChannelHandler } from "../api/relay.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 
-export interface RelayReceiverOptions {
+export interface PeerChannelReceiverOptions {
   readonly process: ProposerId;
-  readonly inForce: Pick<ConfigurationInForce, "context" | "memberOf">;
+  readonly currentConfiguration: Pick<ConfigurationInForce, "context" | "memberOf">;
   readonly clock: Clock;
-  readonly handler: RelayHandler | undefined;
+  readonly handler: PeerChannelHandler | undefined;
 }
 
 /**
  * Passes each peer channel request to the handler at most once, although the network may duplicate frames. Otherwise a
  * transaction whose comparison failed could succeed later, after its client was informed that it had no effect (R16).
  */
-export class RelayReceiver {
-  readonly #options: RelayReceiverOptions;
+export class PeerChannelReceiver {
+  readonly #options: PeerChannelReceiverOptions;
   /** The highest sequence number from each process of a member. It grows by one entry when a member restarts. */
   readonly #highest = new Map<ProposerId, number>();
 
-  constructor(options: RelayReceiverOptions) {
+  constructor(options: PeerChannelReceiverOptions) {
     this.#options = options;
   }
 
@@ -29,14 +29,15 @@ export class RelayReceiver {
     body: RelayBody,
     reply: (body: RelayReply) => void,
   ): void {
-    const { process, inForce, clock, handler } = this.#options;
-    const answer = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
-    const isFromMember = cluster === inForce.context().cluster && inForce.memberOf(from.store) !== undefined;
+    const { process, currentConfiguration, clock, handler } = this.#options;
+    const respond = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
+    const isFromMember =
+      cluster === currentConfiguration.context().cluster && currentConfiguration.memberOf(from.store) !== undefined;
     // A request addressed to an earlier process of this node may already have been served by that process.
     const isNew = body.process === process && body.sequence > (this.#highest.get(from.process) ?? 0);
-    if (handler === undefined || !isFromMember || !isNew) return answer(undefined);
+    if (handler === undefined || !isFromMember || !isNew) return respond(undefined);
     this.#highest.set(from.process, body.sequence);
     const serve = async (): Promise<Uint8Array> => handler(body.request, from.store, clock.now() + body.timeoutMs);
-    serve().then(answer, () => answer(undefined));
+    serve().then(respond, () => respond(undefined));
   }
 }

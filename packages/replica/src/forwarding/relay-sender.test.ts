@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { RelaySender, type RelaySenderOptions } from "./relay-sender.ts";
+import { PeerChannelSender, type PeerChannelSenderOptions } from "./relay-sender.ts";
 
-type StoreId = RelaySenderOptions["self"];
+type StoreId = PeerChannelSenderOptions["self"];
 
 /** Sends one request with a 100 ms timeout to a coordinator that never responds, and waits for the request to end. */
 async function timeOut() {
   const clock = createManualClock();
   const store = "coordinator" as StoreId;
   const seen = { heardAtMs: undefined as number | undefined, gone: [] as StoreId[] };
-  const sender = new RelaySender({
+  const sender = new PeerChannelSender({
     clock,
     phaseMs: () => 0,
     exchange: { forward: () => () => {}, tell: () => {}, lastAttempt: 0 },
@@ -21,7 +21,7 @@ async function timeOut() {
       heardAtMs: () => seen.heardAtMs,
       gone: (gone: StoreId) => seen.gone.push(gone),
     },
-  } as unknown as RelaySenderOptions);
+  } as unknown as PeerChannelSenderOptions);
   const response = sender.send(store, new Uint8Array(), clock.now() + 100);
   expect(sender.pending).toBe(1);
   await clock.advance(60);

@@ -1,19 +1,19 @@
 import { levelOf, memberWith, votersOf } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
-import type { Relay } from "../api/relay.ts";
+import type { PeerChannel } from "../api/relay.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
 import { isNear } from "./preference.ts";
 
-export interface RelaySenderOptions {
+export interface PeerChannelSenderOptions {
   readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "forward" | "tell" | "lastAttempt">;
-  readonly inForce: Pick<ConfigurationInForce, "configuration" | "context">;
+  readonly exchange: Pick<Exchange, "forward" | "notify" | "lastAttempt">;
+  readonly currentConfiguration: Pick<ConfigurationInForce, "configuration" | "context">;
   readonly peers: Peers;
   readonly clock: Clock;
-  readonly isContended: Relay["isContended"];
+  readonly isContended: PeerChannel["isContended"];
   readonly phaseMs: () => number;
   /** Returns the promise for a key's next round from the local cache. */
   readonly promisedOf: (key: string) => Ballot | undefined;
@@ -27,7 +27,7 @@ interface Wait {
 }
 
 /** The first format level at which every member can serve peer channel requests. */
-const relayLevel = 4;
+const peerChannelLevel = 4;
 
 /**
  * A coordinator that sends no frame for this long, plus a few round trips, counts as failed. A shorter timeout would
@@ -51,8 +51,8 @@ const avoidMs = 1_000;
 const checkMs = 20;
 
 /** The sending side of {@link PeerChannel}. The coordinator is the responsive voter with the lowest store id. */
-export class RelaySender implements Relay {
-  readonly #options: RelaySenderOptions;
+export class PeerChannelSender implements PeerChannel {
+  readonly #options: PeerChannelSenderOptions;
   readonly #waiting = new Set<Wait>();
   /**
    * The coordinators that were unresponsive when a request timed out, and since when. They are still probed, because
@@ -64,7 +64,7 @@ export class RelaySender implements Relay {
   #cancelCheck: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(options: RelaySenderOptions) {
+  constructor(options: PeerChannelSenderOptions) {
     this.#options = options;
   }
 
@@ -82,9 +82,9 @@ export class RelaySender implements Relay {
   }
 
   isOwnedElsewhere(key: string): boolean {
-    const { self, inForce, peers, promisedOf } = this.#options;
+    const { self, currentConfiguration, peers, promisedOf } = this.#options;
     const promised = promisedOf(key);
-    if (promised === undefined || promised.epoch !== inForce.configuration?.epoch) return false;
+    if (promised === undefined || promised.epoch !== currentConfiguration.configuration?.epoch) return false;
     return (peers.storeOf(promised.proposer) ?? self) !== self;
   }
 
@@ -93,21 +93,21 @@ export class RelaySender implements Relay {
   }
 
   coordinator(): StoreId | undefined {
-    const { self, inForce } = this.#options;
-    const { configuration } = inForce;
-    if (this.#isClosed || configuration === undefined || levelOf(configuration) < relayLevel) return undefined;
+    const { self, currentConfiguration } = this.#options;
+    const { configuration } = currentConfiguration;
+    if (this.#isClosed || configuration === undefined || levelOf(configuration) < peerChannelLevel) return undefined;
     let lowest = self;
     for (const { store } of votersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
     return lowest === self ? undefined : lowest;
   }
 
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
-    const { exchange, inForce, peers, clock } = this.#options;
-    const member = inForce.configuration && memberWith(inForce.configuration, store);
+    const { exchange, currentConfiguration, peers, clock } = this.#options;
+    const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
     const process = peers.processOf(store);
     const sentAtMs = clock.now();
     const isVoter = member !== undefined && member.role === undefined;
-    if (this.#isClosed || !isVoter || process === undefined || !peers.understands(store, "relay")) {
+    if (this.#isClosed || !isVoter || process === undefined || !peers.supports(store, "relay")) {
       return Promise.resolve(undefined);
     }
     const timeoutMs = Math.max(0, deadline - sentAtMs);
@@ -121,18 +121,18 @@ export class RelaySender implements Relay {
       const wait: Wait = { store, sentAtMs, untilMs, end };
       this.#waiting.add(wait);
       const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
-      const forget = exchange.forward(member, inForce.context(), body, (_, reply) =>
+      const forget = exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
         end(reply.kind === "relayed" ? reply.response : undefined),
       );
-      this.#checkLater();
+      this.#scheduleCheck();
     });
   }
 
   ask(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
-    const { exchange, inForce, peers, clock } = this.#options;
-    const member = inForce.configuration && memberWith(inForce.configuration, store);
+    const { exchange, currentConfiguration, peers, clock } = this.#options;
+    const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
     const process = peers.processOf(store);
-    if (this.#isClosed || member === undefined || process === undefined || !peers.understands(store, "relay")) {
+    if (this.#isClosed || member === undefined || process === undefined || !peers.supports(store, "relay")) {
       return Promise.resolve(undefined);
     }
     const timeoutMs = Math.max(0, deadline - clock.now());
@@ -144,7 +144,7 @@ export class RelaySender implements Relay {
       };
       const cancel = clock.after(timeoutMs, () => end());
       const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
-      const forget = exchange.forward(member, inForce.context(), body, (_, reply) =>
+      const forget = exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
         end(reply.kind === "relayed" ? reply.response : undefined),
       );
     });
@@ -168,12 +168,12 @@ export class RelaySender implements Relay {
 
   #isEligible(store: StoreId): boolean {
     const { peers, clock } = this.#options;
-    if (peers.isGone(store) || !peers.understands(store, "relay")) return false;
+    if (peers.isUnresponsive(store) || !peers.supports(store, "relay")) return false;
     const untilMs = this.#avoidedUntilMs.get(store);
     return untilMs === undefined || (untilMs <= clock.now() && this.#avoidedUntilMs.delete(store));
   }
 
-  #checkLater(): void {
+  #scheduleCheck(): void {
     if (this.#cancelCheck !== undefined || this.#waiting.size + this.#silentSinceMs.size === 0) return;
     const { clock } = this.#options;
     const dueMs = clock.now() + checkMs;
@@ -182,24 +182,24 @@ export class RelaySender implements Relay {
       // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
       // gives them one more period.
       this.#expire(dueMs);
-      this.#checkLater();
+      this.#scheduleCheck();
     });
   }
 
   #expire(nowMs: number): void {
-    const { peers, exchange, inForce } = this.#options;
+    const { peers, exchange, currentConfiguration } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     const classify = (store: StoreId, sinceMs: number): void => {
       if (nowMs - sinceMs >= silentMs + 4 * Math.max(peers.distanceOf(store) ?? 0, this.phaseMs)) silent.add(store);
       else if (nowMs - sinceMs >= checkMs) quiet.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
-      if ((peers.heardAtMs(store) ?? sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
+      if ((peers.lastFrameAtMs(store) ?? sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
       else classify(store, sinceMs);
     }
     // The oldest request comes first, so all requests to an unresponsive coordinator fail together.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
-      const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
+      const silentSinceMs = Math.max(sentAtMs, peers.lastFrameAtMs(store) ?? sentAtMs);
       classify(store, silentSinceMs);
       if (!silent.has(store) && nowMs < untilMs) continue;
       if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
@@ -207,12 +207,12 @@ export class RelaySender implements Relay {
     }
     for (const store of silent) {
       this.#silentSinceMs.delete(store);
-      peers.gone(store, exchange.lastAttempt);
+      peers.markUnresponsive(store, exchange.lastAttempt);
     }
     // A healthy coordinator sends nothing while it processes a request, so probe it for liveness.
     for (const store of quiet) {
-      const member = inForce.configuration && memberWith(inForce.configuration, store);
-      if (member !== undefined) exchange.tell(member, inForce.context(), { kind: "probe" });
+      const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
+      if (member !== undefined) exchange.notify(member, currentConfiguration.context(), { kind: "probe" });
     }
   }
 }

@@ -8,7 +8,7 @@ import { forwardTimeoutsOf } from "./preference.ts";
 
 export interface ReplyBarrierOptions {
   readonly exchange: Exchange;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly peers: Peers;
   readonly clock: Clock;
 }
@@ -34,12 +34,12 @@ export class ReplyBarrier {
 
   /** Resolves when all earlier messages from the ballot's proposer have arrived, or after a timeout. */
   awaitReplies(key: string, ballot: Ballot): Promise<void> {
-    const { exchange, inForce, peers, clock } = this.#options;
+    const { exchange, currentConfiguration, peers, clock } = this.#options;
     const store = peers.storeOf(ballot.proposer);
-    const { configuration } = inForce;
+    const { configuration } = currentConfiguration;
     const member = store && configuration && memberWith(configuration, store);
     if (member === undefined) return Promise.resolve();
-    const { leastMs, typicalMs } = peers.forwardingTo(member.store);
+    const { leastMs, typicalMs } = peers.forwardLatencyOf(member.store);
     // Use the longest timeout: there is no alternative to waiting, and an unknown outcome is worse for the client than
     // a delay.
     const { longestMs } = forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
@@ -57,12 +57,12 @@ export class ReplyBarrier {
       const cancel = clock.after(longestMs, waiter.end);
       // Any reply suffices, even a rejection. The request is a read, so applying it is harmless.
       const body = { kind: "forward", key, birth: ballot, operations: [{ number: 0, command: undefined }] } as const;
-      const forget = exchange.forward(member, inForce.context(), body, waiter.end);
+      const forget = exchange.forward(member, currentConfiguration.context(), body, waiter.end);
     });
   }
 
   /** Called when the results of the round with this ballot arrive. */
-  told(ballot: Ballot): void {
+  onResults(ballot: Ballot): void {
     if (this.#waiting.size === 0) return;
     for (const waiter of this.#waiting) if (sameBallot(waiter.ballot, ballot)) waiter.end();
   }

@@ -13,10 +13,10 @@ const streakMax = 3;
 const sharedStreakMax = 12;
 
 /** Keys count as shared if more than this fraction of the local changes follow a change by another node. */
-const sharedPart = 1 / 3;
+const sharedFraction = 1 / 3;
 /** The weight of one sample in the moving average of that fraction, and the minimum number of samples. */
 const weight = 1 / 256;
-const notedMin = 16;
+const samplesMin = 16;
 /** A node that makes less than this fraction of an equal share of the writes leaves shared keys to other nodes. */
 const fairShare = 2 / 3;
 
@@ -31,49 +31,49 @@ const lateMs = 10_000;
  * others forward to it. Writes from all nodes are then sent and synced in a few large frames and batches, which halves
  * their cost.
  */
-export class Sharing {
+export class SharedKeyDetector {
   readonly #self: StoreId;
-  readonly #peers: Pick<Peers, "distanceOf" | "isGone">;
+  readonly #peers: Pick<Peers, "distanceOf" | "isUnresponsive">;
   readonly #clock: Pick<Clock, "now">;
-  #part = 0;
-  #noted = 0;
+  #fraction = 0;
+  #samples = 0;
   readonly #declined = new Map<StoreId, { times: number; untilMs: number }>();
 
-  constructor(self: StoreId, peers: Pick<Peers, "distanceOf" | "isGone">, clock: Pick<Clock, "now">) {
+  constructor(self: StoreId, peers: Pick<Peers, "distanceOf" | "isUnresponsive">, clock: Pick<Clock, "now">) {
     this.#self = self;
     this.#peers = peers;
     this.#clock = clock;
   }
 
   /** Records a local change. `isAlone` is true if the previous change of the key also came from this node. */
-  note(isAlone: boolean): void {
+  recordChange(isAlone: boolean): void {
     // The first samples are weighted equally, so that the average starts near its true value instead of rising from
     // zero.
-    this.#part += ((isAlone ? 0 : 1) - this.#part) * Math.max(weight, 1 / ++this.#noted);
+    this.#fraction += ((isAlone ? 0 : 1) - this.#fraction) * Math.max(weight, 1 / ++this.#samples);
   }
 
   get isShared(): boolean {
-    return this.#noted >= notedMin && this.#part > sharedPart;
+    return this.#samples >= samplesMin && this.#fraction > sharedFraction;
   }
 
   /**
    * Whether this node may become the owner of shared keys. A node that rarely writes them sees nearly every write as
    * contended, and the frequent writers would take the keys back.
    */
-  mayGather(members: number): boolean {
-    return this.isShared && this.#part < 1 - fairShare / members;
+  mayOwnSharedKeys(members: number): boolean {
+    return this.isShared && this.#fraction < 1 - fairShare / members;
   }
 
   /**
    * Returns the preferred proposer for a key shared with `owner`, which may be this node. Nodes that are close to each
    * other all choose the same one. Returns undefined if the key should stay with its owner.
    */
-  gathererFor(owner: Member, configuration: Configuration): Member | undefined {
+  preferredProposerFor(owner: Member, configuration: Configuration): Member | undefined {
     if (!this.isShared || !this.#isClose(owner.store)) return undefined;
     const members = votersOf(configuration);
     let first = owner;
     for (const member of members) {
-      if (member.store < first.store && this.#isWilling(member.store, members.length)) first = member;
+      if (member.store < first.store && this.#isEligible(member.store, members.length)) first = member;
     }
     return first === owner ? undefined : first;
   }
@@ -84,9 +84,9 @@ export class Sharing {
   }
 
   /** Records whether a member agreed to become the owner of a key. */
-  answered(store: StoreId, isWilling: boolean): void {
+  recordTakeoverResponse(store: StoreId, agreed: boolean): void {
     if ((this.#declined.get(store)?.untilMs ?? 0) > this.#clock.now()) return;
-    if (isWilling) return void this.#declined.delete(store);
+    if (agreed) return void this.#declined.delete(store);
     const times = (this.#declined.get(store)?.times ?? 0) + 1;
     const untilMs = times < declinedMax ? 0 : this.#clock.now() + declinedMs;
     this.#declined.set(store, { times, untilMs });
@@ -95,7 +95,7 @@ export class Sharing {
   /**
    * Records that a member timed out. It is not chosen as an owner for a while, even if it responds to other requests.
    */
-  wasLate(store: StoreId): void {
+  recordTimeout(store: StoreId): void {
     this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + lateMs });
   }
 
@@ -103,9 +103,9 @@ export class Sharing {
     return (this.#peers.distanceOf(store) ?? Number.POSITIVE_INFINITY) <= closeMs;
   }
 
-  #isWilling(store: StoreId, members: number): boolean {
-    if (store === this.#self) return this.mayGather(members);
-    if (!this.#isClose(store) || this.#peers.isGone(store)) return false;
+  #isEligible(store: StoreId, members: number): boolean {
+    if (store === this.#self) return this.mayOwnSharedKeys(members);
+    if (!this.#isClose(store) || this.#peers.isUnresponsive(store)) return false;
     const declined = this.#declined.get(store);
     return declined === undefined || declined.untilMs <= this.#clock.now();
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { AnswerBody, FencedBody, Told } from "../api/frame.ts";
+import type { ResponseBody, FencedBody, AcceptNotification } from "../api/frame.ts";
 import { ballotOf, startMember } from "../test-support/acceptor.test-support.ts";
 
 const follow = (number: number, from = "", end?: string): FencedBody => ({ kind: "follow", from, end, number });
@@ -12,19 +12,19 @@ const accept = (key: string, counter: number): FencedBody => ({
 });
 
 /** Returns the notifications among the responses. Each names the range of store batches that it covers. */
-function rowOf(answers: readonly AnswerBody[]): readonly Told[] {
+function rowOf(answers: readonly ResponseBody[]): readonly AcceptNotification[] {
   return answers.flatMap((answer) => (answer.kind === "told" ? [answer] : []));
 }
 
 describe("AcceptPublisher", () => {
   it("covers at least one batch with every non-empty notification, so that a lost one leaves a gap", async () => {
     const test = await startMember();
-    const first = test.ask(follow(1), test.first);
+    const first = test.request(follow(1), test.first);
     await test.clock.settle();
     // The renewal arrives between two accepts of the same batch.
-    test.ask(accept("a", 5), test.first);
-    const second = test.ask(follow(2), test.first);
-    test.ask(accept("b", 6), test.first);
+    test.request(accept("a", 5), test.first);
+    const second = test.request(follow(2), test.first);
+    test.request(accept("b", 6), test.first);
     await test.clock.settle();
     const told = [...rowOf(first), ...rowOf(second)];
     expect(told.flatMap(({ keys }) => keys)).toEqual(["a", "b"]);
@@ -33,11 +33,11 @@ describe("AcceptPublisher", () => {
 
   it("keeps the wider range if an older request for a narrower one arrives late", async () => {
     const test = await startMember();
-    test.ask(follow(2), test.first);
+    test.request(follow(2), test.first);
     await test.clock.settle();
-    const late = test.ask(follow(1, "a", "b"), test.first);
+    const late = test.request(follow(1, "a", "b"), test.first);
     await test.clock.settle();
-    test.ask(accept("x", 5), test.first);
+    test.request(accept("x", 5), test.first);
     await test.clock.settle();
     expect(rowOf(late).flatMap(({ keys }) => keys)).toEqual(["x"]);
   });

@@ -1,5 +1,5 @@
 import { type Ballot, type Register, sameBallot } from "@quorate/synod";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
 import { isInRange } from "../content/ranges.ts";
@@ -9,7 +9,7 @@ type FollowBody = Extract<FencedBody, { readonly kind: "follow" }>;
 
 /** A node that has subscribed to this store's accepts. */
 interface Follower {
-  readonly answer: (body: AnswerBody) => void;
+  readonly answer: (body: ResponseBody) => void;
   readonly range: KeyRange;
   readonly number: number;
   readonly heardAtMs: number;
@@ -49,7 +49,7 @@ export class AcceptPublisher {
   }
 
   /** Starts or renews a subscription. It is acknowledged immediately, so that the subscriber can start its scan. */
-  follow({ from, end, number }: FollowBody, node: string, answer: (body: AnswerBody) => void): void {
+  follow({ from, end, number }: FollowBody, node: string, answer: (body: ResponseBody) => void): void {
     const known = this.#followers.get(node);
     if (known === undefined && this.#followers.size >= followersMax) return;
     const { written, after, isOverfull } = known ?? { written: new Map(), after: this.#durable(), isOverfull: false };

@@ -25,5 +25,5 @@ export function isHeld(content: Content | undefined): boolean {
 
 /** Returns the id of the transaction that has locked the register. */
 export function holderOf(content: Content | undefined): string | undefined {
-  return content?.marks?.hold?.transaction;
+  return content?.transactionState?.lock?.transaction;
 }

@@ -8,8 +8,10 @@ const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 const at = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" as ProposerId });
 const valueAt = (counter: number, transaction?: string) => {
   const content = { ...emptyEnvelope, ballot: at(counter), version: 1, payload: new Uint8Array(1) };
-  const hold = transaction === undefined ? undefined : { transaction, home: "h", attempt: 0 };
-  return encodeEnvelope(hold === undefined ? content : { ...content, marks: { hold, note: undefined } });
+  const hold = transaction === undefined ? undefined : { transaction, primaryKey: "h", attempt: 0 };
+  return encodeEnvelope(
+    hold === undefined ? content : { ...content, transactionState: { lock: hold, commitRecord: undefined } },
+  );
 };
 
 interface Stores {
@@ -40,7 +42,11 @@ function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stor
   let electorate = epochOf(1, [a, b, c]);
   const finder = new Finder({
     host: {
-      heldOf: () => ({ promised: at(held), accepted: { ...at(held), epoch: heldEpoch }, value: valueAt(held, holder) }),
+      cachedRegisterOf: () => ({
+        promised: at(held),
+        accepted: { ...at(held), epoch: heldEpoch },
+        value: valueAt(held, holder),
+      }),
     },
     inForce: { dataElectorate: () => electorate },
     rounds: {
@@ -49,14 +55,14 @@ function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stor
         return Promise.resolve({ kind: "value", accepted: at(shown()), value: valueAt(shown(), holder) });
       },
     },
-    ballots: { meet: () => true },
+    ballots: { observeBallot: () => true },
     released: () => {
       asked.push("end");
       holder = successor;
       return Promise.resolve();
     },
     proposer: {
-      intervene: () => Promise.reject(new Error("the members never disagree in these tests")),
+      runStep: () => Promise.reject(new Error("the members never disagree in these tests")),
       read: () => {
         asked.push("round");
         return Promise.resolve(undefined);

@@ -2,7 +2,7 @@ import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBa
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Hold } from "../content/marks.ts";
+import type { Lock } from "../content/marks.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
@@ -10,14 +10,14 @@ import { contentOf, holderOf, isHeld, unlessBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
 
 export interface FinderOptions {
-  readonly host: Pick<AcceptorHost, "heldOf">;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
   readonly rounds: Pick<Rounds, "read">;
-  readonly ballots: Pick<Ballots, "meet">;
+  readonly ballots: Pick<Ballots, "observeBallot">;
   /** Resolves when a lock may have been released, and resolves its transaction if that takes too long (R23). */
-  readonly released: (key: string, hold: Hold, deadline: number) => Promise<void>;
+  readonly released: (key: string, hold: Lock, deadline: number) => Promise<void>;
   /** Always runs a round, after which no lower ballot can be chosen. */
-  readonly proposer: { read(key: string, deadline: number): Promise<unknown> } & Pick<Proposer, "intervene">;
+  readonly proposer: { read(key: string, deadline: number): Promise<unknown> } & Pick<Proposer, "runStep">;
   readonly clock: Clock;
   /** Whether any watcher of the key has not seen this ballot yet. */
   readonly isNews: (key: string, ballot: Ballot) => boolean;
@@ -91,7 +91,7 @@ export class Finder {
     const { since, context } = inForce.dataElectorate();
     // A store may advance to a new epoch while it reports. Its accepts there are found by that epoch's scan.
     if (ballot.epoch < since || ballot.epoch > context.epoch) return;
-    if (!isNews(key, ballot) || !ballots.meet(ballot)) return;
+    if (!isNews(key, ballot) || !ballots.observeBallot(ballot)) return;
     const open = this.#opened(key, clock.now() + timeoutMs);
     const order = compareBallots(ballot, open.ballot);
     if (order < 0) return;
@@ -180,7 +180,7 @@ export class Finder {
     const { since, quorum } = inForce.dataElectorate();
     // Reports from before a membership change prove nothing about a quorum of the current members.
     if (open.ballot.epoch < since || !isQuorum(quorum, open.stores)) return;
-    const held = host.heldOf(key);
+    const held = host.cachedRegisterOf(key);
     // The value may be about to arrive. Otherwise the key is read later.
     if (held?.value === undefined || !sameBallot(held.accepted, open.ballot)) return;
     const content = contentOf(held.value);
@@ -261,7 +261,7 @@ export class Finder {
     let first: string | undefined;
     for (let misses = 0; ; ) {
       const chosen = await (misses < looksMax ? this.#readFromQuorum(key, deadline) : this.#readInRound(key, deadline));
-      const hold = chosen?.content?.marks?.hold;
+      const hold = chosen?.content?.transactionState?.lock;
       first ??= hold?.transaction;
       if (chosen !== undefined && (hold === undefined || hold.transaction !== first)) return chosen;
       if (clock.now() >= deadline || this.#isStopped) return undefined;
@@ -274,7 +274,7 @@ export class Finder {
   /** Resolves with undefined if the members disagree. */
   async #readFromQuorum(key: string, deadline: number): Promise<Chosen | undefined> {
     const { host, inForce, rounds } = this.#options;
-    const verdict = await rounds.read(inForce.dataElectorate(), key, { deadline, held: host.heldOf(key) });
+    const verdict = await rounds.read(inForce.dataElectorate(), key, { deadline, cached: host.cachedRegisterOf(key) });
     if (verdict.kind === "value") return { accepted: verdict.accepted, content: contentOf(verdict.value) };
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }
@@ -282,7 +282,7 @@ export class Finder {
   /** Reads the key with a round on this node, because the result of a forwarded read has no transaction stamp. */
   async #readInRound(key: string, deadline: number): Promise<Chosen> {
     const { proposer } = this.#options;
-    const { output } = await proposer.intervene(key, (found) => ({ kind: "keep", output: found }), deadline);
+    const { output } = await proposer.runStep(key, (found) => ({ kind: "keep", output: found }), deadline);
     // The value was chosen at the ballot of its revision, or at a later one.
     return { accepted: output.ballot, content: unlessBlank(output) };
   }

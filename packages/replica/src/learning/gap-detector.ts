@@ -1,6 +1,6 @@
-import type { Told } from "../api/frame.ts";
+import type { AcceptNotification } from "../api/frame.ts";
 
-type Batches = Pick<Told, "after" | "upTo" | "number">;
+type Batches = Pick<AcceptNotification, "after" | "upTo" | "number">;
 
 /** A notification that is missing for this long is considered lost rather than reordered. */
 const overtakenMs = 200;

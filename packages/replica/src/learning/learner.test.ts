@@ -212,10 +212,10 @@ describe("watch", () => {
 describe("watch on a cluster of 0.1.0 members, which send no accept notifications", () => {
   it("still delivers changes, by polling", async () => {
     const random = seededRandom(1);
-    const weather = { lossPercent: 0, repeatPercent: 0, delayMsMax: 1, syncMsMax: 0 };
+    const faults = { lossPercent: 0, repeatPercent: 0, delayMsMax: 1, syncMsMax: 0 };
     // This transport does not report the peers' protocol versions, so they are treated as release 0.1.0.
     const old = await startVirtualCluster(["a", "b", "c"], 23, {
-      transport: (transport, clock) => unreliableTransport(transport, { clock, random, weather }),
+      transport: (transport, clock) => unreliableTransport(transport, { clock, random, faults }),
     });
     const asked = new Set<string>();
     old.network.filter((frame) => {

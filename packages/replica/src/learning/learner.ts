@@ -5,7 +5,7 @@ import { OperationError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
-import { hasMarks, hasStamp } from "../content/envelope.ts";
+import { hasTransactionState, hasStamp } from "../content/envelope.ts";
 import { contentOf } from "./contents.ts";
 import { Follower, type FollowerOptions } from "./follower.ts";
 import { Gate } from "./gate.ts";
@@ -22,7 +22,7 @@ export interface LearnerOptions
     Pick<StreamsOptions, "exchange" | "peers">,
     Pick<FollowerOptions, "lister"> {
   readonly process: ProposerId;
-  readonly host: Pick<AcceptorHost, "heldOf" | "registerOf">;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "registerOf">;
   readonly inForce: ConfigurationInForce;
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
@@ -122,12 +122,12 @@ export class Learner {
 
   /** Called for each value that the local store is asked to accept. */
   proposed(key: string, ballot: Ballot, value: Uint8Array): void {
-    if (this.#hull === undefined || !(hasStamp(value) || hasMarks(value))) return;
+    if (this.#hull === undefined || !(hasStamp(value) || hasTransactionState(value))) return;
     const followers = this.#index.of(key).filter(({ range }) => !isSingle(range));
     const content = followers.length === 0 ? undefined : contentOf(value);
     if (content === undefined) return;
     // A transaction can only replace a content that it has locked.
-    if (content.marks?.hold !== undefined) this.#proposals.add(key, content);
+    if (content.transactionState?.lock !== undefined) this.#proposals.add(key, content);
     for (const { staging } of followers) staging.proposed(key, ballot, content);
   }
 

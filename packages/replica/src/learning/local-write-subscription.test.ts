@@ -15,7 +15,7 @@ it("notifies a subscriber that a key's tag was removed, even if the removing tra
     written("machine/1", { promised: ballot, accepted: ballot, value });
   };
   write({ tag: "pending work" });
-  write({ marks: { hold: { transaction: "t", home: "a", attempt: 0 }, note: undefined } });
+  write({ transactionState: { lock: { transaction: "t", primaryKey: "a", attempt: 0 }, commitRecord: undefined } });
   write({});
   // Later writes without a tag are of no interest.
   write({});

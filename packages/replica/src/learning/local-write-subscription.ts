@@ -1,5 +1,5 @@
 import type { ProposerId, Register } from "@quorate/synod";
-import type { Attention } from "../api/replica.ts";
+import type { WriteSubscription } from "../api/replica.ts";
 import { currentOf, hasTag } from "../content/envelope.ts";
 import { contentOf, isHeld } from "./contents.ts";
 
@@ -8,7 +8,7 @@ import { contentOf, isHeld } from "./contents.ts";
  * reported once it is unlocked.
  */
 export function subscribeToLocalWrites(
-  attention: Attention | undefined,
+  attention: WriteSubscription | undefined,
   process: ProposerId,
 ): (key: string, register: Register | undefined) => void {
   if (attention === undefined) return () => {};

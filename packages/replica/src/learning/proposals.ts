@@ -18,7 +18,7 @@ export class Proposals {
   }
 
   add(key: string, locked: Content): void {
-    const { marks: _, ...content } = locked;
+    const { transactionState: _, ...content } = locked;
     const { payload } = content;
     this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0) + (content.tag?.length ?? 0);
     // Copy the payload, because it is a view that would keep the entire frame in memory.

@@ -1,7 +1,7 @@
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../content/keys.ts";
 import { isInRange, keyAfter } from "../content/ranges.ts";
-import { firstPlace } from "../content/search.ts";
+import { findFirstIndex } from "../content/search.ts";
 
 interface Entry<Value> {
   readonly range: KeyRange;
@@ -52,7 +52,7 @@ export class RangeIndex<Value> {
   /** Returns the index of the first range that starts above the key. */
   #firstAbove(key: string): number {
     const wide = this.#wide;
-    return firstPlace(wide.length, (place) => compareKeys((wide[place] as Entry<Value>).range.from, key) > 0);
+    return findFirstIndex(wide.length, (place) => compareKeys((wide[place] as Entry<Value>).range.from, key) > 0);
   }
 
   #reachFrom(start: number): void {

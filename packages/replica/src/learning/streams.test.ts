@@ -1,8 +1,8 @@
 import type { Member, NodeId } from "@quorate/membership";
 import { type StoreId, quorumOf } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { QuestionBody } from "../api/frame.ts";
-import type { OnAnswer } from "../rounds/exchange.ts";
+import type { RequestBody } from "../api/frame.ts";
+import type { OnResponse } from "../rounds/exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Streams } from "./streams.ts";
 
@@ -14,20 +14,20 @@ const all = { from: "", end: undefined };
 function streamsOf(silent: Set<StoreId>) {
   const clock = createManualClock();
   const context = { cluster: "c", epoch: 1, configuration: "1" };
-  const asked: QuestionBody[] = [];
+  const asked: RequestBody[] = [];
   const streams = new Streams({
     exchange: {
-      open: ({ store }: Member, _: unknown, answer: OnAnswer) => ({
-        ask: (body) => {
+      open: ({ store }: Member, _: unknown, answer: OnResponse) => ({
+        send: (body) => {
           asked.push(body);
           if (silent.has(store) || body.kind !== "follow") return;
           answer(store, { kind: "told", number: body.number, after: 7, upTo: 7, keys: [], ballots: [] });
         },
-        forget: () => {},
+        cancel: () => {},
       }),
     },
     inForce: { dataElectorate: () => ({ context, members, quorum: quorumOf([a, b, c]), since: 1 }) },
-    peers: { understands: () => true },
+    peers: { supports: () => true },
     clock,
     onTold: () => {},
     onChange: () => {},

@@ -1,6 +1,6 @@
 import type { Member } from "@quorate/membership";
 import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
@@ -11,7 +11,7 @@ import { GapDetector } from "./gap-detector.ts";
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "open">;
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
-  readonly peers: Pick<Peers, "understands">;
+  readonly peers: Pick<Peers, "supports">;
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
   readonly onTold: (store: StoreId, key: string, ballot: Ballot) => void;
@@ -107,7 +107,7 @@ export class Streams {
   get isPossible(): boolean {
     const { inForce, peers } = this.#options;
     const { members, quorum } = inForce.dataElectorate();
-    const able = members.filter(({ store }) => peers.understands(store, "follow"));
+    const able = members.filter(({ store }) => peers.supports(store, "follow"));
     return isQuorum(
       quorum,
       able.map(({ store }) => store),
@@ -116,7 +116,7 @@ export class Streams {
 
   /** Resubscribes after a configuration change, which ends the previous subscriptions. */
   restart(): void {
-    for (const { attempt } of this.#streams.values()) attempt.forget();
+    for (const { attempt } of this.#streams.values()) attempt.cancel();
     this.#streams.clear();
     this.#cancelLook?.();
     this.#cancelLook = undefined;
@@ -132,7 +132,7 @@ export class Streams {
     const question = { kind: "follow", ...this.#range, number: this.#number } as const;
     let isMissing = false;
     for (const member of inForce.dataElectorate().members) {
-      if (!peers.understands(member.store, "follow")) {
+      if (!peers.supports(member.store, "follow")) {
         // A member may be downgraded to a release that sends no notifications (R26).
         isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
         continue;
@@ -142,7 +142,7 @@ export class Streams {
       isMissing = stream.gaps.look(now) || isMissing;
       if (!asksAll && stream.gaps.number === this.#number && now - stream.askedAtMs < renewMs) continue;
       stream.askedAtMs = now;
-      stream.attempt.ask(question);
+      stream.attempt.send(question);
     }
     this.#cancelLook?.();
     this.#cancelLook = clock.after(lookMs, () => this.#look(false));
@@ -158,7 +158,7 @@ export class Streams {
     return stream;
   }
 
-  #hear(store: StoreId, body: AnswerBody): void {
+  #hear(store: StoreId, body: ResponseBody): void {
     const stream = this.#streams.get(store);
     if (stream === undefined || body.kind !== "told") return;
     const { clock, onTold, onChange } = this.#options;

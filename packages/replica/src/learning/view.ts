@@ -1,7 +1,7 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot } from "@quorate/synod";
 import type { WatchEvent, WatchFilter } from "../api/watching.ts";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
-import { firstPlace } from "../content/search.ts";
+import { findFirstIndex } from "../content/search.ts";
 
 /** The chosen value of a key. */
 export interface Chosen {
@@ -229,7 +229,7 @@ export class View {
   }
 
   #firstAfter(position: number): number {
-    return firstPlace(this.#log.length, (place) => (this.#log[place] as Place).at > position);
+    return findFirstIndex(this.#log.length, (place) => (this.#log[place] as Place).at > position);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { OperationError } from "../api/error.ts";
 import type { Watch, WatchEvent } from "../api/watching.ts";
 import { revisionOf } from "../content/envelope.ts";
-import { copyFor } from "../content/slab.ts";
+import { copyForCaller } from "../content/slab.ts";
 import type { Follower } from "./follower.ts";
 import { type Known, type Place, hasTurnedIn, isLast, wasPresentAt } from "./view.ts";
 
@@ -260,7 +260,7 @@ export class Watcher implements Watch {
       kind: "put",
       key,
       current: {
-        payload: copyFor(payload),
+        payload: copyForCaller(payload),
         revision: revisionOf(content),
         version: content.version,
         tag: content.tag,

@@ -79,9 +79,9 @@ describe("a watch on a bank with continuous transfers (R32)", () => {
     "keeps advancing and always shows the correct total: $accounts accounts, $loss percent message loss",
     async ({ accounts, loss }) => {
       const random = seededRandom(seed + 1);
-      const weather = { lossPercent: loss, repeatPercent: 0, delayMsMax: 3, syncMsMax: 0 };
+      const faults = { lossPercent: loss, repeatPercent: 0, delayMsMax: 3, syncMsMax: 0 };
       const { cluster, counts } = await startBank(accounts, {
-        transport: (transport, clock) => unreliableTransport(transport, { clock, random, weather }),
+        transport: (transport, clock) => unreliableTransport(transport, { clock, random, faults }),
       });
       await cluster.until("the first transfers", () => counts.transfers >= 30);
       const observers = cluster.nodes.map(({ replica }, index) =>

@@ -3,7 +3,7 @@ import { withPrefix } from "../content/ranges.ts";
 import { decodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { withWays } from "../test-support/ways.test-support.ts";
+import { withOneWayLatency } from "../test-support/ways.test-support.ts";
 
 let cluster: VirtualCluster;
 beforeEach(async () => {
@@ -123,7 +123,7 @@ it("lists a range of 2,000 uncollected tombstones in fewer than 10 round trips",
   let started = 0;
   const distant = await startVirtualCluster(names, 22, {
     limits: { pageEntriesMax: 1_000 },
-    transport: (transport, clock) => withWays(transport, clock, names[started++] ?? "", () => oneWayMs),
+    transport: (transport, clock) => withOneWayLatency(transport, clock, names[started++] ?? "", () => oneWayMs),
   });
   const [a, , c] = distant.nodes as [TestNode, TestNode, TestNode];
   c.crash();

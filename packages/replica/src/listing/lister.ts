@@ -5,7 +5,7 @@ import { currentOf } from "../content/envelope.ts";
 import { compareKeys } from "../content/keys.ts";
 import { textBefore } from "../content/ranges.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
-import { decoded } from "../proposer/reader.ts";
+import { decodeOrThrow } from "../proposer/reader.ts";
 import { type AskingOptions, type Part, askPages } from "./page-requests.ts";
 import { FillingPage, type Held, bytesOf } from "./page.ts";
 import { type Found, type Passed, judged } from "./pass.ts";
@@ -156,8 +156,8 @@ export class Lister {
   #shown(key: string, value: Uint8Array): Held | undefined {
     const known = this.#known.get(value);
     if (known !== undefined) return known;
-    const content = decoded(value);
-    if (content.marks?.hold !== undefined) return undefined;
+    const content = decodeOrThrow(value);
+    if (content.transactionState?.lock !== undefined) return undefined;
     const current = currentOf(content);
     const held = {
       key,
@@ -178,7 +178,7 @@ export class Lister {
       if (inForce.role === "suspended") throw suspended();
       const electorate = inForce.dataElectorate();
       const { context, quorum, since, gate } = electorate;
-      if (gate?.isOpen === false && !(await gate.opened(Math.min(deadline, clock.now() + roundMs)))) continue;
+      if (gate?.isOpen === false && !(await gate.waitUntilOpen(Math.min(deadline, clock.now() + roundMs)))) continue;
       const pages = await askPages(this.#options, electorate, { end: range.end, ...part }, { deadline, restMs });
       if (pages !== undefined) return judged(pages, range, { self, epoch: context.epoch, since, quorum });
     }

@@ -1,7 +1,7 @@
 import type { Member, ScanPage } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { type AskingOptions, askPages } from "./page-requests.ts";
 
@@ -10,17 +10,17 @@ const members = [a, b, c].map((store) => ({ store }) as Member);
 const electorate = { members, quorum: quorumOf([a, b, c]), context: {} } as unknown as Parameters<typeof askPages>[1];
 const ballot: Ballot = { epoch: 1, counter: 5, proposer: "p" as ProposerId };
 const own: ScanPage = { keys: ["k1", "k2"], ballots: [ballot, ballot], values: [], end: "k2", total: 9, sum: 77 };
-const refused: AnswerBody = { kind: "refused", why: "stale", links: [] };
+const refused: ResponseBody = { kind: "refused", why: "stale", links: [] };
 const roundMs = 1_000;
 
 type Asked = Extract<FencedBody, { readonly kind: "scan" }>;
 
 /** Requests pages from fake stores that respond immediately, or never if `responseOf` returns undefined. */
-function ask(answerOf: (store: StoreId, question: Asked) => AnswerBody | undefined) {
+function ask(answerOf: (store: StoreId, question: Asked) => ResponseBody | undefined) {
   const clock = createManualClock();
   const asked: (readonly [StoreId, Asked])[] = [];
   const exchange: AskingOptions["exchange"] = {
-    ask: (some, _context, body, onAnswer) => {
+    request: (some, _context, body, onAnswer) => {
       for (const { store } of some) {
         asked.push([store, body as Asked]);
         const answer = answerOf(store, body as Asked);

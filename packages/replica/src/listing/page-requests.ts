@@ -1,10 +1,10 @@
 import type { ScanPage } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import { keyAfter } from "../content/ranges.ts";
 import type { Exchange } from "../rounds/exchange.ts";
-import type { Electorate } from "../rounds/phase.ts";
+import type { QuorumContext } from "../rounds/phase.ts";
 
 /** The range that a pass requests: a limited number of registers above `after` and below `end`. */
 export interface Part {
@@ -17,7 +17,7 @@ export interface Part {
 
 export interface AskingOptions {
   readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "ask">;
+  readonly exchange: Pick<Exchange, "request">;
   readonly clock: Clock;
   /** The timeout for the pages of a quorum. */
   readonly roundMs: number;
@@ -35,7 +35,7 @@ const ownShare = 1 / 8;
  */
 export function askPages(
   { self, exchange, clock, roundMs }: AskingOptions,
-  { members: all, context, quorum }: Electorate,
+  { members: all, context, quorum }: QuorumContext,
   { among, ...part }: Part,
   { deadline, restMs }: { readonly deadline: number; readonly restMs: number },
 ): Promise<ReadonlyMap<StoreId, ScanPage> | undefined> {
@@ -57,9 +57,9 @@ export function askPages(
       const others = members.filter(({ store }) => store !== self);
       const own = pages.get(self);
       const question = own === undefined ? scan(part, false) : comparison(own, part);
-      forgets.push(exchange.ask(others, context, question, (store, body) => hear(store, body, own)));
+      forgets.push(exchange.request(others, context, question, (store, body) => hear(store, body, own)));
     };
-    const hear = (store: StoreId, body: AnswerBody, own?: ScanPage): void => {
+    const hear = (store: StoreId, body: ResponseBody, own?: ScanPage): void => {
       if (body.kind === "scanned") pages.set(store, own === undefined ? body.page : completed(body.page, own));
       else refusing.add(store);
       if (store === self) askOthers();
@@ -71,7 +71,7 @@ export function askPages(
     };
     forgets.push(clock.after(left, end), clock.after(left * ownShare, askOthers));
     const own = members.filter(({ store }) => store === self);
-    forgets.push(exchange.ask(own, context, scan(part, true), hear));
+    forgets.push(exchange.request(own, context, scan(part, true), hear));
     if (own.length === 0) askOthers();
   });
 }

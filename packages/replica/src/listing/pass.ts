@@ -10,7 +10,7 @@ import {
 } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../content/keys.ts";
-import { firstPlace } from "../content/search.ts";
+import { findFirstIndex } from "../content/search.ts";
 
 /** The result of a listing pass for one key. */
 export interface Found {
@@ -106,7 +106,7 @@ function isPresent(ballot: Ballot, { epoch, since }: Context): boolean {
 
 /** Returns the index of the first of the sorted keys that is not below `key`. */
 function placeOf(key: string, keys: readonly string[]): number {
-  return firstPlace(keys.length, (place) => compareKeys(keys[place] as string, key) >= 0);
+  return findFirstIndex(keys.length, (place) => compareKeys(keys[place] as string, key) >= 0);
 }
 
 /** Returns the lowest key that any cursor points at. */

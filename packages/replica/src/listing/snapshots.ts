@@ -5,7 +5,7 @@ import type { Contents } from "../api/transaction.ts";
 import { revisionOf } from "../content/envelope.ts";
 import { compareKeys } from "../content/keys.ts";
 import { keyAfter } from "../content/ranges.ts";
-import { added, emptySum, hashOfRevision } from "../content/sum.ts";
+import { addToChecksum, emptySum, hashOfRevision } from "../content/sum.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Deletions } from "../ranges/deletions.ts";
 import type { Lister } from "./lister.ts";
@@ -14,7 +14,7 @@ import { FillingPage, type Held } from "./page.ts";
 
 export interface SnapshotsOptions {
   readonly lister: Pick<Lister, "list">;
-  readonly deletions: Pick<Deletions, "count" | "isAnyIn">;
+  readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
   readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
@@ -167,7 +167,7 @@ export class Snapshots {
     // Only a voter's store accepts every tombstone before it is collected.
     if (inForce.role !== "voter") return false;
     if (inForce.dataElectorate().context.epoch !== epoch) return false;
-    return deletions.count === since || !ranges.some((range) => deletions.isAnyIn(range, since));
+    return deletions.count === since || !ranges.some((range) => deletions.mayHaveDeletedIn(range, since));
   }
 
   async #part(
@@ -176,7 +176,7 @@ export class Snapshots {
     deadline: number,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly next: string | undefined; readonly sum: number }> {
     let sum = before;
-    const onHeld = (held: Held): void => void (sum = added(sum, this.#hashOf(held)));
+    const onHeld = (held: Held): void => void (sum = addToChecksum(sum, this.#hashOf(held)));
     const { entries, next } = await this.#options.lister.list(query, deadline, onHeld);
     return { entries, next, sum };
   }
@@ -209,7 +209,7 @@ export class Snapshots {
       const limits = { entriesMax: 1, bytesMax: Number.POSITIVE_INFINITY, keysOnly };
       const parts = await Promise.all(some.map((range) => this.#part({ ...range, ...limits }, 0, deadline)));
       for (const part of parts) {
-        sum = added(sum, part.sum);
+        sum = addToChecksum(sum, part.sum);
         entries.push(...part.entries);
         bytes += part.entries.reduce((total, { current }) => total + current.payload.length, 0);
       }

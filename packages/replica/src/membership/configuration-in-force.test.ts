@@ -54,9 +54,9 @@ describe("configuration history sent to a new member", () => {
     const node = await startScriptedMember({ frameBytesMax: 1_400 });
     void node.replica.read("k", node.clock.now() + 60_000).catch(() => undefined);
     const [toB] = await node.take("read");
-    node.answer(toB, { kind: "refused", why: "behind", epoch: 0 });
+    node.respond(toB, { kind: "refused", why: "behind", epoch: 0 });
     const [adoption] = await node.take("adopt");
-    expect(adoption?.question.body).toMatchObject({ links: [{ configuration: { epoch: 2 } }, node.last] });
+    expect(adoption?.request.body).toMatchObject({ links: [{ configuration: { epoch: 2 } }, node.last] });
     await node.replica.close();
   });
 });
@@ -67,7 +67,7 @@ describe("a member whose address is changing", () => {
     const moved: Member = { ...node.b, address: "memory://b-moved" };
     const joint = enterJoint(node.last.configuration, [node.self, moved, node.c], "c4" as ConfigurationId);
     const link = { configuration: joint, ballot: ballotOf(4, 3) };
-    node.ask(node.b, link, { kind: "adopt", links: [link] });
+    node.request(node.b, link, { kind: "adopt", links: [link] });
     // The change's coordinator is unresponsive, so this node takes over and first queries the old members.
     await node.clock.advance(1_000);
     const asked = await node.take("prepare");

@@ -17,11 +17,11 @@ import { type StoreId, assert, unanimityOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Context, Exchange } from "../rounds/exchange.ts";
 import { stageOf } from "../content/durable-state.ts";
-import { missingLinks } from "../acceptor/fence.ts";
-import type { Frame, Refusal } from "../api/frame.ts";
-import type { Electorate } from "../rounds/phase.ts";
+import { missingEntries } from "../acceptor/fence.ts";
+import type { Frame, Rejection } from "../api/frame.ts";
+import type { QuorumContext } from "../rounds/phase.ts";
 import type { Clock } from "../api/ports.ts";
-import { CutGate } from "../rounds/cut-gate.ts";
+import { SnapshotGate } from "../rounds/cut-gate.ts";
 
 /** The minimum interval between two sends of the configuration history to a lagging member. */
 const helpEveryMs = 100;
@@ -51,8 +51,8 @@ export class ConfigurationInForce {
   /** The epoch that is adopted, or being adopted. */
   #adopting: number;
   /** Cached for the current configuration, because every round needs it. */
-  #electorate: Electorate | undefined;
-  #gate: CutGate | undefined;
+  #electorate: QuorumContext | undefined;
+  #gate: SnapshotGate | undefined;
   #role: Role | undefined;
   /** The stores that were seen in a later epoch than the current one. */
   readonly #ahead = new Map<StoreId, number>();
@@ -62,7 +62,7 @@ export class ConfigurationInForce {
     this.#exchange = options.exchange;
     this.#clock = options.clock;
     this.#historyBytesMax = options.frameBytesMax * historyShare;
-    this.#adopted = options.host.state.chain.at(-1);
+    this.#adopted = options.host.state.history.at(-1);
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
     this.#role = this.#findRole();
     this.#close();
@@ -80,7 +80,7 @@ export class ConfigurationInForce {
   }
 
   /** The gate that delays data rounds, if the current configuration marks a backup snapshot (R25). */
-  get gate(): CutGate | undefined {
+  get gate(): SnapshotGate | undefined {
     return this.#gate;
   }
 
@@ -97,7 +97,7 @@ export class ConfigurationInForce {
   linkAt(epoch: number): Link | undefined {
     const { epoch: last } = this.#adopted?.configuration ?? { epoch: 0 };
     if (epoch > last) return undefined;
-    return this.#host.state.chain.find(({ configuration }) => configuration.epoch === epoch);
+    return this.#host.state.history.find(({ configuration }) => configuration.epoch === epoch);
   }
 
   /** Called by the host when an adoption became durable. Rounds of older epochs end, also after a failover (W4). */
@@ -117,7 +117,7 @@ export class ConfigurationInForce {
     if (!isAhead && (epoch < own || this.#gate?.isOpen !== false)) return;
     if (!messages.some(({ kind }) => kind === "question")) return;
     if (isAhead) this.#ahead.set(store, epoch);
-    else this.#gate?.heard(store);
+    else this.#gate?.recordAdoption(store);
   }
 
   /** Replaces the gate: with a closed one if the configuration marks a backup snapshot, and otherwise with none. */
@@ -126,8 +126,9 @@ export class ConfigurationInForce {
     const { configuration } = this;
     const self = this.#host.state.identity.store;
     const isCut = configuration !== undefined && cutOf(configuration).length > 0;
-    this.#gate = isCut ? new CutGate(configuration, self, this.#clock) : undefined;
-    for (const [store, epoch] of this.#ahead) if (epoch >= (configuration?.epoch ?? 0)) this.#gate?.heard(store);
+    this.#gate = isCut ? new SnapshotGate(configuration, self, this.#clock) : undefined;
+    for (const [store, epoch] of this.#ahead)
+      if (epoch >= (configuration?.epoch ?? 0)) this.#gate?.recordAdoption(store);
     this.#ahead.clear();
   }
 
@@ -150,13 +151,13 @@ export class ConfigurationInForce {
   }
 
   /** Returns the voters and quorum for data rounds in the current configuration. */
-  dataElectorate(): Electorate {
+  dataElectorate(): QuorumContext {
     const configuration = this.#inForce();
     this.#electorate ??= {
       context: this.context(),
       members: votersOf(configuration),
       quorum: dataQuorum(configuration),
-      since: unchangedSince(this.#host.state.chain),
+      since: unchangedSince(this.#host.state.history),
       ...(this.#gate === undefined ? {} : { gate: this.#gate }),
     };
     return this.#electorate;
@@ -166,7 +167,7 @@ export class ConfigurationInForce {
    * Returns the quorum context for garbage collection, in which all voters must agree (R14). Undefined unless the
    * configuration is stable, has no suspended voter (W6), and names this store as a voter.
    */
-  unanimousElectorate(): Electorate | undefined {
+  unanimousElectorate(): QuorumContext | undefined {
     const { configuration } = this;
     if (configuration?.kind !== "stable") return undefined;
     if (suspendedIn(configuration) !== undefined) return undefined;
@@ -179,7 +180,7 @@ export class ConfigurationInForce {
    * Returns the quorum context for the configuration register. In a joint configuration it has the old members only
    * (R10).
    */
-  registerElectorate(): Electorate {
+  registerElectorate(): QuorumContext {
     const configuration = this.#inForce();
     const deciding = decidersOf(configuration);
     // A member whose address is changing is already at its new address.
@@ -201,7 +202,7 @@ export class ConfigurationInForce {
    * Handles a rejection: adopts the history entries that this node is missing, or sends those that the peer is missing
    * (R2). Late rejections count too, because a quorum may have replied long before.
    */
-  refused(store: StoreId, refusal: Refusal): void {
+  refused(store: StoreId, refusal: Rejection): void {
     if (refusal.why === "stale") {
       void this.adopt(refusal.links);
     } else if (refusal.why === "behind") {
@@ -226,7 +227,7 @@ export class ConfigurationInForce {
    * history (R3).
    */
   linksFor(epoch: number): readonly Link[] {
-    if (epoch > 0) return missingLinks(this.#host.state, epoch);
+    if (epoch > 0) return missingEntries(this.#host.state, epoch);
     return this.#adopted === undefined ? [] : this.linksTo(this.#adopted);
   }
 
@@ -236,7 +237,7 @@ export class ConfigurationInForce {
    */
   linksTo(link: Link): readonly Link[] {
     const { epoch } = link.configuration;
-    const before = this.#host.state.chain.filter(({ configuration }) => configuration.epoch < epoch);
+    const before = this.#host.state.history.filter(({ configuration }) => configuration.epoch < epoch);
     let bytes = 0;
     // The JSON length is an upper bound of an entry's size on the wire.
     const lastOmitted = before.findLastIndex((each) => (bytes += JSON.stringify(each).length) > this.#historyBytesMax);
@@ -249,12 +250,12 @@ export class ConfigurationInForce {
     const key = `${member.store}@${epoch}`;
     if (now - (this.#helpedAt.get(key) ?? Number.NEGATIVE_INFINITY) < helpEveryMs) return;
     this.#helpedAt.set(key, now);
-    this.#exchange.tell(member, this.context(), { kind: "adopt", links: this.linksFor(epoch) });
+    this.#exchange.notify(member, this.context(), { kind: "adopt", links: this.linksFor(epoch) });
   }
 
   /** The member with this store, from the last retained configuration that names it. */
   memberOf(store: StoreId): Member | undefined {
-    const named = this.#host.state.chain.findLast(({ configuration }) => memberWith(configuration, store));
+    const named = this.#host.state.history.findLast(({ configuration }) => memberWith(configuration, store));
     return named && memberWith(named.configuration, store);
   }
 

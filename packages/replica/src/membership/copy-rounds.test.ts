@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, memberOf } from "../test-support/acceptor.test-support.ts";
 import { type Envelope, emptyEnvelope } from "../content/envelope.ts";
 import { CopyRounds } from "./copy-rounds.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 
 const newcomer = memberOf("n");
@@ -33,10 +33,10 @@ describe("identity round during catch-up", () => {
         },
       },
       exchange: {
-        ask: (_, __, ___, onAnswer) => {
+        request: (_, __, ___, onAnswer) => {
           if (accepted === undefined) return () => {};
           const value = accepted === zeroBallot ? undefined : new Uint8Array(1);
-          const body: AnswerBody = { kind: "observed", accepted, value };
+          const body: ResponseBody = { kind: "observed", accepted, value };
           clock.after(1, () => onAnswer(newcomer.store, body));
           return () => {};
         },
@@ -77,8 +77,8 @@ describe("identity round during catch-up", () => {
   });
 
   it("does not complete for a deleted key whose commit record the new member lacks", async () => {
-    const marks = { hold: undefined, note: { transaction: "t", rest: [] } };
-    [found, accepted] = [{ ...emptyEnvelope, marks }, zeroBallot];
+    const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates: [] } };
+    [found, accepted] = [{ ...emptyEnvelope, transactionState }, zeroBallot];
     expect(await copy()).toEqual([]);
   });
 });

@@ -2,22 +2,22 @@ import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import type { ConfigurationInForce } from "./configuration-in-force.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Intervention } from "../operations/operation.ts";
+import type { TransactionStep } from "../operations/operation.ts";
 
 /** The timeout of one identity round, after which the coordinator requests it again. */
 const roundMs = 5_000;
 
 /** Runs a round that reads a key's value from a quorum and writes it back. */
 export interface IdentityRounds {
-  intervene<Output>(key: string, look: Intervention<Output>, deadline: number): Promise<Applied<Output>>;
+  intervene<Output>(key: string, look: TransactionStep<Output>, deadline: number): Promise<Applied<Output>>;
 }
 
 export interface CopyRoundsOptions {
   readonly proposer: IdentityRounds;
-  readonly exchange: Pick<Exchange, "ask">;
+  readonly exchange: Pick<Exchange, "request">;
   readonly inForce: Pick<ConfigurationInForce, "context">;
   readonly clock: Clock;
   /** How long to wait until the holders confirm that they have a key's value. */
@@ -60,11 +60,11 @@ export class CopyRounds {
   }
 
   /** Whether all holders confirm in time that they have the key's value. */
-  #isHeld(key: string, holders: readonly Member[], isHeldBy: (body: AnswerBody) => boolean): Promise<boolean> {
+  #isHeld(key: string, holders: readonly Member[], isHeldBy: (body: ResponseBody) => boolean): Promise<boolean> {
     const { exchange, inForce, clock, askMs } = this.#options;
     return new Promise((resolve) => {
       const missing = new Set<StoreId>(holders.map(({ store }) => store));
-      const forget = exchange.ask(holders, inForce.context(), { kind: "read", key }, (store, body) => {
+      const forget = exchange.request(holders, inForce.context(), { kind: "read", key }, (store, body) => {
         if (!isHeldBy(body)) return resolve(false);
         missing.delete(store);
         if (missing.size === 0) resolve(true);
@@ -80,15 +80,15 @@ export class CopyRounds {
 /**
  * A step that leaves the register unchanged, and returns whether it has neither a value nor transaction state (R23).
  */
-const showsNothing: Intervention<boolean> = ({ payload, marks }) => {
-  return { kind: "keep", output: payload === undefined && marks === undefined };
+const showsNothing: TransactionStep<boolean> = ({ payload, transactionState }) => {
+  return { kind: "keep", output: payload === undefined && transactionState === undefined };
 };
 
 /**
  * Returns whether a store has the value chosen before the joint epoch, or a newer one: any value accepted in the joint
  * epoch followed promises from both majorities. For an absent or deleted key, the store may have no value.
  */
-function holds(body: AnswerBody, epoch: number, isAbsent: boolean): boolean {
+function holds(body: ResponseBody, epoch: number, isAbsent: boolean): boolean {
   if (body.kind !== "observed") return false;
   return body.accepted.epoch === epoch || (isAbsent && body.value === undefined);
 }

@@ -33,7 +33,7 @@ export interface FailoverMonitorOptions {
   readonly register: Pick<ConfigurationRegister, "decide">;
   readonly reconfigurations: Reconfigurations;
   readonly exchange: Pick<Exchange, "open">;
-  readonly peers: Pick<Peers, "isFull" | "isLeaving" | "heardAtMs">;
+  readonly peers: Pick<Peers, "isFull" | "isLeaving" | "lastFrameAtMs">;
   /** Whether this node's own disk is full. */
   readonly isFull: () => boolean;
   readonly limits: FailoverLimits;
@@ -104,7 +104,7 @@ export class FailoverMonitor {
     const { self, clock, limits } = this.#options;
     if (this.#monitored === undefined) return;
     this.#shutdown = "announced";
-    for (const { ask } of this.#heartbeats) ask(heartbeat);
+    for (const { send: request } of this.#heartbeats) request(heartbeat);
     const untilMs = Math.min(deadline, clock.now() + limits.timeoutMs);
     while (clock.now() < untilMs) {
       const configuration = this.#monitored;
@@ -138,7 +138,7 @@ export class FailoverMonitor {
   #restart(): void {
     const { self, inForce, exchange, clock } = this.#options;
     this.#cancelTick?.();
-    for (const { forget } of this.#heartbeats) forget();
+    for (const { cancel } of this.#heartbeats) cancel();
     const configuration = this.#monitored;
     if (configuration === undefined || this.#heartbeats.length === 0) this.#state = initialFailoverState(clock.now());
     this.#heartbeats = [];
@@ -163,14 +163,14 @@ export class FailoverMonitor {
       configuration,
       answered: this.#answered,
       isSending: (store: StoreId) =>
-        clock.now() - (peers.heardAtMs(store) ?? Number.NEGATIVE_INFINITY) < limits.timeoutMs,
+        clock.now() - (peers.lastFrameAtMs(store) ?? Number.NEGATIVE_INFINITY) < limits.timeoutMs,
       conditionOf: this.#conditionOf,
       isCoordinating: reconfigurations.progress !== undefined || this.#running.has("return"),
     };
     const { state, action } = stepFailover(this.#state, input, limits);
     this.#state = state;
     this.#answered = new Set();
-    for (const { ask } of this.#heartbeats) ask(heartbeat);
+    for (const { send: request } of this.#heartbeats) request(heartbeat);
     if (action !== undefined) this.#start(action);
   }
 

@@ -1,11 +1,11 @@
 import type { Role } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import type { Room } from "../api/ports.ts";
+import type { FreeSpace } from "../api/ports.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import {
   type WitnessCluster,
-  carries,
+  containsKind,
   epochOf,
   failoverMs,
   layoutOf,
@@ -43,7 +43,7 @@ describe("failover", () => {
     const { a, b, w } = cluster;
     await append(cluster, a, "k", "1");
     cluster.network.cut(b.address, w.address);
-    cluster.network.filter((frame, from) => (from === b.address && carries(frame, "accept") ? "drop" : "deliver"));
+    cluster.network.filter((frame, from) => (from === b.address && containsKind(frame, "accept") ? "drop" : "deliver"));
     const writes = Promise.all([append(cluster, b, "k", "2"), append(cluster, b, "new", "x")]);
     await cluster.pause(20);
     cluster.isolate(b);
@@ -102,7 +102,7 @@ describe("failover", () => {
   });
 
   it("suspends a voter whose disk is full, and restores it when it has space", async () => {
-    const rooms: Room[] = [];
+    const rooms: FreeSpace[] = [];
     const cluster = await startWitnessCluster(7, {
       store: (store) => {
         const index = rooms.push("ample") - 1;
@@ -162,7 +162,7 @@ describe("return of a suspended voter", () => {
     const { a, b } = cluster;
     cluster.isolate(b);
     await cluster.put(a, "k", "1");
-    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    cluster.network.filter((frame) => (containsKind(frame, "fill") ? "drop" : "deliver"));
     cluster.network.heal();
     await cluster.untilLayout("joint", a, b);
     const crashedAtMs = cluster.now();
@@ -177,7 +177,7 @@ describe("return of a suspended voter", () => {
     const { a, b } = cluster;
     cluster.isolate(b);
     await cluster.put(a, "k", "1");
-    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    cluster.network.filter((frame) => (containsKind(frame, "fill") ? "drop" : "deliver"));
     cluster.network.heal();
     await cluster.untilLayout("joint", a, b);
     const cutAtMs = cluster.now();

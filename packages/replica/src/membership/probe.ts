@@ -8,7 +8,7 @@ const anyCluster = { cluster: "", epoch: 0, configuration: "" };
 
 /** Sends one probe. Resolves with the response, or with undefined at the deadline. */
 export function probeAddress(
-  { exchange, peers }: { exchange: Pick<Exchange, "askAddress">; peers: Pick<Peers, "isFull" | "processOf"> },
+  { exchange, peers }: { exchange: Pick<Exchange, "requestAddress">; peers: Pick<Peers, "isFull" | "processOf"> },
   clock: Clock,
   address: string,
   deadline: number,
@@ -19,7 +19,7 @@ export function probeAddress(
       forget();
       resolve(answer);
     };
-    const forget = exchange.askAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
+    const forget = exchange.requestAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
       if (body.kind !== "probed") return;
       // Both values come from the header of the frame that carried this response.
       const [process, isFull] = [peers.processOf(body.answer.store), peers.isFull(body.answer.store)];

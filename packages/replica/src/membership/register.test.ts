@@ -1,12 +1,12 @@
 import { type Configuration, type ConfigurationId, enterJoint } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../content/configuration-codec.ts";
 import { ConfigurationRegister } from "./register.ts";
 
-const { first, last } = growthTo([memberOf("a"), memberOf("b")]);
+const { first, last } = growthHistory([memberOf("a"), memberOf("b")]);
 const stable = first.configuration;
 
 function jointWith(node: string, id: string): Configuration {

@@ -45,7 +45,7 @@ export class ConfigurationRegister {
   look(): Promise<RegisterResult> {
     return this.#inTurn(async () => {
       const electorate = this.#inForce.registerElectorate();
-      const anything = { deadline: Number.POSITIVE_INFINITY, held: undefined };
+      const anything = { deadline: Number.POSITIVE_INFINITY, cached: undefined };
       const verdict = await this.#rounds.read(electorate, configurationKey, anything);
       if (verdict.kind === "value") {
         const configuration = decodeConfiguration(verdict.value);

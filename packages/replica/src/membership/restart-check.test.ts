@@ -26,7 +26,7 @@ const observed = { kind: "observed", accepted: zeroBallot, value: undefined } as
 
 /** Sends the restarted member a read in this configuration, and returns its responses. */
 async function asked(link: Link = before.last) {
-  const answers = reopened.ask(before.b, link, read);
+  const answers = reopened.request(before.b, link, read);
   await reopened.clock.settle();
   return answers;
 }
@@ -39,15 +39,15 @@ describe("a member that has just restarted (R19)", () => {
     const [toB, toC] = await waiter();
     expect([toB?.frame.to, toC?.frame.to]).toEqual([before.b.store, before.c.store]);
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
-    reopened.answer(toB, observed);
+    reopened.respond(toB, observed);
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
-    reopened.answer(toC, observed);
+    reopened.respond(toC, observed);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
   it("retries unresponsive members, and stops waiting for them after two round timeouts", async () => {
     const [toB] = await waiter();
-    reopened.answer(toB, observed);
+    reopened.respond(toB, observed);
     await reopened.clock.advance(testLimits.roundMs);
     expect(new Set((await waiter()).map(({ frame }) => frame.to))).toEqual(new Set([before.c.store]));
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
@@ -59,8 +59,8 @@ describe("a member that has just restarted (R19)", () => {
     const [toB, toC] = await waiter();
     await reopened.clock.advance(500);
     expect(await waiter()).not.toEqual([]);
-    reopened.answer(toB, observed);
-    reopened.answer(toC, observed);
+    reopened.respond(toB, observed);
+    reopened.respond(toC, observed);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
@@ -68,17 +68,17 @@ describe("a member that has just restarted (R19)", () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, before.c]);
     const links = [joint, last];
     const [toB, toC] = await waiter();
-    reopened.answer(toC, observed);
-    const release = reopened.store.hold("write");
-    reopened.answer(toB, { kind: "refused", why: "stale", links });
-    const early = reopened.ask(before.c, last, read);
+    reopened.respond(toC, observed);
+    const release = reopened.store.block("write");
+    reopened.respond(toB, { kind: "refused", why: "stale", links });
+    const early = reopened.request(before.c, last, read);
     await reopened.clock.settle();
     release();
     await reopened.clock.settle();
     expect(early).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     const again = await waiter();
     expect(again.map(({ frame }) => [frame.to, frame.epoch])).toEqual([[before.b.store, last.configuration.epoch]]);
-    reopened.answer(again[0], observed);
+    reopened.respond(again[0], observed);
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
@@ -89,21 +89,21 @@ describe("a member that has just restarted (R19)", () => {
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
     await waiter();
     // Send both in one tick, to check that no vote is cast between the adoption and the request to the new member.
-    reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
+    reopened.request(before.b, last, { kind: "adopt", links: [joint, last] });
     expect(await asked(last)).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     const toD = (await waiter()).find(({ frame }) => frame.to === d.store);
-    reopened.answer(toD, observed);
+    reopened.respond(toD, observed);
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
   it("waits for an added member even if the last old member responds while the adoption is being written", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB, toC] = await waiter();
-    reopened.answer(toB, observed);
-    const release = reopened.store.hold("write");
-    reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
+    reopened.respond(toB, observed);
+    const release = reopened.store.block("write");
+    reopened.request(before.b, last, { kind: "adopt", links: [joint, last] });
     await reopened.clock.settle();
-    reopened.answer(toC, observed);
+    reopened.respond(toC, observed);
     release();
     await reopened.clock.settle();
     expect(await asked(last)).toMatchObject([{ kind: "refused", why: "not-voting" }]);
@@ -112,10 +112,10 @@ describe("a member that has just restarted (R19)", () => {
   it("waits at most two round timeouts for an added member that is down", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB] = await waiter();
-    reopened.answer(toB, observed);
-    reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
+    reopened.respond(toB, observed);
+    reopened.request(before.b, last, { kind: "adopt", links: [joint, last] });
     await reopened.clock.settle();
-    const early = reopened.ask(before.b, last, read);
+    const early = reopened.request(before.b, last, read);
     await reopened.clock.advance(2 * testLimits.roundMs);
     expect(early).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
@@ -124,7 +124,7 @@ describe("a member that has just restarted (R19)", () => {
   it("never votes if another member has seen more batches than its disk holds", async () => {
     const { durableSequence } = reopened.replica.status();
     const [toB] = await waiter();
-    reopened.answer(toB, observed, {
+    reopened.respond(toB, observed, {
       seen: [{ process: "an earlier process" as ProposerId, durable: durableSequence + 1 }],
     });
     await reopened.clock.advance(10 * testLimits.roundMs);

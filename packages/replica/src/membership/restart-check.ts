@@ -101,7 +101,7 @@ export class RestartCheck {
     const silent = this.#silentIn(configuration);
     // Use an epoch-checked request, so that a member in a later epoch rejects it and sends the newer configuration.
     const question = { kind: "read", key: configurationKey } as const;
-    const forget = exchange.ask(silent, context, question, (store, body) => {
+    const forget = exchange.request(silent, context, question, (store, body) => {
       if (body.kind === "refused" && body.why === "stale") return;
       this.#heard.add(store);
       this.#settle();

@@ -1,8 +1,8 @@
 import { type ChangeLimits, type ConfigurationId, type ScanPage, resumeChange } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { ballotOf, growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { RunningReconfiguration } from "./running-reconfiguration.ts";
 
@@ -10,7 +10,7 @@ import { RunningReconfiguration } from "./running-reconfiguration.ts";
 export interface Listened {
   readonly store: StoreId;
   readonly body: FencedBody | ControlBody;
-  readonly answer: (body: AnswerBody) => void;
+  readonly answer: (body: ResponseBody) => void;
 }
 
 /**
@@ -36,7 +36,7 @@ const [a, b] = [memberOf("a"), memberOf("b")];
 
 /** Runs a change up to the first request of its catch-up. */
 export async function startFilling(limits: Partial<ChangeLimits>): Promise<RunningFilling> {
-  const { joint } = growthTo([a, b]);
+  const { joint } = growthHistory([a, b]);
   const clock = createManualClock();
   const rounds: string[] = [];
   const listened = new Set<Listened>();
@@ -65,16 +65,16 @@ export async function startFilling(limits: Partial<ChangeLimits>): Promise<Runni
         onAdopted: () => () => {},
       },
       exchange: {
-        ask: ([member], _, body, onAnswer) => {
+        request: ([member], _, body, onAnswer) => {
           if (member === undefined) throw new Error("nobody is asked");
           asked.push(body.kind);
           const { store } = member;
-          const answer = (said: AnswerBody) => listened.delete(question) && onAnswer(store, said);
+          const answer = (said: ResponseBody) => listened.delete(question) && onAnswer(store, said);
           const question: Listened = { store, body, answer };
           listened.add(question);
           return () => listened.delete(question);
         },
-        askAddress: () => () => {},
+        requestAddress: () => () => {},
       },
       register: { consult: () => never, decide: () => never },
       proposer: {

@@ -24,7 +24,7 @@ import { endInWords } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import { CopyThrottle } from "../rounds/copy-throttle.ts";
-import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { ConfigurationInForce } from "./configuration-in-force.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
 import type { ConfigurationRegister, RegisterResult } from "./register.ts";
@@ -32,7 +32,7 @@ import type { ConfigurationRegister, RegisterResult } from "./register.ts";
 export interface ReconfigurationsOptions {
   readonly self: StoreId;
   readonly inForce: Pick<ConfigurationInForce, "configuration" | "context" | "linkAt" | "linksTo" | "onAdopted">;
-  readonly exchange: Pick<Exchange, "ask" | "askAddress">;
+  readonly exchange: Pick<Exchange, "request" | "requestAddress">;
   readonly register: Pick<ConfigurationRegister, "consult" | "decide">;
   readonly proposer: IdentityRounds;
   /** Whether a store, which may be this one, last reported a full disk. */
@@ -209,7 +209,7 @@ export class RunningReconfiguration {
     // The probe omits the cluster ID, so that a store of another cluster reports its own instead of rejecting the
     // probe.
     const context = { cluster: "", epoch: 0, configuration: "" };
-    const forget = exchange.askAddress(address, context, { kind: "probe" }, (_, body) => {
+    const forget = exchange.requestAddress(address, context, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed") this.tell({ kind: "probed", address, answer: this.#withDisk(body.answer) });
       if (body.kind === "refused" && "detail" in body) {
         this.tell({ kind: "unreachable", address, detail: body.detail });
@@ -235,11 +235,11 @@ export class RunningReconfiguration {
   #ask(
     member: Member,
     body: FencedBody | ControlBody,
-    event: (body: AnswerBody) => ChangeEvent | undefined,
+    event: (body: ResponseBody) => ChangeEvent | undefined,
     batch?: number,
   ): void {
     const { exchange, inForce } = this.#options;
-    const forget = exchange.ask([member], inForce.context(), body, (_, answer) => {
+    const forget = exchange.request([member], inForce.context(), body, (_, answer) => {
       const told = event(answer);
       if (told !== undefined) this.tell(told);
     });
@@ -254,7 +254,7 @@ export class RunningReconfiguration {
     const entriesMax = Math.min(this.#throttle.entriesMax, sizer?.entriesMax ?? Number.POSITIVE_INFINITY);
     this.#ask(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
       if (body.kind !== "scanned") return undefined;
-      this.#throttle.answered(store, clock.now() - askedAtMs);
+      this.#throttle.recordPage(store, clock.now() - askedAtMs);
       sizer?.scanned(body.page);
       return { kind: "scanned", store, after, page: body.page };
     });
@@ -264,7 +264,7 @@ export class RunningReconfiguration {
     const { store } = member;
     const { clock } = this.#options;
     const askedAtMs = clock.now();
-    const event = (body: AnswerBody): ChangeEvent | undefined => {
+    const event = (body: ResponseBody): ChangeEvent | undefined => {
       if (body.kind !== "filled") return undefined;
       this.#sizer.filled(store, clock.now() - askedAtMs);
       return { kind: "filled", store, batch, refused: body.refused };
@@ -291,10 +291,10 @@ export class RunningReconfiguration {
 
   /** Delays a copy while its source stores are busy; otherwise runs it immediately. */
   #politely(epoch: number, task: () => void): void {
-    const { restMs } = this.#throttle;
-    if (restMs === 0) return task();
+    const { pauseMs } = this.#throttle;
+    if (pauseMs === 0) return task();
     const { clock, inForce } = this.#options;
-    clock.after(restMs, () => {
+    clock.after(pauseMs, () => {
       if (!this.#finished && inForce.context().epoch === epoch) task();
     });
   }

@@ -2,7 +2,7 @@ import type { ConfigurationId, Link } from "@quorate/membership";
 import { absurdJump } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, changeTo, memberOf } from "../test-support/acceptor.test-support.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
@@ -23,16 +23,16 @@ const astray = (): Link => {
 };
 
 async function asked(
-  body: Parameters<ScriptedMember["ask"]>[2],
+  body: Parameters<ScriptedMember["request"]>[2],
   link: Link = node.last,
-): Promise<AnswerBody | undefined> {
-  const answers = node.ask(node.b, link, body);
+): Promise<ResponseBody | undefined> {
+  const answers = node.request(node.b, link, body);
   await node.clock.settle();
   return answers[0];
 }
 
 /** Returns this store's response to a read of the configuration register. */
-async function registered(link: Link = node.last): Promise<AnswerBody | undefined> {
+async function registered(link: Link = node.last): Promise<ResponseBody | undefined> {
   return asked({ kind: "read", key: configurationKey }, link);
 }
 
@@ -49,7 +49,7 @@ describe("a configuration that is not a valid successor of the current one (R3)"
   it("is not adopted if it arrives in a stale-epoch rejection", async () => {
     void node.replica.read("k", node.clock.now() + 1_000).catch(() => undefined);
     const [sent] = await node.take("read");
-    node.answer(sent, { kind: "refused", why: "stale", links: [astray()] });
+    node.respond(sent, { kind: "refused", why: "stale", links: [astray()] });
     await node.clock.settle();
     expect(eventsOf("unfit-link")).toHaveLength(1);
     expect(eventsOf("fatal")).toEqual([]);

@@ -6,7 +6,7 @@ import { createMemoryDisk } from "../memory/index.ts";
 import { type TestNode, testLimits } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import {
-  carries,
+  containsKind,
   changeTo,
   epochOf,
   failoverMs,
@@ -76,7 +76,7 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
     await cluster.put(a, "k", "1");
     const scanned: string[] = [];
     cluster.network.filter((frame, _, to) => {
-      if (carries(frame, "list") || carries(frame, "scan")) scanned.push(to);
+      if (containsKind(frame, "list") || containsKind(frame, "scan")) scanned.push(to);
       return "deliver";
     });
     cluster.network.heal();
@@ -149,7 +149,7 @@ describe("a membership change with a witness", () => {
     const cluster = await startWitnessCluster(6);
     const { a, b } = cluster;
     await cluster.put(a, "k", "1");
-    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    cluster.network.filter((frame) => (containsKind(frame, "fill") ? "drop" : "deliver"));
     const change = changeTo(b, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
     await cluster.untilLayout("joint", a);
     const crashedAtMs = cluster.now();
@@ -164,7 +164,7 @@ describe("a membership change with a witness", () => {
     onTestFinished(() => cluster.close());
     const [a, b, w] = [cluster.node("a"), cluster.node("b"), await cluster.add("w")];
     cluster.network.filter((frame) => {
-      if (carries(frame, "install")) b.crash();
+      if (containsKind(frame, "install")) b.crash();
       return "deliver";
     });
     await changeTo(cluster.node("c"), [a, b, withRole(w, "witness")], {}, cluster.now() + 5_000);
@@ -175,7 +175,7 @@ describe("a membership change with a witness", () => {
   it("is never taken over by the witness, which would have to read the data", async () => {
     const cluster = await startWitnessCluster(8);
     const { a, b, w } = cluster;
-    cluster.network.filter((frame) => (carries(frame, "scan") ? "drop" : "deliver"));
+    cluster.network.filter((frame) => (containsKind(frame, "scan") ? "drop" : "deliver"));
     const change = changeTo(a, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
     await cluster.untilLayout("joint", w);
     for (const voter of [a, b, cluster.node("c")]) voter.crash();

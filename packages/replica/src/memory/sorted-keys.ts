@@ -1,5 +1,5 @@
 import { compareKeys } from "../content/keys.ts";
-import { firstPlace } from "../content/search.ts";
+import { findFirstIndex } from "../content/search.ts";
 
 /** Longer runs are split, so that an insertion moves at most this many keys. */
 const runMax = 512;
@@ -45,11 +45,11 @@ export class SortedKeys {
 
   /** Returns the index of the last run that starts at or below the key, or -1 if there is none. */
   #runIndex(key: string): number {
-    return firstPlace(this.#runs.length, (place) => compareKeys(this.#runs[place]?.[0] as string, key) > 0) - 1;
+    return findFirstIndex(this.#runs.length, (index) => compareKeys(this.#runs[index]?.[0] as string, key) > 0) - 1;
   }
 }
 
 /** Returns the index of the first key in a run that is above the given key. */
 function firstAbove(run: readonly string[], key: string): number {
-  return firstPlace(run.length, (place) => compareKeys(run[place] as string, key) > 0);
+  return findFirstIndex(run.length, (index) => compareKeys(run[index] as string, key) > 0);
 }

@@ -95,20 +95,20 @@ class MemoryStore implements AcceptorStore {
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
-    const { registers } = this.#use();
+    const { registers } = this.#requireOpenDisk();
     return keys.map((key) => {
-      const register = registers.get(wellFormed(key));
+      const register = registers.get(requireWellFormed(key));
       return register === undefined ? undefined : copyOf(register);
     });
   }
 
   async list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage> {
-    const { keys, registers } = this.#use();
+    const { keys, registers } = this.#requireOpenDisk();
     assertCount("entriesMax", entriesMax, 1);
     assertCount("bytesMax", bytesMax, 0);
     const entries: (readonly [string, Register])[] = [];
     let bytes = 0;
-    for (const key of keys.above(after === undefined ? undefined : wellFormed(after))) {
+    for (const key of keys.above(after === undefined ? undefined : requireWellFormed(after))) {
       const register = registers.get(key) as Register;
       bytes += key.length + (register.value?.length ?? 0) + ballotsBytes;
       const isFull = entries.length === entriesMax || bytes > bytesMax;
@@ -120,7 +120,7 @@ class MemoryStore implements AcceptorStore {
 
   snapshot(): StoreSnapshot {
     // The snapshot is a store on a private copy of the disk, so that no other store can take it over.
-    const store = new MemoryStore(this.#use().clone() as Disk);
+    const store = new MemoryStore(this.#requireOpenDisk().clone() as Disk);
     const opened = store.open();
     return {
       list: async (after, entriesMax, bytesMax) => {
@@ -132,12 +132,12 @@ class MemoryStore implements AcceptorStore {
   }
 
   async write({ registers, meta, counter, registersTotal, level, isUnfinished }: StoreBatch): Promise<number> {
-    const disk = this.#use();
+    const disk = this.#requireOpenDisk();
     assertCount("counter", counter, 0);
     assertCount("registersTotal", registersTotal, 0);
     // Validate everything before changing anything, so that the batch is atomic.
-    for (const [key] of registers) wellFormed(key);
-    for (const [name] of meta) wellFormed(name);
+    for (const [key] of registers) requireWellFormed(key);
+    for (const [name] of meta) requireWellFormed(name);
     for (const [key, register] of registers) disk.set(key, register && copyOf(register));
     for (const [name, value] of meta) {
       if (value === undefined) disk.meta.delete(name);
@@ -151,7 +151,7 @@ class MemoryStore implements AcceptorStore {
   }
 
   async erase(): Promise<void> {
-    this.#use().erase();
+    this.#requireOpenDisk().erase();
   }
 
   async close(): Promise<void> {
@@ -159,7 +159,7 @@ class MemoryStore implements AcceptorStore {
     if (this.#disk.owner === this) this.#disk.owner = undefined;
   }
 
-  #use(): Disk {
+  #requireOpenDisk(): Disk {
     if (this.#state === "new") throw new Error("the store is not open yet: await open() first");
     if (this.#state === "closed") throw new Error("the store is closed; create a new store instance on the same disk");
     if (this.#disk.owner !== this)
@@ -173,7 +173,7 @@ function copyOf({ promised, accepted, value }: Register): Register {
   return { promised: { ...promised }, accepted: { ...accepted }, value: value?.slice() };
 }
 
-function wellFormed(key: string): string {
+function requireWellFormed(key: string): string {
   if (key.isWellFormed()) return key;
   throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
 }

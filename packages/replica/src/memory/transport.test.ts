@@ -1,6 +1,6 @@
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { Clock, Link, Transport } from "../api/ports.ts";
+import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 import { peerProtocol } from "../api/protocol.ts";
 import { frameWith } from "../testing/sample-frames.ts";
 import { type TransportBed, transportSuite } from "../testing/transport-suite.ts";
@@ -92,9 +92,9 @@ describe("the in-memory network", () => {
       peerProtocol,
       undefined,
     ]);
-    const young = { kind: "refused", why: "unknown-message", detail: "" } as const;
+    const newer = { kind: "refused", why: "unknown-message", detail: "" } as const;
     const process = "p" as ProposerId;
-    link.send(frameWith([{ kind: "answer", attempt: 1, process, body: young }], 4));
+    link.send(frameWith([{ kind: "answer", attempt: 1, process, body: newer }], 4));
     link.send(frameWith([], 5));
     settle();
     expect(received).toEqual([5]);
@@ -112,13 +112,13 @@ describe("the in-memory network", () => {
   it("never delivers a response to a later peer at the requester's address", () => {
     const { network, a, settle } = openPair();
     const successor = network.transport("b");
-    const waysBack: Link[] = [];
-    successor.listen((_, from) => waysBack.push(from));
+    const replyConnections: PeerConnection[] = [];
+    successor.listen((_, from) => replyConnections.push(from));
     a.connect("b").send(frameWith([], 1));
     settle();
     network.transport("a").listen(() => expect.unreachable("a response to the stopped peer reached its successor"));
-    expect(waysBack).toHaveLength(1);
-    for (const wayBack of waysBack) wayBack.send(frameWith([], 4));
+    expect(replyConnections).toHaveLength(1);
+    for (const connection of replyConnections) connection.send(frameWith([], 4));
     expect(settle()).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
-import type { Clock, FrameReceiver, Link, Transport } from "../api/ports.ts";
+import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
 import { isFrameReadableBy, peerProtocol } from "../api/protocol.ts";
 
 /** Decides whether to deliver or drop a frame between two addresses. */
@@ -18,7 +18,7 @@ export interface MemoryNetwork {
   /** Removes all partitions. */
   heal(): void;
   /** Sets the filter that is applied to each frame before delivery. Undefined removes it. */
-  filter(judge: FrameFilter | undefined): void;
+  filter(frameFilter: FrameFilter | undefined): void;
   /** Disconnects the peer at `address` as if it had crashed. Frames that it has already sent are still delivered. */
   disconnect(address: string): void;
 }
@@ -28,7 +28,7 @@ export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "de
   return new Network(clock);
 }
 
-interface Parcel {
+interface Delivery {
   readonly frame: Frame;
   readonly from: Peer;
   /** The receiver, or an address that is resolved on delivery. */
@@ -38,9 +38,9 @@ interface Parcel {
 class Network implements MemoryNetwork {
   readonly #clock: Pick<Clock, "defer">;
   readonly #peers = new Map<string, Peer>();
-  readonly #cuts = new Set<string>();
-  #judge: FrameFilter | undefined;
-  #parcels: Parcel[] = [];
+  readonly #partitions = new Set<string>();
+  #frameFilter: FrameFilter | undefined;
+  #deliveries: Delivery[] = [];
 
   constructor(clock: Pick<Clock, "defer">) {
     this.#clock = clock;
@@ -54,15 +54,15 @@ class Network implements MemoryNetwork {
   }
 
   cut(a: string, b: string): void {
-    this.#cuts.add(wayBetween(a, b)).add(wayBetween(b, a));
+    this.#partitions.add(routeKey(a, b)).add(routeKey(b, a));
   }
 
   heal(): void {
-    this.#cuts.clear();
+    this.#partitions.clear();
   }
 
-  filter(judge: FrameFilter | undefined): void {
-    this.#judge = judge;
+  filter(frameFilter: FrameFilter | undefined): void {
+    this.#frameFilter = frameFilter;
   }
 
   disconnect(address: string): void {
@@ -81,21 +81,21 @@ class Network implements MemoryNetwork {
     return peer === undefined ? null : peer.store;
   }
 
-  post(parcel: Parcel): void {
-    this.#parcels.push(parcel);
-    if (this.#parcels.length === 1) this.#clock.defer(() => this.#deliver());
+  post(delivery: Delivery): void {
+    this.#deliveries.push(delivery);
+    if (this.#deliveries.length === 1) this.#clock.defer(() => this.#deliver());
   }
 
   #deliver(): void {
-    const parcels = this.#parcels;
-    this.#parcels = [];
-    for (const { frame, from, to } of parcels) {
+    const deliveries = this.#deliveries;
+    this.#deliveries = [];
+    for (const { frame, from, to } of deliveries) {
       const receiver = typeof to === "string" ? this.#peers.get(to) : to;
       // A frame in flight is lost if a partition begins or its receiver stops, but not if its sender stops.
       if (receiver === undefined || !receiver.isUp) continue;
-      if (this.#cuts.has(wayBetween(from.address, receiver.address))) continue;
+      if (this.#partitions.has(routeKey(from.address, receiver.address))) continue;
       if (!isFrameReadableBy(receiver.protocol, frame)) continue;
-      if (this.#judge?.(frame, from.address, receiver.address) === "drop") continue;
+      if (this.#frameFilter?.(frame, from.address, receiver.address) === "drop") continue;
       receiver.receive(frame, from);
     }
   }
@@ -105,8 +105,8 @@ class Peer implements Transport {
   readonly address: string;
   readonly protocol: number;
   readonly #network: Network;
-  readonly #links = new Map<string, Link>();
-  readonly #waysBack = new WeakMap<Peer, Link>();
+  readonly #connections = new Map<string, PeerConnection>();
+  readonly #replyConnections = new WeakMap<Peer, PeerConnection>();
   #receive: FrameReceiver | undefined;
   store: StoreId | undefined;
   isUp = true;
@@ -117,11 +117,11 @@ class Peer implements Transport {
     this.#network = network;
   }
 
-  connect(address: string): Link {
-    const known = this.#links.get(address);
+  connect(address: string): PeerConnection {
+    const known = this.#connections.get(address);
     if (known !== undefined) return known;
     const network = this.#network;
-    const link: Link = {
+    const connection: PeerConnection = {
       send: (frame) => this.#post(frame, address),
       get protocol() {
         return network.protocolAt(address);
@@ -130,8 +130,8 @@ class Peer implements Transport {
         return network.storeAt(address);
       },
     };
-    this.#links.set(address, link);
-    return link;
+    this.#connections.set(address, connection);
+    return connection;
   }
 
   listen(receive: FrameReceiver): void {
@@ -148,33 +148,33 @@ class Peer implements Transport {
   }
 
   receive(frame: Frame, from: Peer): void {
-    this.#receive?.(frame, this.#wayBackTo(from));
+    this.#receive?.(frame, this.#replyConnectionTo(from));
   }
 
   /** Returns the reply connection, which is bound to the sending peer and not to a later peer at the same address. */
-  #wayBackTo(peer: Peer): Link {
-    const known = this.#waysBack.get(peer);
+  #replyConnectionTo(peer: Peer): PeerConnection {
+    const known = this.#replyConnections.get(peer);
     if (known !== undefined) return known;
-    const link: Link = { send: (frame) => this.#post(frame, peer), protocol: peer.protocol };
-    this.#waysBack.set(peer, link);
-    return link;
+    const connection: PeerConnection = { send: (frame) => this.#post(frame, peer), protocol: peer.protocol };
+    this.#replyConnections.set(peer, connection);
+    return connection;
   }
 
   #post(frame: Frame, to: Peer | string): void {
     this.store = frame.from.store;
-    if (this.isUp) this.#network.post({ frame: copyOf(frame), from: this, to });
+    if (this.isUp) this.#network.post({ frame: deepCopy(frame), from: this, to });
   }
 }
 
-function wayBetween(from: string, to: string): string {
+function routeKey(from: string, to: string): string {
   return JSON.stringify([from, to]);
 }
 
 /** Returns a deep copy of plain data and bytes. */
-function copyOf<Value>(value: Value): Value {
+function deepCopy<Value>(value: Value): Value {
   // Avoid `slice`, which shares memory for a Node.js Buffer.
   if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
-  if (Array.isArray(value)) return value.map((item: unknown) => copyOf(item)) as Value;
+  if (Array.isArray(value)) return value.map((item: unknown) => deepCopy(item)) as Value;
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copyOf(part)])) as Value;
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, deepCopy(part)])) as Value;
 }

@@ -1,9 +1,9 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { type Bounded, boundChange, unbounded } from "./bounded-change.ts";
+import { type Bounded, boundChange, unwrapResult } from "./bounded-change.ts";
 import type { Applied, Change } from "../api/change.ts";
 import { type Envelope, emptyEnvelope } from "../content/envelope.ts";
-import { type Pending, applyChain } from "./operation.ts";
+import { type QueuedOperation, applyOperations } from "./operation.ts";
 
 const origin = "origin-a" as ProposerId;
 const ballot = (counter: number): Ballot => ({ epoch: 1, counter, proposer: origin });
@@ -13,21 +13,21 @@ const double: Change<number> = (current) => {
   const length = (current?.payload.length ?? 0) * 2 || 1;
   return { kind: "write", payload: new Uint8Array(length), output: length };
 };
-const holding = (length: number, counter: number): Envelope => ({
+const envelopeOfLength = (length: number, counter: number): Envelope => ({
   ...emptyEnvelope,
   ballot: ballot(counter),
   payload: new Uint8Array(length),
   version: 1,
 });
-const run = (operation: Pending, envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
-  applyChain([operation], { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
-const answerOf = ({ steps }: ReturnType<typeof run>): Applied<number> => {
+const run = (operation: QueuedOperation, envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
+  applyOperations([operation], { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
+const resultOf = ({ steps }: ReturnType<typeof run>): Applied<number> => {
   const [step] = steps;
   if (step?.kind !== "answer") throw new Error("no answer");
-  return unbounded(step.answer as Applied<Bounded<number>>, max);
+  return unwrapResult(step.answer as Applied<Bounded<number>>, max);
 };
-const bounds = { payloadBytesMax: max, hasRoom: () => true, mayTag: () => true };
-const fresh: Pending = { change: boundChange(double, bounds), doubt: undefined };
+const bounds = { payloadBytesMax: max, hasSpace: () => true, mayTag: () => true };
+const fresh: QueuedOperation = { change: boundChange(double, bounds), doubt: undefined };
 
 /** A byte array whose `slice` returns a view, like a Node.js Buffer. */
 class Shared extends Uint8Array<ArrayBuffer> {
@@ -38,13 +38,13 @@ class Shared extends Uint8Array<ArrayBuffer> {
 
 describe("a bounded change", () => {
   it("writes a value within the size limit", () => {
-    expect(answerOf(run(fresh, holding(2, 1), 5))).toMatchObject({ output: 4 });
+    expect(resultOf(run(fresh, envelopeOfLength(2, 1), 5))).toMatchObject({ output: 4 });
   });
 
   it("keeps the old value if the new one is too large, and reports the size and the limit", () => {
-    const result = run(fresh, holding(3, 1), 5);
+    const result = run(fresh, envelopeOfLength(3, 1), 5);
     expect(result.changed).toBe(false);
-    expect(() => answerOf(result)).toThrow(/at most 4 bytes, got 6/);
+    expect(() => resultOf(result)).toThrow(/at most 4 bytes, got 6/);
   });
 
   it.each<[string, () => unknown, RegExp]>([
@@ -52,44 +52,48 @@ describe("a bounded change", () => {
     ["an unknown kind", () => ({ kind: "set", payload: new Uint8Array(1) }), /"keep", "write" or "delete", got set/],
     ["a string as the payload", () => ({ kind: "write", payload: "hi" }), /Uint8Array, got string/],
   ])("keeps the value if untyped code returns %s", (_, change, message) => {
-    const result = run({ change: boundChange(change as Change<number>, bounds), doubt: undefined }, holding(3, 1), 5);
+    const result = run(
+      { change: boundChange(change as Change<number>, bounds), doubt: undefined },
+      envelopeOfLength(3, 1),
+      5,
+    );
     expect(result.changed).toBe(false);
-    expect(() => answerOf(result)).toThrow(message);
+    expect(() => resultOf(result)).toThrow(message);
   });
 
   it("keeps the old value if the change throws", () => {
-    const broken: Pending = {
+    const broken: QueuedOperation = {
       change: boundChange(() => {
         throw new Error("broken");
       }, bounds),
       doubt: undefined,
     };
-    const result = run(broken, holding(3, 1), 5);
+    const result = run(broken, envelopeOfLength(3, 1), 5);
     expect(result.changed).toBe(false);
-    expect(() => answerOf(result)).toThrow(/nothing was changed: broken/);
+    expect(() => resultOf(result)).toThrow(/nothing was changed: broken/);
   });
 
   it("passes a copy of the payload, so that the change cannot corrupt the cached value (R15)", () => {
-    const spoiling: Change<undefined> = (current) => {
+    const mutating: Change<undefined> = (current) => {
       current?.payload.fill(9);
       return { kind: "keep", output: undefined };
     };
     for (const payload of [Uint8Array.of(0, 0), Shared.of(0, 0)]) {
-      run({ change: boundChange(spoiling, bounds), doubt: undefined }, { ...holding(2, 1), payload }, 5);
+      run({ change: boundChange(mutating, bounds), doubt: undefined }, { ...envelopeOfLength(2, 1), payload }, 5);
       expect([...payload]).toEqual([0, 0]);
     }
   });
 
   it("returns the result of the applied attempt, not that of a later one that was too large (R16)", () => {
     // The first attempt fits, and its outcome is unknown.
-    const first = run(fresh, holding(2, 1), 5);
+    const first = run(fresh, envelopeOfLength(2, 1), 5);
     const doubtOf = ({ steps }: ReturnType<typeof run>) => (steps[0]?.kind === "answer" ? steps[0].doubt : undefined);
     // The second attempt finds a competing proposer's value, for which the result is too large. It is not chosen
     // either.
-    const second = run({ ...fresh, doubt: doubtOf(first) }, holding(3, 8), 9, first.lastNumber);
-    expect(() => answerOf(second)).toThrow(/at most 4 bytes/);
+    const second = run({ ...fresh, doubt: doubtOf(first) }, envelopeOfLength(3, 8), 9, first.lastNumber);
+    expect(() => resultOf(second)).toThrow(/at most 4 bytes/);
     // The third attempt finds that the first was chosen after all.
     const third = run({ ...fresh, doubt: doubtOf(second) }, first.envelope, 12, second.lastNumber);
-    expect(answerOf(third)).toMatchObject({ output: 4, version: 2 });
+    expect(resultOf(third)).toMatchObject({ output: 4, version: 2 });
   });
 });

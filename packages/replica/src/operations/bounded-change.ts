@@ -1,6 +1,6 @@
 import type { Applied, Change, Current, Decision } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
-import { Unready } from "../api/unready.ts";
+import { PendingDecision } from "../api/unready.ts";
 
 /**
  * The output of a bounded change. A failure is also an output, so that it takes effect only if the attempt that
@@ -19,7 +19,7 @@ export interface Bounds {
   /** Returns a lower size limit for some keys. */
   readonly payloadBytesMaxOf?: ((key: string) => number) | undefined;
   /** Whether a quorum has disk space for the write. */
-  readonly hasRoom: () => boolean;
+  readonly hasSpace: () => boolean;
   /** Whether all members can read a payload with a tag (R26). */
   readonly mayTag: () => boolean;
 }
@@ -39,17 +39,17 @@ export function boundChange<Output>(
   bounds: Bounds,
   payloadBytesMax: number = bounds.payloadBytesMax,
 ): Change<Bounded<Output>> {
-  const { hasRoom, mayTag } = bounds;
+  const { hasSpace, mayTag } = bounds;
   return (current) => {
     try {
-      const decision = change(current instanceof Unready ? current : current && new Shown(current));
-      if (decision instanceof Unready) return decision as Unready<Bounded<Output>>;
+      const decision = change(current instanceof PendingDecision ? current : current && new CopyOnReadCurrent(current));
+      if (decision instanceof PendingDecision) return decision as PendingDecision<Bounded<Output>>;
       checkDecision(decision);
       const output = { kind: "output", output: decision.output } as const;
       if (decision.kind !== "write") return { kind: decision.kind, output };
       const bytes = decision.payload.length;
       if (bytes > payloadBytesMax) return { kind: "keep", output: { kind: "too-large", bytes } };
-      if (!hasRoom()) return { kind: "keep", output: { kind: "no-space" } };
+      if (!hasSpace()) return { kind: "keep", output: { kind: "no-space" } };
       if (decision.tag !== undefined && !mayTag()) return { kind: "keep", output: { kind: "outdated" } };
       return { kind: "write", payload: decision.payload, tag: decision.tag, output };
     } catch (error) {
@@ -77,7 +77,7 @@ export function checkPayload(payload: unknown): void {
 }
 
 /** The content that the caller sees. The payload is copied on first access, because many changes never read it. */
-class Shown implements Current {
+class CopyOnReadCurrent implements Current {
   readonly #current: Current;
   #payload: Uint8Array | undefined;
 
@@ -108,7 +108,7 @@ export const outdatedDetail =
   "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
 
 /** Unwraps the result for the caller. Throws an {@link OperationError} if the change failed or exceeded a limit. */
-export function unbounded<Output>(applied: Applied<Bounded<Output>>, payloadBytesMax: number): Applied<Output> {
+export function unwrapResult<Output>(applied: Applied<Bounded<Output>>, payloadBytesMax: number): Applied<Output> {
   const { output } = applied;
   switch (output.kind) {
     case "output":

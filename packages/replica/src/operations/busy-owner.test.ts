@@ -2,8 +2,8 @@ import { afterEach, expect, it } from "vitest";
 import type { Change } from "../api/change.ts";
 import type { Command, Commands } from "../api/command.ts";
 import type { Frame } from "../api/frame.ts";
-import type { Clock, Link, Transport } from "../api/ports.ts";
-import { Unready } from "../api/unready.ts";
+import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
+import { PendingDecision } from "../api/unready.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
@@ -12,7 +12,7 @@ let cluster: VirtualCluster;
 let time: Clock;
 afterEach(() => cluster.close());
 
-const rest = (ms: number): Promise<void> => new Promise((resolve) => void time.after(ms, resolve));
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => void time.after(ms, resolve));
 
 const increment: Change<string> = (current) => {
   const next = String(Number(current === undefined ? 0 : decodeText(current.payload)) + 1);
@@ -20,32 +20,32 @@ const increment: Change<string> = (current) => {
 };
 
 /** Returns an increment that a slow worker process computes, for one content at a time. */
-function slowly(tookMs: number): Change<string> {
-  let madeFor: string | undefined;
+function slowIncrement(tookMs: number): Change<string> {
+  let computedFor: string | undefined;
   return (current) => {
-    if (current instanceof Unready) return new Unready<string>(Promise.resolve());
+    if (current instanceof PendingDecision) return new PendingDecision<string>(Promise.resolve());
     const content = current === undefined ? "" : decodeText(current.payload);
-    if (madeFor === content) return increment(current);
-    return new Unready<string>(rest(tookMs).then(() => void (madeFor = content)));
+    if (computedFor === content) return increment(current);
+    return new PendingDecision<string>(sleep(tookMs).then(() => void (computedFor = content)));
   };
 }
 
 const command: Command<string> = { encode: () => encodeText("+"), decode: decodeText };
-const commandsThatTake =
+const slowCommands =
   (tookMs: number): Commands =>
   () => {
-    const change = slowly(tookMs);
+    const change = slowIncrement(tookMs);
     return (current) => {
       const decision = change(current);
-      if (decision instanceof Unready) return decision as Unready<never>;
+      if (decision instanceof PendingDecision) return decision as PendingDecision<never>;
       return { ...decision, output: encodeText(decision.output) };
     };
   };
 
 /** Wraps a transport so that every frame takes 2 ms. */
-function distant(transport: Transport, clock: Clock): Transport {
+function withLatency(transport: Transport, clock: Clock): Transport {
   time = clock;
-  const links = new Map<string, Link>();
+  const links = new Map<string, PeerConnection>();
   return {
     connect: (address) => {
       const link = transport.connect(address);
@@ -59,7 +59,7 @@ function distant(transport: Transport, clock: Clock): Transport {
 }
 
 async function start(tookMs: number): Promise<readonly [TestNode, TestNode]> {
-  cluster = await startVirtualCluster(["a", "b", "c"], 5, { commands: commandsThatTake(tookMs), transport: distant });
+  cluster = await startVirtualCluster(["a", "b", "c"], 5, { commands: slowCommands(tookMs), transport: withLatency });
   const [a, b] = cluster.nodes as [TestNode, TestNode];
   for (let count = 0; count < 3; count++) await cluster.change(a, "k", increment);
   return [a, b];
@@ -71,10 +71,10 @@ it("an owner that is busy with its own changes does not starve a slow forwarded 
   let isOver = false;
   // Started at different times, so that an operation always waits when a round begins.
   const busy = Array.from({ length: 8 }, async (_, index) => {
-    await rest(index * 0.7);
+    await sleep(index * 0.7);
     while (!isOver) {
       await cluster.change(a, "k", increment);
-      await rest(0.4);
+      await sleep(0.4);
     }
   });
   const tookMs: number[] = [];
@@ -94,10 +94,12 @@ it("a slow change restarts its round after a long wait, even if a forwarded chan
   const [a, b] = await start(9_000);
   await b.replica.read("k", cluster.now() + 5_000);
   await cluster.remove(a, "k");
-  const slow = cluster.change(a, "k", slowly(9_000), 40_000);
-  await rest(5);
-  const hasty = b.replica.change("k", slowly(9_000), cluster.now() + 45, command).catch(() => "given up");
+  const slow = cluster.change(a, "k", slowIncrement(9_000), 40_000);
+  await sleep(5);
+  const shortDeadline = b.replica
+    .change("k", slowIncrement(9_000), cluster.now() + 45, command)
+    .catch(() => "given up");
   // By then the deleted key has been collected, together with the promise that the round would have used.
   await expect(slow).resolves.toMatchObject({ output: "1" });
-  await hasty;
+  await shortDeadline;
 });

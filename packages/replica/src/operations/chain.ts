@@ -1,12 +1,12 @@
 import type { Ballot } from "@quorate/synod";
-import { type Batch, type BatchStep, applyBatches } from "./batch.ts";
+import { type ReceivedBatch, type BatchStep, applyReceivedBatches } from "./batch.ts";
 import type { Envelope } from "../content/envelope.ts";
 import type { Operation } from "./key-queue.ts";
-import { type ChainResult, applyChain } from "./operation.ts";
-import { type Unready, askAhead } from "../api/unready.ts";
+import { type OperationsResult, applyOperations } from "./operation.ts";
+import { type PendingDecision, precomputeQueuedChanges } from "../api/unready.ts";
 
 /** The state from which a round starts: found by a prepare phase, or cached from the previous round. */
-export interface Ground {
+export interface BaseState {
   readonly ballot: Ballot;
   readonly envelope: Envelope | undefined;
   readonly floor: Ballot;
@@ -16,56 +16,62 @@ export interface Ground {
  * The effect of one round if it is chosen: the local operations, then the forwarded batches, up to the first pending
  * change.
  */
-export interface Chain {
+export interface Batch {
   readonly operations: readonly Operation[];
-  readonly own: ChainResult;
+  readonly own: OperationsResult;
   readonly batches: readonly BatchStep[];
   readonly envelope: Envelope;
   readonly changed: boolean;
-  readonly unready: Unready | undefined;
+  readonly pending: PendingDecision | undefined;
 }
 
 /** Applies local operations and forwarded batches to a round's base state. It has no side effects. */
-export function chainOf(
-  ground: Ground,
-  work: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] },
-  bounds: { readonly lastNumber: number; readonly answersBytesMax: number },
-): Chain {
-  const { ballot, floor } = ground;
+export function buildBatch(
+  base: BaseState,
+  work: { readonly operations: readonly Operation[]; readonly batches: readonly ReceivedBatch[] },
+  bounds: { readonly lastNumber: number; readonly resultsBytesMax: number },
+): Batch {
+  const { ballot, floor } = base;
   const { operations } = work;
   const { lastNumber } = bounds;
-  const own = applyChain(operations, { ballot, envelope: ground.envelope, floor, origin: ballot.proposer, lastNumber });
-  if (own.unready !== undefined) {
-    askAhead(own.unready, following(operations, own.steps.length + 1, work.batches));
+  const own = applyOperations(operations, {
+    ballot,
+    envelope: base.envelope,
+    floor,
+    origin: ballot.proposer,
+    lastNumber,
+  });
+  if (own.pending !== undefined) {
+    precomputeQueuedChanges(own.pending, remainingChanges(operations, own.steps.length + 1, work.batches));
     const ready = operations.slice(0, own.steps.length);
     return { ...own, operations: ready, own, batches: [] };
   }
   if (work.batches.length === 0) {
-    return { operations, own, batches: [], envelope: own.envelope, changed: own.changed, unready: undefined };
+    return { operations, own, batches: [], envelope: own.envelope, changed: own.changed, pending: undefined };
   }
-  const at = { envelope: own.envelope, ballot, index: operations.length, answersBytesMax: bounds.answersBytesMax };
-  const { envelope, steps, unready } = applyBatches(work.batches, at);
-  if (unready !== undefined) askAhead(unready.change, changesOf(unready.following));
+  const at = { envelope: own.envelope, ballot, index: operations.length, resultsBytesMax: bounds.resultsBytesMax };
+  const { envelope, steps, pending } = applyReceivedBatches(work.batches, at);
+  if (pending !== undefined) precomputeQueuedChanges(pending.change, changesOf(pending.following));
   const changed = own.changed || envelope !== own.envelope;
-  return { operations, own, batches: steps, envelope, changed, unready: unready?.change };
+  return { operations, own, batches: steps, envelope, changed, pending: pending?.change };
 }
 
 /** Yields the local changes from index `from` on, then the forwarded ones. A read yields undefined. */
-function* following(operations: readonly Operation[], from: number, batches: readonly Batch[]) {
+function* remainingChanges(operations: readonly Operation[], from: number, batches: readonly ReceivedBatch[]) {
   for (const { kind, change } of operations.slice(from)) yield kind === "read" ? undefined : change;
   for (const batch of batches) yield* changesOf(batch.operations);
 }
 
-function* changesOf(operations: Batch["operations"]) {
+function* changesOf(operations: ReceivedBatch["operations"]) {
   for (const { change } of operations) yield change;
 }
 
 /** Whether the first change is pending, so that the round would do nothing. */
-export function isBlocked({ own, batches, unready }: Chain): boolean {
-  return unready !== undefined && own.steps.length === 0 && batches.length === 0;
+export function isBlocked({ own, batches, pending }: Batch): boolean {
+  return pending !== undefined && own.steps.length === 0 && batches.length === 0;
 }
 
 /** Whether the batch needs an accept phase. Abandoned operations and declined forwarded batches do not. */
-export function needsRound({ own, batches }: Chain): boolean {
+export function needsRound({ own, batches }: Batch): boolean {
   return own.steps.some(({ kind }) => kind === "answer") || batches.some(({ kind }) => kind !== "declined");
 }

@@ -1,14 +1,14 @@
 import { type Ballot, assert } from "@quorate/synod";
-import type { Batch } from "./batch.ts";
+import type { ReceivedBatch } from "./batch.ts";
 import type { Bounded } from "./bounded-change.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
 import { OperationError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
-import type { Doubt, WaitingIntervention } from "./operation.ts";
+import type { InDoubtState, WaitingTransactionStep } from "./operation.ts";
 
 /** The codec with which an operation is forwarded to another node. */
-export interface Travel {
+export interface ForwardingCodec {
   /** Returns the encoded command, or undefined for a read. */
   encode(): Uint8Array | undefined;
   /** Decodes the operation's result. Throws if the output is invalid for this operation. */
@@ -19,17 +19,17 @@ export interface Travel {
 export interface Operation {
   readonly kind: "read" | "change";
   readonly change: Change<unknown>;
-  readonly intervention: WaitingIntervention<unknown> | undefined;
+  readonly transactionStep: WaitingTransactionStep<unknown> | undefined;
   /** Receives the tentative output each time an accept phase carries the operation. */
   readonly onProposed: ((output: unknown) => void) | undefined;
   /** The forwarding codec, or undefined if the operation cannot be forwarded. */
-  readonly travel: Travel | undefined;
+  readonly codec: ForwardingCodec | undefined;
   readonly deadline: number;
   readonly startedAt: number;
   /** Whether all members must reply before the key is reported as absent. */
-  readonly isThorough: boolean;
+  readonly needsAllMembers: boolean;
   settle(result: Applied<unknown> | OperationError): void;
-  doubt: Doubt;
+  doubt: InDoubtState;
   rounds: number;
   settled: boolean;
 }
@@ -42,17 +42,17 @@ export interface KeyQueue {
   readonly key: string;
   operations: Operation[];
   /** Batches forwarded by other nodes, in arrival order. A failed round declines all of them. */
-  batches: Batch[];
+  batches: ReceivedBatch[];
   /** Whether forwarded operations are outstanding. Newer operations must wait for them (R17). */
   isForwarding: boolean;
   /** Whether the preferred proposer declined this key, so that the key stays with its current owner. */
-  isLeft: boolean;
+  staysWithOwner: boolean;
   /** Whether a pending change blocks the queue, so that forwarded batches are declined. */
-  isHeldUp: boolean;
+  isBlocked: boolean;
   /** Whether a change has been pending before, which enables speculative execution of later ones. */
   isSlow: boolean;
   /** The competing ballot that preempted this node's last round. */
-  rival: Ballot | undefined;
+  competingBallot: Ballot | undefined;
   /** The functions that stop listening for replies to earlier forwards, oldest first. */
   openForwards: (() => void)[];
   /**
@@ -68,16 +68,16 @@ export interface KeyQueue {
 }
 
 /** Creates a queue with the given operations and batches. */
-export function queueOf(key: string, operations: Operation[], batches: Batch[]): KeyQueue {
+export function createKeyQueue(key: string, operations: Operation[], batches: ReceivedBatch[]): KeyQueue {
   return {
     key,
     operations,
     batches,
     isForwarding: false,
-    isLeft: false,
-    isHeldUp: false,
+    staysWithOwner: false,
+    isBlocked: false,
     isSlow: false,
-    rival: undefined,
+    competingBallot: undefined,
     openForwards: [],
     awaitedBallot: undefined,
     failures: 0,
@@ -87,7 +87,7 @@ export function queueOf(key: string, operations: Operation[], batches: Batch[]):
 }
 
 /** The forwarding codec for reads: no command, and the value as the result. */
-export const readTravel: Travel = {
+export const readCodec: ForwardingCodec = {
   encode: () => undefined,
   decode: (output, revision, version, tag) => {
     assert(output.kind === "output", "a forwarded read must return an output");
@@ -98,7 +98,7 @@ export const readTravel: Travel = {
 };
 
 /** Whether an operation may have been applied, by an accept that was sent or by another node. */
-export function isDoubted({ doubt }: Operation): boolean {
+export function hasUnknownOutcome({ doubt }: Operation): boolean {
   return doubt !== undefined;
 }
 
@@ -110,7 +110,7 @@ export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
 }
 
 /** Returns the error for an abandoned operation, with its outcome and the next step. */
-export function givenUp(operation: Operation, why: string): OperationError {
+export function abandonedError(operation: Operation, why: string): OperationError {
   return outcomeOf(operation) === "unknown"
     ? new OperationError("OUTCOME_UNKNOWN", "unknown", `${why}; read the key to see whether it was applied`)
     : new OperationError("NO_QUORUM", "not-applied", `${why}; it is safe to try again`);
@@ -128,7 +128,7 @@ export function addOpenForward(queue: KeyQueue, forget: () => void): void {
 }
 
 /** Stops listening for replies to all earlier forwards. */
-export function forgetOpenForwards(queue: KeyQueue): void {
+export function closeOpenForwards(queue: KeyQueue): void {
   for (const forget of queue.openForwards) forget();
   queue.openForwards = [];
 }
@@ -154,16 +154,16 @@ export function withdrawAll(queue: KeyQueue, operations: readonly Operation[]): 
  * Moves operations in doubt to the front, ordered by number: no newer operation from this origin may run before them
  * (R17).
  */
-export function putDoubtedFirst(queue: KeyQueue): void {
+export function moveInDoubtToFront(queue: KeyQueue): void {
   const numbered = queue.operations.flatMap((operation) =>
     operation.doubt === undefined ? [] : [{ operation, number: operation.doubt.number }],
   );
-  const doubted = numbered.toSorted((a, b) => a.number - b.number).map(({ operation }) => operation);
-  queue.operations = [...doubted, ...queue.operations.filter(({ doubt }) => doubt === undefined)];
+  const inDoubt = numbered.toSorted((a, b) => a.number - b.number).map(({ operation }) => operation);
+  queue.operations = [...inDoubt, ...queue.operations.filter(({ doubt }) => doubt === undefined)];
 }
 
 /** Returns the forwarding codec for a size-checked change. The other node applies the same limits. */
-export function travelOf<Output>(command: Command<Output>): Travel {
+export function forwardingCodecOf<Output>(command: Command<Output>): ForwardingCodec {
   return {
     encode: () => command.encode(),
     decode: (output): Bounded<Output> => {

@@ -2,7 +2,7 @@ import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { Change } from "../api/change.ts";
 import { type Envelope, emptyEnvelope } from "../content/envelope.ts";
-import { type Doubt, type Pending, applyChain } from "./operation.ts";
+import { type InDoubtState, type QueuedOperation, applyOperations } from "./operation.ts";
 
 const origin = "origin-a" as ProposerId;
 const ballot = (counter: number): Ballot => ({ epoch: 1, counter, proposer: origin });
@@ -12,11 +12,11 @@ const append =
     const text = new TextDecoder().decode(current?.payload) + letter;
     return { kind: "write", payload: new TextEncoder().encode(text), output: text };
   };
-const fresh = (letter: string): Pending => ({ change: append(letter), doubt: undefined });
-const run = (operations: readonly Pending[], envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
-  applyChain(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
+const fresh = (letter: string): QueuedOperation => ({ change: append(letter), doubt: undefined });
+const run = (operations: readonly QueuedOperation[], envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
+  applyOperations(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
 const text = ({ payload }: Envelope) => new TextDecoder().decode(payload);
-const doubtOf = (step: { kind: string; doubt?: Doubt } | undefined): Doubt => step?.doubt;
+const doubtOf = (step: { kind: string; doubt?: InDoubtState } | undefined): InDoubtState => step?.doubt;
 
 describe("applyOperations", () => {
   it("applies each operation to the result of the previous one, with increasing revisions", () => {
@@ -31,14 +31,17 @@ describe("applyOperations", () => {
   });
 
   it("leaves the register unchanged for a no-op, and assigns it no operation number", () => {
-    const keep: Pending = { change: (current) => ({ kind: "keep", output: current?.version }), doubt: undefined };
+    const keep: QueuedOperation = {
+      change: (current) => ({ kind: "keep", output: current?.version }),
+      doubt: undefined,
+    };
     const { envelope, steps, changed, lastNumber } = run([keep], emptyEnvelope, 4);
     expect({ changed, lastNumber, envelope }).toEqual({ changed: false, lastNumber: 0, envelope: emptyEnvelope });
     expect(doubtOf(steps[0])).toBeUndefined();
   });
 
   it("restarts the version at 1 after a delete", () => {
-    const remove: Pending = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
+    const remove: QueuedOperation = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
     const { envelope, steps } = run([fresh("a"), remove, fresh("b")], undefined, 4);
     expect(text(envelope)).toBe("b");
     expect(steps.map((step) => step.kind === "answer" && step.answer.version)).toEqual([1, 0, 1]);
@@ -47,7 +50,7 @@ describe("applyOperations", () => {
 
 describe("R17: a retry never applies an operation twice", () => {
   const first = run([fresh("a")], undefined, 4);
-  const retried = (doubt: Doubt): Pending => ({ change: append("a"), doubt });
+  const retried = (doubt: InDoubtState): QueuedOperation => ({ change: append("a"), doubt });
 
   it("returns the result of the attempt that was applied, without applying the operation again", () => {
     const again = run([retried(doubtOf(first.steps[0])), fresh("b")], first.envelope, 9, first.lastNumber);
@@ -85,13 +88,13 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it("reports unknown if the round that applied the operation is not among its attempts", () => {
-    const doubt: Doubt = { number: 1, birth: ballot(3), attempts: [], hasTravelled: false };
+    const doubt: InDoubtState = { number: 1, lowerBound: ballot(3), attempts: [], wasForwarded: false };
     const appliedAt = first.envelope.ballot;
     expect(run([retried(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
   });
 
   it("reports unknown and changes nothing if the register is absent two epochs later", () => {
-    const later = applyChain([retried(doubtOf(first.steps[0]))], {
+    const later = applyOperations([retried(doubtOf(first.steps[0]))], {
       envelope: undefined,
       floor: zeroBallot,
       ballot: { epoch: 3, counter: 9, proposer: origin },
@@ -104,7 +107,7 @@ describe("R17: a retry never applies an operation twice", () => {
   it("reports unknown and changes nothing if the register was collected and recreated since", () => {
     // The operation was applied at ballot 4. The key was deleted, collected at 6, and recreated by a proposer that
     // found only floors.
-    const created = applyChain([fresh("new")], {
+    const created = applyOperations([fresh("new")], {
       envelope: undefined,
       floor: ballot(6),
       ballot: ballot(8),
@@ -116,7 +119,7 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it("applies the operation to a new register if the collection floor is below its lower-bound ballot", () => {
-    const created = applyChain([fresh("new")], {
+    const created = applyOperations([fresh("new")], {
       envelope: undefined,
       floor: ballot(2),
       ballot: ballot(8),
@@ -131,14 +134,14 @@ describe("R17: a retry never applies an operation twice", () => {
     ["applies the operation to a register created in the next epoch, whose floors prove it absent", 2, "applied"],
     ["reports unknown for a register created two epochs later, whose floors prove nothing", 3, "unknown"],
   ])("%s", (_, epoch, expected) => {
-    const created = applyChain([fresh("new")], {
+    const created = applyOperations([fresh("new")], {
       envelope: undefined,
       floor: zeroBallot,
       ballot: { ...ballot(2), epoch },
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = applyChain([retried(doubtOf(first.steps[0]))], {
+    const again = applyOperations([retried(doubtOf(first.steps[0]))], {
       envelope: created.envelope,
       floor: zeroBallot,
       ballot: { ...ballot(5), epoch },

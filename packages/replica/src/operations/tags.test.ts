@@ -3,7 +3,7 @@ import { encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-async function clusterOf(settings: { readonly firstLevel?: number }) {
+async function startCluster(settings: { readonly firstLevel?: number }) {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, settings);
   onTestFinished(() => cluster.close());
   const [n1] = cluster.nodes as [TestNode];
@@ -17,16 +17,16 @@ async function clusterOf(settings: { readonly firstLevel?: number }) {
 }
 
 it("a watch event includes the payload's tag", async () => {
-  const { cluster, n1, tag } = await clusterOf({});
+  const { cluster, n1, tag } = await startCluster({});
   await tag();
   const watch = n1.replica.watch({ from: "a", end: "b", keysOnly: false, after: undefined });
-  let told: Awaited<ReturnType<typeof watch.next>>;
-  void watch.next().then((events) => (told = events));
-  await cluster.until("the watch delivers the key", () => told !== undefined);
-  expect(told?.find(({ kind }) => kind === "put")).toMatchObject({ current: { tag: "T" } });
+  let received: Awaited<ReturnType<typeof watch.next>>;
+  void watch.next().then((events) => (received = events));
+  await cluster.until("the watch delivers the key", () => received !== undefined);
+  expect(received?.find(({ kind }) => kind === "put")).toMatchObject({ current: { tag: "T" } });
 });
 
 it("R26: a tagged write is rejected at a format level that older releases must be able to read", async () => {
-  const { tag } = await clusterOf({ firstLevel: 1 });
+  const { tag } = await startCluster({ firstLevel: 1 });
   await expect(tag()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
 });

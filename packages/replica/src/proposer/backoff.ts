@@ -9,18 +9,18 @@ export interface BackoffLimits {
 }
 
 /** The maximum number of counters to skip: enough to overtake a busy competitor, and far below the limit of R20. */
-const leapMax = 1024;
+const skipMax = 1024;
 
 /** Returns the number of ballot counters to skip after this many consecutive conflicts. */
-export function leapAfter(losses: number): number {
-  return losses < 2 ? 0 : Math.min(leapMax, 2 ** (losses + 3));
+export function countersToSkip(losses: number): number {
+  return losses < 2 ? 0 : Math.min(skipMax, 2 ** (losses + 3));
 }
 
 /** On a slow network, the backoff after a conflict grows to this many phases: a competitor's round, and a margin. */
 const phasesMax = 4;
 
 /** Returns the backoff delay after this many consecutive failed rounds. */
-export function backoffAfter(
+export function backoffDelayMs(
   limits: BackoffLimits,
   random: Random,
   failures: number,

@@ -10,9 +10,9 @@ const [a, b] = ["a", "b"].map((name) => ({ node: name, store: name, address: `ht
 function ownerAfter(rounds: { a: number; b?: number; here?: number }, afterMs = 300): Member | undefined {
   let nowMs = 0;
   const owner = new DominantOwner({ now: () => nowMs });
-  for (let round = 0; round < rounds.a; round++) owner.appliedBy(a);
-  for (let round = 0; round < (rounds.b ?? 0); round++) owner.appliedBy(b);
-  for (let round = 0; round < (rounds.here ?? 0); round++) owner.appliedHere();
+  for (let round = 0; round < rounds.a; round++) owner.recordForwardedRound(a);
+  for (let round = 0; round < (rounds.b ?? 0); round++) owner.recordForwardedRound(b);
+  for (let round = 0; round < (rounds.here ?? 0); round++) owner.recordLocalRound();
   nowMs = afterMs;
   return owner.member;
 }

@@ -34,12 +34,12 @@ export class DominantOwner {
   }
 
   /** Counts a round in which this node applied its own writes. It does not read the clock, because it is on the hot path. */
-  appliedHere(): void {
+  recordLocalRound(): void {
     this.#rounds++;
   }
 
   /** Counts a round in which another member applied this node's writes. */
-  appliedBy(member: Member): void {
+  recordForwardedRound(member: Member): void {
     this.#advance();
     this.#rounds++;
     const counted = this.#forwarded.get(member.store);

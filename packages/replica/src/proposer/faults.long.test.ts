@@ -28,11 +28,11 @@ const append =
     return { kind: "write", payload: new TextEncoder().encode(`${before}${tag};`), output: undefined };
   };
 
-type Fate = "applied" | "not-applied" | "unknown";
+type AppendOutcome = "applied" | "not-applied" | "unknown";
 
 /** Appends unique tags through random nodes until it is stopped, and records the outcome of each append. */
 function startAppending(nodes: () => readonly TestNode[], random: { uint32(): number }) {
-  const fates = new Map<string, Fate>();
+  const outcomes = new Map<string, AppendOutcome>();
   let running = true;
   let last = 0;
   const work = async () => {
@@ -42,13 +42,13 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
       const tag = `t${++last}`;
       if (node === undefined) throw new Error("no node to write through");
       const result = await node.replica.change("log", append(tag), soon(1500)).catch((error: unknown) => error);
-      fates.set(tag, result instanceof OperationError ? result.outcome : "applied");
+      outcomes.set(tag, result instanceof OperationError ? result.outcome : "applied");
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
   };
   const workers = Promise.all(Array.from({ length: 4 }, work));
   return {
-    fates,
+    fates: outcomes,
     stop: async () => {
       running = false;
       await workers;
@@ -57,12 +57,12 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
 }
 
 /** Asserts that acknowledged tags appear exactly once, unknown ones at most once, and the others never. */
-function expectFates(text: string, fates: ReadonlyMap<string, Fate>): void {
+function expectOutcomes(text: string, outcomes: ReadonlyMap<string, AppendOutcome>): void {
   const counts = new Map<string, number>();
   for (const tag of text.split(";").slice(0, -1)) counts.set(tag, (counts.get(tag) ?? 0) + 1);
-  const wrong = [...fates].filter(([tag, fate]) => {
+  const wrong = [...outcomes].filter(([tag, outcome]) => {
     const count = counts.get(tag) ?? 0;
-    return fate === "applied" ? count !== 1 : fate === "unknown" ? count > 1 : count !== 0;
+    return outcome === "applied" ? count !== 1 : outcome === "unknown" ? count > 1 : count !== 0;
   });
   expect(wrong).toEqual([]);
 }
@@ -75,12 +75,12 @@ describe("a cluster on a lossy network", () => {
     const load = startAppending(() => cluster.nodes, random);
     await until(
       "enough operations were applied",
-      () => [...load.fates.values()].filter((fate) => fate === "applied").length > 60,
+      () => [...load.fates.values()].filter((outcome) => outcome === "applied").length > 60,
       30_000,
     );
     cluster.network.filter(undefined);
     await load.stop();
-    expectFates((await get(cluster.node("a"), "log")) ?? "", load.fates);
+    expectOutcomes((await get(cluster.node("a"), "log")) ?? "", load.fates);
   });
 
   it("applies operations exactly once despite node crashes and membership changes", async () => {
@@ -98,7 +98,7 @@ describe("a cluster on a lossy network", () => {
     await reconfigure(c, [a, c, d]);
     cluster.network.filter(undefined);
     await load.stop();
-    expectFates((await get(d, "log")) ?? "", load.fates);
+    expectOutcomes((await get(d, "log")) ?? "", load.fates);
     for (let index = 0; index < 60; index++) expect(await get(c, `k${index}`)).toBe(`v${index}`);
   });
 });
@@ -138,8 +138,8 @@ describe("R10: a membership change whose new members cannot join", () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const stranger = await cluster.add("stranger");
     await stranger.replica.form();
-    const refusal = { reason: "CLUSTER_ID_MISMATCH", outcome: "not-applied" };
-    await expect(reconfigure(a, [a, b, c, stranger])).rejects.toMatchObject(refusal);
+    const rejection = { reason: "CLUSTER_ID_MISMATCH", outcome: "not-applied" };
+    await expect(reconfigure(a, [a, b, c, stranger])).rejects.toMatchObject(rejection);
   });
 
   it("is rejected without changing the epoch if a new node does not respond", async () => {

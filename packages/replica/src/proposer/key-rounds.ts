@@ -1,11 +1,11 @@
 import type { ConfigurationId } from "@quorate/membership";
 import { type AcceptVerdict, type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import { type RoundEnd, leapAfter } from "./backoff.ts";
+import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { type Batch, batchesFor, isOwnWork } from "../operations/batch.ts";
-import { type Chain, type Ground, chainOf, isBlocked, needsRound } from "../operations/chain.ts";
-import { type Delays, tellStep } from "../api/delays.ts";
+import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/batch.ts";
+import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/chain.ts";
+import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
@@ -14,65 +14,65 @@ import type { ConfigurationInForce } from "../membership/configuration-in-force.
 import {
   type KeyQueue,
   type Operation,
-  isDoubted,
-  putDoubtedFirst,
+  hasUnknownOutcome,
+  moveInDoubtToFront,
   withdraw,
   withdrawAll,
 } from "../operations/key-queue.ts";
-import { TransactionUnready } from "../operations/operation.ts";
-import type { Electorate, InTime } from "../rounds/phase.ts";
+import { PendingTransactionStep } from "../operations/operation.ts";
+import type { QuorumContext, InTime } from "../rounds/phase.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import type { Settlement } from "./settlement.ts";
-import type { Unready } from "../api/unready.ts";
+import type { PendingDecision } from "../api/unready.ts";
 
 /** The counter for this process's operation numbers, shared by all keys (R17). */
-export interface Numbers {
+export interface OperationCounter {
   /** The highest number assigned. Numbers are never reused. */
   last: number;
 }
 
 export interface KeyRoundsOptions {
   readonly host: Pick<AcceptorHost, "promisedOf" | "registerOf">;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly rounds: Rounds;
   readonly ballots: Ballots;
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
-  readonly forwarder: Pick<Forwarder, "awaitReplies" | "applied">;
-  readonly dominantOwner: Pick<DominantOwner, "appliedHere">;
-  readonly numbers: Numbers;
+  readonly forwarder: Pick<Forwarder, "awaitReplies" | "recordLocalRound">;
+  readonly dominantOwner: Pick<DominantOwner, "recordLocalRound">;
+  readonly numbers: OperationCounter;
   readonly clock: Clock;
   readonly observe: Observer;
   /** The size limit for the results of one forwarded batch. */
-  readonly answersBytesMax: number;
+  readonly resultsBytesMax: number;
   readonly delays?: Delays | undefined;
 }
 
 /** Constraints on which operations a round may apply. Usually there are none. */
-interface Known {
+interface RoundConstraints {
   /** The operations and batches that were queued before the prepare was sent. */
-  readonly arrived: ReadonlySet<Operation | Batch> | undefined;
+  readonly arrived: ReadonlySet<Operation | ReceivedBatch> | undefined;
   /** The operations and batches to apply, if they are fixed already. */
-  readonly asked: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] } | undefined;
+  readonly fixed: { readonly operations: readonly Operation[]; readonly batches: readonly ReceivedBatch[] } | undefined;
 }
 
-const nothingKnown: Known = { arrived: undefined, asked: undefined };
+const noConstraints: RoundConstraints = { arrived: undefined, fixed: undefined };
 
 /** A round whose accepts were sent. */
 interface Proposed {
-  readonly electorate: Electorate;
-  readonly ground: Ground;
-  readonly chain: Chain;
+  readonly quorumContext: QuorumContext;
+  readonly base: BaseState;
+  readonly round: Batch;
   readonly proposal: { readonly ballot: Ballot; readonly value: Uint8Array; readonly next: Ballot };
 }
 
 /** The maximum number of operations in one round. The rest wait for the next. */
-const chainMax = 1024;
+const roundOperationsMax = 1024;
 
 /** How long forwarded batches may wait for a pending change. Their origins would time out soon after. */
-const heldUpMs = 30;
+const blockedMsMax = 30;
 
 const chosen: Promise<RoundEnd> = Promise.resolve("chosen");
 
@@ -89,70 +89,76 @@ export class KeyRounds {
 
   /** Runs one round for a queue. If it is chosen, its operations complete; otherwise they remain in doubt (R16). */
   run(queue: KeyQueue): Promise<RoundEnd> {
-    const electorate = this.#options.inForce.dataElectorate();
+    const quorumContext = this.#options.currentConfiguration.dataElectorate();
     // Batches forwarded in another configuration are declined (R2).
-    this.#options.settlement.decline(queue, ({ configuration }) => configuration !== electorate.context.configuration);
-    const promised = this.#promised(queue, electorate);
-    return promised === undefined ? this.#find(queue, electorate) : this.#continue(queue, electorate, promised);
+    this.#options.settlement.decline(
+      queue,
+      ({ configuration }) => configuration !== quorumContext.context.configuration,
+    );
+    const cached = this.#takeCachedPromise(queue, quorumContext);
+    return cached === undefined
+      ? this.#acquirePromise(queue, quorumContext)
+      : this.#continueRound(queue, quorumContext, cached);
   }
 
   /**
    * Obtains a promise and the register's value, from the local store or by a prepare phase, then continues the round.
    */
-  async #find(queue: KeyQueue, electorate: Electorate): Promise<RoundEnd> {
-    const recalled = await this.#recall(queue, electorate);
-    if (recalled !== undefined) return this.#continue(queue, electorate, recalled);
-    const arrived = new Set<Operation | Batch>([...queue.operations, ...queue.batches]);
-    const ground = await this.#prepare(queue, electorate);
-    return typeof ground === "string"
-      ? ground
-      : this.#continue(queue, electorate, ground, { arrived, asked: undefined });
+  async #acquirePromise(queue: KeyQueue, quorumContext: QuorumContext): Promise<RoundEnd> {
+    const recalled = await this.#recoverPromise(queue, quorumContext);
+    if (recalled !== undefined) return this.#continueRound(queue, quorumContext, recalled);
+    const arrived = new Set<Operation | ReceivedBatch>([...queue.operations, ...queue.batches]);
+    const base = await this.#prepare(queue, quorumContext);
+    return typeof base === "string"
+      ? base
+      : this.#continueRound(queue, quorumContext, base, { arrived, fixed: undefined });
   }
 
   /** Continues a round from the register's value. Not `async`, to avoid extra promises on the hot path. */
-  #continue(
+  #continueRound(
     queue: KeyQueue,
-    electorate: Electorate,
-    ground: Ground,
-    { arrived, asked }: Known = nothingKnown,
+    quorumContext: QuorumContext,
+    base: BaseState,
+    { arrived, fixed }: RoundConstraints = noConstraints,
   ): Promise<RoundEnd> {
-    const waiting = asked?.operations.filter(({ settled }) => !settled) ?? queue.operations.slice(0, chainMax);
+    const waiting =
+      fixed?.operations.filter(({ settled }) => !settled) ?? queue.operations.slice(0, roundOperationsMax);
     const batches =
-      asked?.batches.filter((batch) => queue.batches.includes(batch)) ?? batchesFor(ground.ballot, queue.batches);
-    const chain = this.#chain(ground, waiting, batches);
-    if (chain.unready !== undefined) queue.isSlow = true;
-    if (chain.unready !== undefined && (isBlocked(chain) || batches.length > 0)) {
+      fixed?.batches.filter((batch) => queue.batches.includes(batch)) ?? selectBatches(base.ballot, queue.batches);
+    const round = this.#planBatch(base, waiting, batches);
+    if (round.pending !== undefined) queue.isSlow = true;
+    if (round.pending !== undefined && (isBlocked(round) || batches.length > 0)) {
       // Batches run on the content that the local operations produce. Keep the same operations for the next try: new
       // ones would change that content each time, and the batches would never become ready.
       const next = batches.length > 0 ? { operations: waiting, batches } : undefined;
       // After a long wait, restart the round. The register may have been garbage-collected, and an accept under the
       // stale promise would remain in doubt forever.
-      return this.#madeReady(queue, chain.unready).then((soon) =>
-        soon ? this.#continue(queue, electorate, ground, { arrived, asked: next }) : chosen,
+      return this.#waitUntilReady(queue, round.pending).then((soon) =>
+        soon ? this.#continueRound(queue, quorumContext, base, { arrived, fixed: next }) : chosen,
       );
     }
-    const { operations } = chain;
+    const { operations } = round;
     // If the register is absent, nothing is written and nothing is in doubt, the promises suffice: skip the accept
     // phase.
-    if (ground.envelope === undefined && !chain.changed && !operations.some(isDoubted)) {
+    if (base.envelope === undefined && !round.changed && !operations.some(hasUnknownOutcome)) {
       // This holds only for operations that arrived before the prepare; the promises prove nothing about a later time
       // (R16).
-      const isEarly = (waiting: Operation | Batch): boolean => arrived?.has(waiting) === true;
-      const early = this.#chain(ground, operations.filter(isEarly), batches.filter(isEarly));
-      this.#declineUntold(queue, early);
-      this.#tellAttempt(ground.ballot, early);
-      this.#conclude(queue, ground, early);
+      const isEarly = (waiting: Operation | ReceivedBatch): boolean => arrived?.has(waiting) === true;
+      const early = this.#planBatch(base, operations.filter(isEarly), batches.filter(isEarly));
+      this.#declineAmbiguous(queue, early);
+      this.#reportAttempt(base.ballot, early);
+      this.#deliverResults(queue, base, early);
       return chosen;
     }
     for (const operation of operations) operation.rounds++;
-    const untold = untoldIn(chain);
-    if (untold !== undefined && !(queue.awaitedBallot && sameBallot(queue.awaitedBallot, untold))) {
-      return this.#awaitReplies(queue, untold);
+    const unreported = ballotOfUnreportedResult(round);
+    if (unreported !== undefined && !(queue.awaitedBallot && sameBallot(queue.awaitedBallot, unreported))) {
+      return this.#awaitReplies(queue, unreported);
     }
-    this.#options.numbers.last = chain.own.lastNumber;
-    this.#answerUnknown(queue, chain);
-    this.#declineUntold(queue, chain);
-    return needsRound(chain) ? this.#propose(queue, electorate, ground, chain) : chosen;
+    this.#options.numbers.last = round.own.lastNumber;
+    this.#failUnknown(queue, round);
+    this.#declineAmbiguous(queue, round);
+    return needsRound(round) ? this.#propose(queue, quorumContext, base, round) : chosen;
   }
 
   /**
@@ -172,74 +178,80 @@ export class KeyRounds {
    * Waits until a change is ready, and resolves with true if that took less than `blockedMsMax`. After that time, any
    * waiting forwarded batches are declined, which ends the wait.
    */
-  #madeReady(queue: KeyQueue, unready: Unready): Promise<boolean> {
+  #waitUntilReady(queue: KeyQueue, pending: PendingDecision): Promise<boolean> {
     const { clock, settlement, delays } = this.#options;
-    const step = unready instanceof TransactionUnready ? "transaction" : "machine";
+    const step = pending instanceof PendingTransactionStep ? "transaction" : "machine";
     const startedAt = clock.now();
     // A local flag is needed, because another wait for the same change may already have reset `queue.isBlocked`.
     let isLate = false;
     return new Promise((resolve) => {
-      const cancel = clock.after(heldUpMs, () => {
+      const cancel = clock.after(blockedMsMax, () => {
         isLate = true;
-        queue.isHeldUp = true;
+        queue.isBlocked = true;
         if (queue.batches.length === 0) return;
         settlement.decline(queue, () => true);
         resolve(false);
       });
       // Defer, so that a change that keeps resolving `ready` without being ready cannot block the event loop.
-      void unready.ready.then(() =>
+      void pending.ready.then(() =>
         clock.defer(() => {
           cancel();
-          tellStep(delays, { key: queue.key, step, tookMs: clock.now() - startedAt });
-          queue.isHeldUp = false;
+          reportSlowStep(delays, { key: queue.key, step, tookMs: clock.now() - startedAt });
+          queue.isBlocked = false;
           resolve(!isLate);
         }),
       );
     });
   }
 
-  #chain(ground: Ground, operations: readonly Operation[], batches: readonly Batch[]): Chain {
-    const answersBytesMax = this.#options.answersBytesMax;
-    return chainOf(ground, { operations, batches }, { lastNumber: this.#options.numbers.last, answersBytesMax });
+  #planBatch(base: BaseState, operations: readonly Operation[], batches: readonly ReceivedBatch[]): Batch {
+    const resultsBytesMax = this.#options.resultsBytesMax;
+    return buildBatch(base, { operations, batches }, { lastNumber: this.#options.numbers.last, resultsBytesMax });
   }
 
   /** Takes the promise that the previous round piggybacked, if it is cached. */
-  #promised(queue: KeyQueue, { context }: Electorate): Ground | undefined {
+  #takeCachedPromise(queue: KeyQueue, { context }: QuorumContext): BaseState | undefined {
     const cached = this.#options.promises.take(queue.key, context.configuration as ConfigurationId);
-    return cached && groundOf(cached);
+    return cached && baseStateOf(cached);
   }
 
   /** Recovers an evicted promise from the local store. */
-  async #recall({ key }: KeyQueue, { context }: Electorate): Promise<Ground | undefined> {
+  async #recoverPromise({ key }: KeyQueue, { context }: QuorumContext): Promise<BaseState | undefined> {
     const { host, promises } = this.#options;
     if (!promises.isSettled(key)) return undefined;
-    const recalled = promises.recall(key, await host.registerOf(key), context.epoch);
-    return recalled && groundOf(recalled);
+    const recalled = promises.recover(key, await host.registerOf(key), context.epoch);
+    return recalled && baseStateOf(recalled);
   }
 
   /** Runs the prepare phase, which also returns the register's value. */
-  async #prepare(queue: KeyQueue, electorate: Electorate): Promise<Ground | "conflict" | "refused"> {
+  async #prepare(queue: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | "conflict" | "refused"> {
     const { ballots, rounds, promises } = this.#options;
-    const { epoch } = electorate.context;
+    const { epoch } = quorumContext.context;
     // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
     // otherwise always win.
-    const ballot = ballots.draw(epoch, leapAfter(queue.losses));
+    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));
     promises.drop(queue.key);
-    const isThorough = queue.operations.some((operation) => operation.isThorough);
-    const verdict = await rounds.prepare(electorate, queue.key, ballot, isThorough ? { isThorough } : undefined);
+    const needsAllMembers = queue.operations.some((operation) => operation.needsAllMembers);
+    const verdict = await rounds.prepare(
+      quorumContext,
+      queue.key,
+      ballot,
+      needsAllMembers ? { needsAllMembers } : undefined,
+    );
     if (verdict.kind === "won") {
       const { value, floor } = verdict.found;
       return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
     }
-    if (verdict.kind === "lost" && verdict.highest.counter > 0) return this.#lost(queue, "prepare", verdict.highest);
+    if (verdict.kind === "lost" && verdict.highest.counter > 0)
+      return this.#recordConflict(queue, "prepare", verdict.highest);
     return "refused";
   }
 
   /** Runs the accept phase. Like `#continueRound`, it is not `async`. */
-  #propose(queue: KeyQueue, electorate: Electorate, ground: Ground, chain: Chain): Promise<RoundEnd> {
+  #propose(queue: KeyQueue, quorumContext: QuorumContext, base: BaseState, round: Batch): Promise<RoundEnd> {
     const { ballots, rounds } = this.#options;
-    const { ballot } = ground;
-    const { operations, own } = chain;
+    const { ballot } = base;
+    const { operations, own } = round;
     for (let index = 0; index < operations.length; index++) {
       const [operation, step] = [operations[index], own.steps[index]];
       if (operation === undefined || step?.kind !== "answer") continue;
@@ -248,20 +260,20 @@ export class KeyRounds {
       operation.onProposed?.(step.answer.output);
     }
     // Send the results before the accepts, so that after a crash no store knows more than the origin.
-    this.#tellAttempt(ballot, chain);
-    const next = ballots.draw(electorate.context.epoch);
-    const proposal = { ballot, value: encodeEnvelope(chain.envelope), next };
-    const decided = rounds.accept(electorate, queue.key, proposal);
-    if (queue.isSlow) speculate(queue, chain, this.#options.clock);
-    return decided.then((verdict) => {
+    this.#reportAttempt(ballot, round);
+    const next = ballots.draw(quorumContext.context.epoch);
+    const proposal = { ballot, value: encodeEnvelope(round.envelope), next };
+    const accepting = rounds.accept(quorumContext, queue.key, proposal);
+    if (queue.isSlow) speculate(queue, round, this.#options.clock);
+    return accepting.then((verdict) => {
       queue.onArrival = undefined;
-      return this.#decided(queue, { electorate, ground, chain, proposal }, verdict);
+      return this.#handleVerdict(queue, { quorumContext, base, round, proposal }, verdict);
     });
   }
 
-  #decided(
+  #handleVerdict(
     queue: KeyQueue,
-    { electorate, ground, chain, proposal }: Proposed,
+    { quorumContext, base, round, proposal }: Proposed,
     verdict: InTime<AcceptVerdict>,
   ): RoundEnd {
     const { host, promises } = this.#options;
@@ -269,36 +281,37 @@ export class KeyRounds {
     if (verdict.kind === "won") {
       const { next, value } = proposal;
       if (verdict.nextPromised) {
-        const configuration = electorate.context.configuration as ConfigurationId;
+        const configuration = quorumContext.context.configuration as ConfigurationId;
         const promisedHere = host.promisedOf(key);
         const isHere = promisedHere !== undefined && sameBallot(promisedHere, next);
         promises.put(key, { configuration, ballot: next, value }, isHere);
       } else promises.drop(key);
-      this.#conclude(queue, ground, chain);
+      this.#deliverResults(queue, base, round);
       return "chosen";
     }
     // The ballot must not be reused (R15). The round's operations remain in doubt.
     promises.drop(key);
-    putDoubtedFirst(queue);
-    if (verdict.kind === "lost" && verdict.highest.counter > 0) return this.#lost(queue, "accept", verdict.highest);
+    moveInDoubtToFront(queue);
+    if (verdict.kind === "lost" && verdict.highest.counter > 0)
+      return this.#recordConflict(queue, "accept", verdict.highest);
     return "refused";
   }
 
-  #lost(queue: KeyQueue, phase: "prepare" | "accept", highest: Ballot): "conflict" {
-    queue.rival = highest;
+  #recordConflict(queue: KeyQueue, phase: "prepare" | "accept", highest: Ballot): "conflict" {
+    queue.competingBallot = highest;
     this.#options.observe({ kind: "conflict", phase, highest });
     return "conflict";
   }
 
   /** Sends this attempt's results to the origins of forwarded batches. They are valid if its ballot is chosen (R17). */
-  #tellAttempt(ballot: Ballot, { batches }: Chain): void {
+  #reportAttempt(ballot: Ballot, { batches }: Batch): void {
     for (const step of batches) {
-      if (step.kind === "applied") step.batch.reply({ kind: "attempted", ballot, answers: step.answers });
+      if (step.kind === "applied") step.batch.reply({ kind: "attempted", ballot, answers: step.results });
     }
   }
 
   /** Delivers the results of a chosen round (R16). */
-  #conclude(queue: KeyQueue, { ballot, envelope }: Ground, { operations, own, batches }: Chain): void {
+  #deliverResults(queue: KeyQueue, { ballot, envelope }: BaseState, { operations, own, batches }: Batch): void {
     withdrawAll(queue, operations);
     operations.forEach((operation, index) => {
       const step = own.steps[index];
@@ -306,8 +319,8 @@ export class KeyRounds {
     });
     if (operations.some(({ kind }) => kind === "change")) {
       const { forwarder, ballots, dominantOwner } = this.#options;
-      dominantOwner.appliedHere();
-      forwarder.applied(batches.length === 0 && isOwnWork({ origin: ballots.proposer }, envelope));
+      dominantOwner.recordLocalRound();
+      forwarder.recordLocalRound(batches.length === 0 && isSoleLastWriter({ origin: ballots.proposer }, envelope));
     }
     if (batches.length === 0) return;
     const carried = new Set(batches.map(({ batch }) => batch));
@@ -317,7 +330,7 @@ export class KeyRounds {
       const { batch } = step;
       if (step.kind === "covered") batch.reply({ kind: "chosen", ballot: step.ballot, alone: false });
       if (step.kind !== "applied") continue;
-      batch.reply({ kind: "chosen", ballot, alone: isOnly && isOwnWork(batch, envelope) });
+      batch.reply({ kind: "chosen", ballot, alone: isOnly && isSoleLastWriter(batch, envelope) });
     }
   }
 
@@ -325,11 +338,11 @@ export class KeyRounds {
    * Fails the operations for which duplicate detection was inconclusive (R17). They are never retried, and their
    * numbers are never reused.
    */
-  #answerUnknown(queue: KeyQueue, { operations, own }: Chain): void {
+  #failUnknown(queue: KeyQueue, { operations, own }: Batch): void {
     if (!own.steps.some(({ kind }) => kind === "unknown")) return;
-    const lost = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
-    for (const operation of withdraw(queue, (operation) => lost.has(operation)))
-      this.#options.settlement.giveUp(
+    const unknown = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
+    for (const operation of withdraw(queue, (operation) => unknown.has(operation)))
+      this.#options.settlement.abandon(
         operation,
         "later writes removed the record of this operation, so its outcome is unknown",
       );
@@ -339,10 +352,10 @@ export class KeyRounds {
    * Declines the batches that may already have been applied (R17). Only their origin knows its attempts, and can tell
    * which one took effect.
    */
-  #declineUntold(queue: KeyQueue, { batches }: Chain): void {
+  #declineAmbiguous(queue: KeyQueue, { batches }: Batch): void {
     if (batches.length === 0) return;
-    const untold = new Set(batches.flatMap(({ kind, batch }) => (kind === "declined" ? [batch] : [])));
-    if (untold.size > 0) this.#options.settlement.decline(queue, (batch) => untold.has(batch));
+    const declined = new Set(batches.flatMap(({ kind, batch }) => (kind === "declined" ? [batch] : [])));
+    if (declined.size > 0) this.#options.settlement.decline(queue, (batch) => declined.has(batch));
   }
 }
 
@@ -350,15 +363,15 @@ export class KeyRounds {
  * Returns the base state of a round that skips the prepare phase. The register exists, so the promise floor is
  * irrelevant.
  */
-function groundOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): Ground {
+function baseStateOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): BaseState {
   return { ballot, envelope: decodeEnvelope(value), floor: zeroBallot };
 }
 
 /** Returns the ballot at which another node applied a forwarded operation whose result has not arrived yet. */
-function untoldIn({ operations, own }: Chain): Ballot | undefined {
+function ballotOfUnreportedResult({ operations, own }: Batch): Ballot | undefined {
   for (let index = 0; index < own.steps.length; index++) {
     const step = own.steps[index];
-    if (step?.kind === "unknown" && operations[index]?.doubt?.hasTravelled === true) return step.appliedAt;
+    if (step?.kind === "unknown" && operations[index]?.doubt?.wasForwarded === true) return step.appliedAt;
   }
   return undefined;
 }

@@ -20,8 +20,8 @@ const promiseBytes = 600;
  */
 const bytesPerUnsettled = 2048;
 /** The number of unsettled keys that even a small cache can track. */
-const unsettledFew = 8;
-const bytesPerFew = 128;
+const unsettledMin = 8;
+const bytesPerUnsettledMin = 128;
 
 /**
  * Caches the promises that let a round skip the prepare phase. Dropping a promise is always safe.
@@ -46,7 +46,7 @@ export class PromiseCache {
   constructor(bytesMax: number, ballots: Pick<Ballots, "counter" | "proposer">) {
     this.#promises = new ClockCache(bytesMax);
     this.#unsettledMax = Math.floor(
-      Math.max(bytesMax / bytesPerUnsettled, Math.min(unsettledFew, bytesMax / bytesPerFew)),
+      Math.max(bytesMax / bytesPerUnsettled, Math.min(unsettledMin, bytesMax / bytesPerUnsettledMin)),
     );
     this.#ballots = ballots;
     this.#self = ballots.proposer;
@@ -75,18 +75,18 @@ export class PromiseCache {
    * and promised by the quorum that chose it. Returns undefined after a competing proposer or an epoch change (R2). The
    * key becomes unsettled, so that no promise is recovered twice (R15).
    */
-  recall(
+  recover(
     key: string,
     register: Register | undefined,
     epoch: number,
   ): Pick<CachedPromise, "ballot" | "value"> | undefined {
     if (register?.value === undefined || !this.isSettled(key)) return undefined;
-    const { promised, accepted, value } = register;
-    const isOwn = promised.proposer === this.#self && accepted.proposer === this.#self;
-    if (!isOwn || promised.epoch !== epoch || compareBallots(promised, accepted) <= 0) return undefined;
-    if (promised.counter <= this.#forgottenCounter) return undefined;
-    this.#unsettle(key);
-    return { ballot: promised, value };
+    const { promised: promisedBallot, accepted, value } = register;
+    const isOwn = promisedBallot.proposer === this.#self && accepted.proposer === this.#self;
+    if (!isOwn || promisedBallot.epoch !== epoch || compareBallots(promisedBallot, accepted) <= 0) return undefined;
+    if (promisedBallot.counter <= this.#forgottenCounter) return undefined;
+    this.#markUnsettled(key);
+    return { ballot: promisedBallot, value };
   }
 
   /**
@@ -96,7 +96,7 @@ export class PromiseCache {
    */
   drop(key: string): void {
     this.#promises.delete(key);
-    this.#unsettle(key);
+    this.#markUnsettled(key);
   }
 
   /**
@@ -104,7 +104,7 @@ export class PromiseCache {
    * promise would be rejected and leave its operations in doubt, permanently if the key is then garbage-collected
    * (R17).
    */
-  promised(key: string, ballot: Ballot): void {
+  onLocalPromise(key: string, ballot: Ballot): void {
     const awaited = this.#unsettled.get(key);
     if (awaited !== undefined && sameBallot(awaited, ballot)) this.#unsettled.delete(key);
     const known = this.#promises.get(key);
@@ -112,14 +112,14 @@ export class PromiseCache {
   }
 
   /** Caches a promise. `isOnDisk` is true if the local store also has it on disk. */
-  put(key: string, promise: CachedPromise, isHere: boolean): void {
+  put(key: string, promise: CachedPromise, isOnDisk: boolean): void {
     const bytes = promiseBytes + 2 * key.length + promise.value.length;
     this.#promises.set(key, promise, bytes);
-    if (isHere) this.#unsettled.delete(key);
-    else this.#unsettle(key, promise.ballot);
+    if (isOnDisk) this.#unsettled.delete(key);
+    else this.#markUnsettled(key, promise.ballot);
   }
 
-  #unsettle(key: string, awaited?: Ballot): void {
+  #markUnsettled(key: string, awaited?: Ballot): void {
     this.#unsettled.set(key, awaited);
     if (this.#unsettled.size <= this.#unsettledMax) return;
     this.#unsettled.clear();

@@ -2,29 +2,29 @@ import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import type { Applied, Change } from "../api/change.ts";
 import { type Envelope, decodeEnvelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { OperationError } from "../api/error.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
 /** Returns a ballot of a competing proposer. */
-export const rival = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
+export const rivalBallot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
 
-export const promised = (envelope?: Envelope, floor: Ballot = zeroBallot): AnswerBody => ({
+export const promised = (envelope?: Envelope, floor: Ballot = zeroBallot): ResponseBody => ({
   kind: "promised",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
   floor,
 });
 
-export const accepted = (nextPromised = true): AnswerBody => ({ kind: "accepted", nextPromised });
+export const accepted = (nextPromised = true): ResponseBody => ({ kind: "accepted", nextPromised });
 
-export const conflict = (counter: number): AnswerBody => ({ kind: "conflict", highest: rival(counter) });
+export const conflict = (counter: number): ResponseBody => ({ kind: "conflict", highest: rivalBallot(counter) });
 
 /** Returns an envelope with a text that a competing proposer wrote. */
-export const written = (text: string, counter: number): Envelope => ({
+export const rivalEnvelope = (text: string, counter: number): Envelope => ({
   ...emptyEnvelope,
-  ballot: rival(counter),
+  ballot: rivalBallot(counter),
   version: 1,
   payload: encodeText(text),
 });
@@ -39,7 +39,7 @@ export const append =
 export type Result = Applied<string> | OperationError | "pending";
 
 /** A change in progress. `result()` returns "pending" until it settles. */
-export interface Started {
+export interface PendingAppend {
   result(): Result;
 }
 
@@ -51,27 +51,27 @@ export interface Proposal {
 }
 
 /** Decodes the proposal of an accept request, and throws for any other request. */
-export function proposalIn(sent: Sent | undefined): Proposal {
-  if (sent?.question.body.kind !== "accept") throw new Error("no accept was sent");
-  const { ballot, next = zeroBallot, value } = sent.question.body;
+export function proposalOf(sent: Sent | undefined): Proposal {
+  if (sent?.request.body.kind !== "accept") throw new Error("no accept was sent");
+  const { ballot, next = zeroBallot, value } = sent.request.body;
   const envelope = decodeEnvelope(value);
   const { payload } = envelope;
   return { ballot, next, envelope, text: payload === undefined ? "" : decodeText(payload) };
 }
 
 /** A member whose proposer the test drives on the key "k". */
-export interface Driven extends ScriptedMember {
+export interface ScriptedProposer extends ScriptedMember {
   /** Starts the change that appends a letter. */
-  readonly started: (letter: string, timeoutMs?: number) => Started;
+  readonly startAppend: (letter: string, timeoutMs?: number) => PendingAppend;
   /** Writes a letter in a full round that only b accepts, and resolves with the proposal. */
   readonly write: (letter: string) => Promise<Proposal>;
   /** Takes the prepares of the next round and responds to all of them. */
-  readonly promise: (body: AnswerBody) => Promise<void>;
+  readonly promise: (body: ResponseBody) => Promise<void>;
 }
 
-export async function startDriven(limits: Partial<ReplicaLimits> = {}): Promise<Driven> {
+export async function startScriptedProposer(limits: Partial<ReplicaLimits> = {}): Promise<ScriptedProposer> {
   const node = await startScriptedMember({ pendingOperationsMax: 300, ...limits });
-  const started: Driven["started"] = (letter, timeoutMs = 10_000) => {
+  const startAppend: ScriptedProposer["startAppend"] = (letter, timeoutMs = 10_000) => {
     let result: Result = "pending";
     node.replica.change("k", append(letter), node.clock.now() + timeoutMs).then(
       (applied) => (result = applied),
@@ -79,21 +79,21 @@ export async function startDriven(limits: Partial<ReplicaLimits> = {}): Promise<
     );
     return { result: () => result };
   };
-  const promise: Driven["promise"] = async (body) => {
+  const promise: ScriptedProposer["promise"] = async (body) => {
     const sent = await node.take("prepare");
     if (sent.length === 0) throw new Error("no prepare was sent");
-    for (const each of sent) node.answer(each, body);
+    for (const each of sent) node.respond(each, body);
   };
-  const write: Driven["write"] = async (letter) => {
-    const change = started(letter);
+  const write: ScriptedProposer["write"] = async (letter) => {
+    const change = startAppend(letter);
     await promise(promised());
     const [toB] = await node.take("accept");
-    node.answer(toB, accepted());
+    node.respond(toB, accepted());
     await node.clock.settle();
     const result = change.result();
     if (result === "pending" || result instanceof Error)
       throw new Error(`${letter} was not written: ${String(result)}`);
-    return proposalIn(toB);
+    return proposalOf(toB);
   };
-  return { ...node, started, promise, write };
+  return { ...node, startAppend, promise, write };
 }

@@ -1,31 +1,31 @@
 import type { Member } from "@quorate/membership";
-import { type BackoffLimits, type RoundEnd, backoffAfter } from "./backoff.ts";
+import { type BackoffLimits, type RoundEnd, backoffDelayMs } from "./backoff.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
-import type { Batch } from "../operations/batch.ts";
+import type { ReceivedBatch } from "../operations/batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
-import { type Delays, tellStep } from "../api/delays.ts";
+import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { DominantOwner } from "./dominant-owner.ts";
 import { OperationError } from "../api/error.ts";
 import { ChurnMap } from "../content/churn-map.ts";
-import type { Forwarder, Owner, Parcel } from "../forwarding/forwarder.ts";
+import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import {
   type KeyQueue,
   type Operation,
-  type Travel,
+  type ForwardingCodec,
   addOpenForward,
-  forgetOpenForwards,
-  givenUp,
+  closeOpenForwards,
+  abandonedError,
   hasWork,
   outcomeOf,
-  queueOf,
-  readTravel,
+  createKeyQueue,
+  readCodec,
   withdraw,
 } from "../operations/key-queue.ts";
-import { type KeyRoundsOptions, type Numbers, KeyRounds } from "./key-rounds.ts";
+import { type KeyRoundsOptions, type OperationCounter, KeyRounds } from "./key-rounds.ts";
 import type { Clock, Observer, Random } from "../api/ports.ts";
 import type { PromiseCache } from "./promise-cache.ts";
-import type { HeldBy, WaitingIntervention } from "../operations/operation.ts";
+import type { LockedBy, WaitingTransactionStep } from "../operations/operation.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import { Settlement } from "./settlement.ts";
 
@@ -36,13 +36,13 @@ export interface ProposerLimits extends BackoffLimits {
 
 export interface ProposerOptions {
   readonly host: KeyRoundsOptions["host"];
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: ConfigurationInForce;
   readonly rounds: Rounds;
   readonly ballots: Ballots;
   readonly promises: PromiseCache;
   readonly forwarder: Forwarder;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
-  readonly lacksRoom?: () => boolean;
+  readonly lacksSpace?: () => boolean;
   /** Called when a round has lost its ballot to another proposer. */
   readonly onLostBallot?: (key: string) => void;
   readonly delays?: Delays | undefined;
@@ -55,20 +55,20 @@ export interface ProposerOptions {
 /** The options of a submitted operation. */
 interface Submission {
   readonly deadline: number;
-  readonly travel?: Travel | undefined;
-  readonly isThorough?: boolean;
-  readonly intervention?: WaitingIntervention<unknown> | undefined;
+  readonly codec?: ForwardingCodec | undefined;
+  readonly needsAllMembers?: boolean;
+  readonly transactionStep?: WaitingTransactionStep<unknown> | undefined;
   readonly onProposed?: Operation["onProposed"];
 }
 
 /** Operations to forward, and the node to forward them to. */
-interface Transfer {
+interface ForwardPlan {
   readonly owner: Owner;
-  readonly parcel: Parcel;
+  readonly forwardedBatch: ForwardedBatch;
 }
 
 /** The results of one forwarded batch may fill at most 1/`resultsShare` of a frame. */
-const answersShare = 2;
+const resultsShare = 2;
 
 /** The interval at which deadlines are checked. */
 const sweepMs = 20;
@@ -83,7 +83,7 @@ const sweepMs = 20;
 export class Proposer {
   readonly #options: ProposerOptions;
   readonly #settlement: Settlement;
-  readonly #numbers: Numbers = { last: 0 };
+  readonly #numbers: OperationCounter = { last: 0 };
   readonly #rounds: KeyRounds;
   readonly #dominantOwner: DominantOwner;
   readonly #queues = new ChurnMap<string, KeyQueue>();
@@ -97,8 +97,8 @@ export class Proposer {
     this.#options = options;
     this.#settlement = new Settlement(options);
     this.#dominantOwner = new DominantOwner(options.clock);
-    const answersBytesMax = options.limits.frameBytesMax / answersShare;
-    const shared = { settlement: this.#settlement, numbers: this.#numbers, answersBytesMax };
+    const resultsBytesMax = options.limits.frameBytesMax / resultsShare;
+    const shared = { settlement: this.#settlement, numbers: this.#numbers, resultsBytesMax: answersBytesMax };
     this.#rounds = new KeyRounds({ ...options, ...shared, dominantOwner: this.#dominantOwner });
   }
 
@@ -117,14 +117,16 @@ export class Proposer {
     key: string,
     change: Change<Output>,
     deadline: number,
-    travel?: Travel,
-  ): Promise<Applied<Output | HeldBy>> {
-    const refusal = this.overload();
-    return refusal === undefined ? this.#submit("change", key, change, { deadline, travel }) : Promise.reject(refusal);
+    codec?: ForwardingCodec,
+  ): Promise<Applied<Output | LockedBy>> {
+    const rejection = this.checkOverload();
+    return rejection === undefined
+      ? this.#submit("change", key, change, { deadline, codec })
+      : Promise.reject(rejection);
   }
 
   /** Returns an OVERLOADED error if too many operations are pending, here or `elsewhere` in this process. */
-  overload(elsewhere = 0): OperationError | undefined {
+  checkOverload(elsewhere = 0): OperationError | undefined {
     const { pendingOperationsMax } = this.#options.limits;
     const pending = Math.max(this.pending, elsewhere);
     if (pending < pendingOperationsMax) return undefined;
@@ -136,22 +138,22 @@ export class Proposer {
    * Applies a transaction's step to a register, at most once (R23). It bypasses the overload check, because other
    * operations wait for the transaction to end.
    */
-  intervene<Output>(
+  runStep<Output>(
     key: string,
-    intervention: WaitingIntervention<Output>,
+    transactionStep: WaitingTransactionStep<Output>,
     deadline: number,
     onProposed?: (output: Output) => void,
   ): Promise<Applied<Output>> {
-    const submission = { deadline, intervention, onProposed: onProposed as Operation["onProposed"] };
+    const submission = { deadline, transactionStep, onProposed: onProposed as Operation["onProposed"] };
     return this.#submit("change", key, keep, submission) as Promise<Applied<Output>>;
   }
 
   /** Fails a pending transaction step as if its deadline had passed. A round that is in flight may still apply it. */
-  cancel(key: string, intervention: WaitingIntervention<unknown>): void {
+  cancel(key: string, transactionStep: WaitingTransactionStep<unknown>): void {
     const queue = this.#queues.get(key);
     if (queue === undefined) return;
-    for (const operation of withdraw(queue, (each) => each.intervention === intervention))
-      this.#settlement.giveUp(operation, "the transaction no longer needs this lock");
+    for (const operation of withdraw(queue, (each) => each.transactionStep === transactionStep))
+      this.#settlement.abandon(operation, "the transaction no longer needs this lock");
   }
 
   /**
@@ -159,13 +161,13 @@ export class Proposer {
    * have their own limit, and clients must not starve a catch-up. With `needsAllMembers`, it also finds a value that
    * only one member holds.
    */
-  identity(key: string, deadline: number, isThorough = false): Promise<Applied<Current | HeldBy | undefined>> {
-    return this.#submit("read", key, keep, { deadline, isThorough });
+  identity(key: string, deadline: number, needsAllMembers = false): Promise<Applied<Current | LockedBy | undefined>> {
+    return this.#submit("read", key, keep, { deadline, needsAllMembers });
   }
 
   /** Like `identity`, for a client read, which may be forwarded to another node. */
-  read(key: string, deadline: number): Promise<Applied<Current | HeldBy | undefined>> {
-    return this.#submit("read", key, keep, { deadline, travel: readTravel });
+  read(key: string, deadline: number): Promise<Applied<Current | LockedBy | undefined>> {
+    return this.#submit("read", key, keep, { deadline, codec: readCodec });
   }
 
   /**
@@ -177,21 +179,21 @@ export class Proposer {
     if (this.#isClosed || this.#stopped || total > this.#options.limits.pendingOperationsMax) return false;
     const queue = this.#queues.get(key);
     return queue === undefined
-      ? this.#holds(key) || this.#options.forwarder.gathers
-      : !queue.isForwarding && !queue.isHeldUp;
+      ? this.#holdsPromise(key) || this.#options.forwarder.takesOverSharedKeys
+      : !queue.isForwarding && !queue.isBlocked;
   }
 
   /** Whether the promise for the key's next round is cached, or can be recovered from the local store. */
-  #holds(key: string): boolean {
+  #holdsPromise(key: string): boolean {
     const { promises, host, ballots } = this.#options;
     return promises.has(key) || (promises.isSettled(key) && host.promisedOf(key)?.proposer === ballots.proposer);
   }
 
   /** Adds a forwarded batch to the key's next round. Returns false, and adds nothing, if the batch may not join. */
-  join(key: string, batch: Batch): boolean {
+  join(key: string, batch: ReceivedBatch): boolean {
     if (!this.mayJoin(key, batch.operations.length)) return false;
     const queue = this.#queues.get(key);
-    if (queue === undefined) this.#begin(queueOf(key, [], [batch]));
+    if (queue === undefined) this.#begin(createKeyQueue(key, [], [batch]));
     else queue.batches.push(batch);
     this.#settlement.admit(batch);
     queue?.onArrival?.();
@@ -203,9 +205,9 @@ export class Proposer {
    * so `arrival` resolves at the first one, and the task should then stop. If the key is busy, resolves with undefined
    * without running the task.
    */
-  async whileIdle<Result>(key: string, task: (arrival: Promise<void>) => Promise<Result>): Promise<Result | undefined> {
+  async runIfIdle<Result>(key: string, task: (arrival: Promise<void>) => Promise<Result>): Promise<Result | undefined> {
     if (this.#stopped || this.#queues.has(key)) return undefined;
-    const queue = queueOf(key, [], []);
+    const queue = createKeyQueue(key, [], []);
     const arrival = new Promise<void>((resolve) => {
       queue.onArrival = resolve;
     });
@@ -232,7 +234,7 @@ export class Proposer {
     this.#cancelSweep?.();
     for (const queue of this.#queues.values()) {
       this.#settlement.decline(queue, () => true);
-      for (const operation of withdraw(queue, () => true)) this.#settlement.giveUp(operation, "the node stopped");
+      for (const operation of withdraw(queue, () => true)) this.#settlement.abandon(operation, "the node stopped");
     }
     this.#options.forwarder.stop();
   }
@@ -241,8 +243,8 @@ export class Proposer {
     kind: Operation["kind"],
     key: string,
     change: Change<Output>,
-    { deadline, travel, isThorough = false, intervention, onProposed }: Submission,
-  ): Promise<Applied<Output | HeldBy>> {
+    { deadline, codec, needsAllMembers = false, transactionStep, onProposed }: Submission,
+  ): Promise<Applied<Output | LockedBy>> {
     if (this.#stopped) return Promise.reject(new OperationError("NOT_READY", "not-applied", "this node has stopped"));
     return new Promise<Applied<unknown>>((resolve, reject) => {
       const startedAt = this.#options.clock.now();
@@ -251,29 +253,29 @@ export class Proposer {
       this.#enqueue(key, {
         kind,
         change,
-        intervention,
+        transactionStep,
         onProposed,
-        travel,
+        codec,
         deadline,
         startedAt,
-        isThorough,
+        needsAllMembers,
         settle,
         doubt: undefined,
         rounds: 0,
         settled: false,
       });
-    }) as Promise<Applied<Output | HeldBy>>;
+    }) as Promise<Applied<Output | LockedBy>>;
   }
 
   #enqueue(key: string, operation: Operation): void {
     this.#settlement.begin();
-    this.#sweepLater();
+    this.#scheduleDeadlineSweep();
     const queue = this.#queues.get(key);
     if (queue !== undefined) {
       queue.operations.push(operation);
       return queue.onArrival?.();
     }
-    this.#begin(queueOf(key, [operation], []));
+    this.#begin(createKeyQueue(key, [operation], []));
   }
 
   #begin(queue: KeyQueue): void {
@@ -289,23 +291,23 @@ export class Proposer {
   }
 
   #start(queue: KeyQueue): void {
-    this.#run(queue).catch((error: unknown) => this.#broken(queue, error));
+    this.#run(queue).catch((error: unknown) => this.#failQueue(queue, error));
   }
 
   async #run(queue: KeyQueue): Promise<void> {
     while (hasWork(queue) && !this.#stopped) {
-      const transfer = this.#transferOf(queue);
-      const isDone = transfer !== undefined && (await this.#forward(queue, transfer));
+      const plan = this.#planForward(queue);
+      const isDone = plan !== undefined && (await this.#forward(queue, plan));
       if (isDone || !hasWork(queue) || this.#stopped) continue;
-      if (transfer?.owner.isNew === true && !queue.isLeft) {
+      if (plan?.owner.isNew === true && !queue.staysWithOwner) {
         // The node that holds the promise may still apply them. A local round would only invalidate that promise.
-        queue.isLeft = true;
+        queue.staysWithOwner = true;
         continue;
       }
       const end = await this.#rounds.run(queue);
       if (end === "chosen") {
-        [queue.failures, queue.losses, queue.rival, queue.awaitedBallot] = [0, 0, undefined, undefined];
-        queue.isLeft = false;
+        [queue.failures, queue.losses, queue.competingBallot, queue.awaitedBallot] = [0, 0, undefined, undefined];
+        queue.staysWithOwner = false;
         continue;
       }
       // Forwarded batches are not retried here. Their origins determine the outcome.
@@ -316,9 +318,9 @@ export class Proposer {
         this.#options.onLostBallot?.(queue.key);
       }
       // After a conflict, forward to the competing proposer immediately if possible, and otherwise back off.
-      if (end === "refused" || this.#transferOf(queue) === undefined) await this.#backoff(queue.failures, end);
+      if (end === "refused" || this.#planForward(queue) === undefined) await this.#backoff(queue.failures, end);
     }
-    forgetOpenForwards(queue);
+    closeOpenForwards(queue);
     this.#queues.delete(queue.key);
   }
 
@@ -326,22 +328,22 @@ export class Proposer {
    * Selects the operations to forward and their destination. Undefined if there are none, or if other nodes have
    * forwarded batches to this one.
    */
-  #transferOf(queue: KeyQueue): Transfer | undefined {
+  #planForward(queue: KeyQueue): ForwardPlan | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0 || this.#stopped) return undefined;
     const { forwarder } = this.#options;
     const owner = forwarder.ownerOf(queue);
     if (owner === undefined) return undefined;
-    const parcel = forwarder.parcelOf(queue, owner);
-    return parcel.operations.length === 0 ? undefined : { owner, parcel };
+    const forwardedBatch = forwarder.selectBatch(queue, owner);
+    return forwardedBatch.operations.length === 0 ? undefined : { owner, forwardedBatch };
   }
 
   /**
    * Forwards operations to the key's owner. Resolves with true if they are chosen; otherwise the caller retries them
    * locally (R17).
    */
-  async #forward(queue: KeyQueue, { owner, parcel }: Transfer): Promise<boolean> {
+  async #forward(queue: KeyQueue, { owner, forwardedBatch }: ForwardPlan): Promise<boolean> {
     const { forwarder, clock, observe, delays } = this.#options;
-    const { operations, birth } = parcel;
+    const { operations, lowerBound } = forwardedBatch;
     const startedAt = clock.now();
     // Drop the local promise: any later round that carries the operations needs a ballot above their lower bound (R17).
     this.#options.promises.drop(queue.key);
@@ -350,41 +352,41 @@ export class Proposer {
       if (operation.kind === "read") continue;
       // From here on another node may apply the operation at any time (R16).
       const before = operation.doubt ?? { number: ++this.#numbers.last, attempts: [] };
-      operation.doubt = { ...before, birth, hasTravelled: true };
+      operation.doubt = { ...before, lowerBound, wasForwarded: true };
     }
-    const forwarded = forwarder.forward(owner, queue.key, parcel);
+    const forwarded = forwarder.forward(owner, queue.key, forwardedBatch);
     addOpenForward(queue, forwarded.forget);
     queue.isForwarding = true;
     const end = await forwarded.end;
     queue.isForwarding = false;
     const durationMs = clock.now() - startedAt;
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
-    tellStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
+    reportSlowStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
-    if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.appliedBy(owner.member);
-    const answers = new Map(operations.map((operation, index) => [operation, end.answers[index]]));
-    withdraw(queue, (operation) => answers.get(operation) !== undefined);
-    for (const [operation, answer] of answers) if (answer !== undefined) this.#settlement.settle(operation, answer);
+    if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
+    const results = new Map(operations.map((operation, index) => [operation, end.results[index]]));
+    withdraw(queue, (operation) => results.get(operation) !== undefined);
+    for (const [operation, result] of results) if (result !== undefined) this.#settlement.settle(operation, result);
     return true;
   }
 
   #backoff(failures: number, end: RoundEnd): Promise<void> {
     const { clock, random, limits, rounds } = this.#options;
     return new Promise((resolve) => {
-      clock.after(backoffAfter(limits, random, failures, end, rounds.latencyMs), resolve);
+      clock.after(backoffDelayMs(limits, random, failures, end, rounds.latencyMs), resolve);
     });
   }
 
-  #sweepLater(): void {
+  #scheduleDeadlineSweep(): void {
     if (this.#cancelSweep !== undefined || this.#stopped) return;
     this.#cancelSweep = this.#options.clock.after(sweepMs, () => {
       this.#cancelSweep = undefined;
       const now = this.#options.clock.now();
       for (const queue of this.#queues.values()) {
         const expired = withdraw(queue, ({ deadline }) => deadline <= now);
-        for (const operation of expired) this.#settlement.settle(operation, this.#lateness(operation));
+        for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(operation));
       }
-      if (this.pending > 0) this.#sweepLater();
+      if (this.pending > 0) this.#scheduleDeadlineSweep();
     });
   }
 
@@ -392,19 +394,19 @@ export class Proposer {
    * Returns the error for an expired operation. It mentions completely full disks, because even a delete needs some
    * space.
    */
-  #lateness(operation: Operation): OperationError {
-    const late = givenUp(operation, "no quorum answered in time");
-    if (operation.kind === "read" || this.#options.lacksRoom?.() !== true) return late;
+  #timeoutError(operation: Operation): OperationError {
+    const late = abandonedError(operation, "no quorum answered in time");
+    if (operation.kind === "read" || this.#options.lacksSpace?.() !== true) return late;
     const detail = `the members' disks are completely full: ${late.message}`;
     // NOSPACE implies not-applied, so use it only if that is certain.
     return new OperationError(late.outcome === "not-applied" ? "NOSPACE" : late.reason, late.outcome, detail);
   }
 
   /** Handles an undecodable register or a failed assertion: fails this key's operations, but keeps the node running. */
-  #broken(queue: KeyQueue, error: unknown): void {
+  #failQueue(queue: KeyQueue, error: unknown): void {
     this.#queues.delete(queue.key);
     this.#options.promises.drop(queue.key);
-    forgetOpenForwards(queue);
+    closeOpenForwards(queue);
     this.#settlement.decline(queue, () => true);
     const why = error instanceof Error ? error.message : String(error);
     const message = `cannot process the stored value of this key: ${why}`;

@@ -10,17 +10,19 @@ it("a read that waits for a lock is counted once with its full duration, and rep
   const clock = createManualClock();
   const ballot = { epoch: 1, counter: 1, proposer: "p" as ProposerId };
   const content = { ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(7) };
-  const hold = { transaction: "t", home: "h", attempt: 0 };
+  const lock = { transaction: "t", primaryKey: "h", attempt: 0 };
   let isHeld = true;
   const [observed, slow]: [ReplicaEvent[], SlowOperation[]] = [[], []];
   const stores = ["a"] as StoreId[];
   const context = { cluster: "c", epoch: 1, configuration: "1" };
   const reader = new Reader({
-    host: { heldOf: () => undefined },
-    inForce: { dataElectorate: () => ({ context, members: [], quorum: quorumOf(stores), since: 1 }) },
+    host: { cachedRegisterOf: () => undefined },
+    currentConfiguration: { dataElectorate: () => ({ context, members: [], quorum: quorumOf(stores), since: 1 }) },
     rounds: {
       read: async () => {
-        const value = encodeEnvelope(isHeld ? { ...content, marks: { hold, note: undefined } } : content);
+        const value = encodeEnvelope(
+          isHeld ? { ...content, transactionState: { lock, commitRecord: undefined } } : content,
+        );
         return { kind: "value", accepted: ballot, value };
       },
     },
@@ -28,8 +30,8 @@ it("a read that waits for a lock is counted once with its full duration, and rep
     clock,
     observe: (event) => void observed.push(event),
     pendingMax: 1,
-    isRoomShort: () => false,
-    released: async () => {
+    isSpaceLow: () => false,
+    waitForUnlock: async () => {
       await clock.advance(500);
       isHeld = false;
     },

@@ -2,7 +2,7 @@ import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import { OperationError } from "../api/error.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 let node: ScriptedMember;
@@ -12,18 +12,18 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 const ballotAt = (counter: number, epoch = 3): Ballot => ({ epoch, counter, proposer: "writer" as ProposerId });
-const holding = (byte: number, ballot: Ballot): Envelope => ({
+const envelopeWith = (byte: number, ballot: Ballot): Envelope => ({
   ...emptyEnvelope,
   ballot,
   version: 1,
   payload: Uint8Array.of(byte),
 });
-const observed = (envelope?: Envelope): AnswerBody => ({
+const observed = (envelope?: Envelope): ResponseBody => ({
   kind: "observed",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
 });
-const promised = (envelope: Envelope): AnswerBody => ({
+const promised = (envelope: Envelope): ResponseBody => ({
   kind: "promised",
   accepted: envelope.ballot,
   value: encodeEnvelope(envelope),
@@ -33,7 +33,7 @@ const read = (timeoutMs = 10_000) => node.replica.read("k", node.clock.now() + t
 
 /** Puts a value into this node's own store. */
 async function store(envelope: Envelope, link = node.last): Promise<void> {
-  node.ask(node.b, link, {
+  node.request(node.b, link, {
     kind: "accept",
     key: "k",
     ballot: envelope.ballot,
@@ -44,23 +44,23 @@ async function store(envelope: Envelope, link = node.last): Promise<void> {
 }
 
 /** Responds to the prepares and accepts of the expected identity round. */
-async function settleByRound(envelope: Envelope): Promise<void> {
+async function completeIdentityRound(envelope: Envelope): Promise<void> {
   for (const sent of await node.take("prepare")) {
-    if ("key" in sent.question.body && sent.question.body.key === "k") node.answer(sent, promised(envelope));
+    if ("key" in sent.request.body && sent.request.body.key === "k") node.respond(sent, promised(envelope));
   }
   const accepts = await node.take("accept");
   expect(accepts).toHaveLength(2);
-  for (const sent of accepts) node.answer(sent, { kind: "accepted", nextPromised: true });
+  for (const sent of accepts) node.respond(sent, { kind: "accepted", nextPromised: true });
 }
 
 describe("R8: a quorum read without a write", () => {
   it("returns the value if a quorum reports the same accepted ballot from the current epoch", async () => {
-    const value = holding(7, ballotAt(20));
+    const value = envelopeWith(7, ballotAt(20));
     await store(value);
     const result = read();
     const [toB] = await node.take("confirm");
-    expect(toB?.question.body).toEqual({ kind: "confirm", key: "k", ballot: ballotAt(20) });
-    node.answer(toB, { kind: "confirmed" });
+    expect(toB?.request.body).toEqual({ kind: "confirm", key: "k", ballot: ballotAt(20) });
+    node.respond(toB, { kind: "confirmed" });
     expect(await result).toEqual({ payload: Uint8Array.of(7), revision: "3.20.writer.0", version: 1 });
     expect(await node.take("prepare", "accept")).toEqual([]);
   });
@@ -68,59 +68,59 @@ describe("R8: a quorum read without a write", () => {
   it("returns undefined if a quorum reports the key as absent", async () => {
     const result = read();
     const [toB] = await node.take("read");
-    node.answer(toB, observed());
+    node.respond(toB, observed());
     expect(await result).toBeUndefined();
     expect(await node.take("prepare", "accept")).toEqual([]);
     expect(node.replica.status().registers).toBe(1);
   });
 
   it("returns undefined if a quorum confirms a tombstone", async () => {
-    const tombstone: Envelope = { ...holding(7, ballotAt(20)), payload: undefined, version: 0 };
+    const tombstone: Envelope = { ...envelopeWith(7, ballotAt(20)), payload: undefined, version: 0 };
     await store(tombstone);
     const result = read();
     const [toB] = await node.take("confirm");
-    node.answer(toB, { kind: "confirmed" });
+    node.respond(toB, { kind: "confirmed" });
     expect(await result).toBeUndefined();
   });
 });
 
 describe("R8: a read that falls back to an identity round", () => {
   it("runs the round for a value from an older epoch, which may have been copied but never chosen", async () => {
-    const older = holding(7, ballotAt(20, 1));
+    const older = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.answer(sent, observed(older));
-    await settleByRound(older);
+    for (const sent of await node.take("read")) node.respond(sent, observed(older));
+    await completeIdentityRound(older);
     expect(await result).toMatchObject({ payload: Uint8Array.of(7), version: 1 });
   });
 
   it("runs the round if the stores report different ballots", async () => {
-    const [newer, older] = [holding(8, ballotAt(30)), holding(7, ballotAt(20))];
+    const [newer, older] = [envelopeWith(8, ballotAt(30)), envelopeWith(7, ballotAt(20))];
     await store(older);
     const result = read();
     const [toB] = await node.take("confirm");
-    node.answer(toB, observed(newer));
-    await settleByRound(newer);
+    node.respond(toB, observed(newer));
+    await completeIdentityRound(newer);
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
 
   it("runs the round if one store has a value and the other has none", async () => {
-    const value = holding(8, ballotAt(30));
+    const value = envelopeWith(8, ballotAt(30));
     const result = read();
     const [toB] = await node.take("read");
-    node.answer(toB, observed(value));
-    await settleByRound(value);
+    node.respond(toB, observed(value));
+    await completeIdentityRound(value);
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
 
   it("returns a copy of the payload, so that modifying it does not affect later rounds", async () => {
-    const value = holding(7, ballotAt(20, 1));
+    const value = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.answer(sent, observed(value));
-    await settleByRound(value);
+    for (const sent of await node.take("read")) node.respond(sent, observed(value));
+    await completeIdentityRound(value);
     (await result)?.payload.fill(99);
     const seen = node.replica.change("k", (current) => ({ kind: "keep", output: current?.payload[0] }), 1e9);
     const [toB] = await node.take("accept");
-    node.answer(toB, { kind: "accepted", nextPromised: true });
+    node.respond(toB, { kind: "accepted", nextPromised: true });
     expect((await seen).output).toBe(7);
   });
 });
@@ -130,10 +130,10 @@ describe("the limit on pending operations", () => {
     const waiting = Array.from({ length: 3 }, () =>
       node.replica.change("other", () => ({ kind: "keep", output: 1 }), 100).catch((error: unknown) => error),
     );
-    const older = holding(7, ballotAt(20, 1));
+    const older = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.answer(sent, observed(older));
-    await settleByRound(older);
+    for (const sent of await node.take("read")) node.respond(sent, observed(older));
+    await completeIdentityRound(older);
     expect(await result).toMatchObject({ payload: Uint8Array.of(7) });
     await node.clock.advance(200);
     await Promise.all(waiting);
@@ -157,10 +157,10 @@ describe("a read that cannot complete", () => {
 
   it("fails with INTERNAL if the quorum's value cannot be decoded", async () => {
     const [accepted, value] = [ballotAt(20), Uint8Array.of(255)];
-    node.ask(node.b, node.last, { kind: "accept", key: "k", ballot: accepted, value, next: undefined });
+    node.request(node.b, node.last, { kind: "accept", key: "k", ballot: accepted, value, next: undefined });
     const failed = read().catch((error: unknown) => error);
     const [toB] = await node.take("read");
-    node.answer(toB, { kind: "observed", accepted, value });
+    node.respond(toB, { kind: "observed", accepted, value });
     const error = await failed;
     expect(error).toBeInstanceOf(OperationError);
     expect(error).toMatchObject({ reason: "INTERNAL", outcome: "not-applied" });

@@ -1,7 +1,7 @@
 import { type ReadVerdict, type StoreId, isQuorum } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
-import { type Delays, tellOperation } from "../api/delays.ts";
+import { type Delays, reportSlowOperation } from "../api/delays.ts";
 import { type Content, currentOf, decodeContent } from "../content/envelope.ts";
 import { OperationError } from "../api/error.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
@@ -9,13 +9,13 @@ import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
 import type { InTime } from "../rounds/phase.ts";
 import type { ReadOptions, Rounds } from "../rounds/rounds.ts";
-import { copyFor } from "../content/slab.ts";
-import type { Hold } from "../content/marks.ts";
-import { HeldBy } from "../operations/operation.ts";
+import { copyForCaller } from "../content/slab.ts";
+import type { Lock } from "../content/marks.ts";
+import { LockedBy } from "../operations/operation.ts";
 
 export interface ReaderOptions {
-  readonly host: Pick<AcceptorHost, "heldOf">;
-  readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
+  readonly currentConfiguration: Pick<ConfigurationInForce, "dataElectorate">;
   readonly rounds: Pick<Rounds, "read">;
   readonly proposer: Pick<Proposer, "read">;
   readonly clock: Clock;
@@ -23,13 +23,13 @@ export interface ReaderOptions {
   /** The maximum number of pending reads. Further reads are rejected with OVERLOADED. */
   readonly pendingMax: number;
   /** Whether any member is low on disk space. */
-  readonly isRoomShort: () => boolean;
+  readonly isSpaceLow: () => boolean;
   /** Resolves when the transaction that has locked a key has finished or been aborted (R23). */
-  readonly released: (key: string, hold: Hold, deadline: number) => Promise<void>;
+  readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
 }
 
 /** How many times a timed-out quorum read is repeated before falling back to an identity round. */
-const askingsMax = 8;
+const quorumReadRetriesMax = 8;
 
 /** Serves linearizable reads, in one round trip if a quorum agrees and with an identity round otherwise (R8). */
 export class Reader {
@@ -53,7 +53,7 @@ export class Reader {
     key: string,
     deadline: number,
     delays?: Delays,
-    behind?: (hold: Hold) => Promise<{ readonly current: Current | undefined } | undefined>,
+    readBehindLock?: (lock: Lock) => Promise<{ readonly current: Current | undefined } | undefined>,
   ): Promise<Current | undefined> {
     const { pendingMax, clock } = this.#options;
     if (this.#pending >= pendingMax) {
@@ -65,38 +65,43 @@ export class Reader {
     try {
       for (;;) {
         const found = await this.#read(key, deadline, startedAt);
-        if (!(found instanceof HeldBy)) return found;
-        const known = behind && (await behind(found.hold));
-        if (known !== undefined) return copied(known.current);
-        await this.#options.released(key, found.hold, deadline);
+        if (!(found instanceof LockedBy)) return found;
+        const known = readBehindLock && (await readBehindLock(found.lock));
+        if (known !== undefined) return copyCurrent(known.current);
+        await this.#options.waitForUnlock(key, found.lock, deadline);
       }
     } finally {
       this.#pending--;
-      if (delays !== undefined) tellOperation({ clock, delays }, "read", key, startedAt);
+      if (delays !== undefined) reportSlowOperation({ clock, delays }, "read", key, startedAt);
     }
   }
 
-  async #read(key: string, deadline: number, startedAt: number): Promise<Current | HeldBy | undefined> {
+  async #read(key: string, deadline: number, startedAt: number): Promise<Current | LockedBy | undefined> {
     const { proposer, clock, observe } = this.#options;
-    const verdict = await (this.#options.isRoomShort() ? this.#askAll(key, deadline) : this.#ask(key, deadline));
+    const verdict = await (this.#options.isSpaceLow()
+      ? this.#quorumReadWithRetries(key, deadline)
+      : this.#quorumRead(key, deadline));
     if (verdict.kind === "value" || verdict.kind === "absent") {
-      const current = verdict.kind === "value" ? shown(decoded(verdict.value)) : undefined;
+      const current = verdict.kind === "value" ? currentOrLock(decodeOrThrow(verdict.value)) : undefined;
       // The read is repeated after the transaction ends, and is counted only then.
-      if (current instanceof HeldBy) return current;
+      if (current instanceof LockedBy) return current;
       const durationMs = clock.now() - startedAt;
       observe({ kind: "operation", operation: "read", outcome: "applied", rounds: 1, durationMs });
       return current;
     }
     // The stores differ, or the value is from an older epoch, so only a round can determine what is chosen (R8).
     const { output } = await proposer.read(key, deadline);
-    return output instanceof HeldBy ? output : copied(output);
+    return output instanceof LockedBy ? output : copyCurrent(output);
   }
 
-  #ask(key: string, deadline: number, heard?: ReadOptions["heard"]): Promise<InTime<ReadVerdict>> {
-    const { host, rounds, inForce } = this.#options;
-    const held = host.heldOf(key);
-    const asked = heard === undefined ? { deadline, held } : { deadline, held, isThorough: true, heard };
-    return rounds.read(inForce.dataElectorate(), key, asked);
+  #quorumRead(key: string, deadline: number, onResponse?: ReadOptions["onResponse"]): Promise<InTime<ReadVerdict>> {
+    const { host, rounds, currentConfiguration } = this.#options;
+    const cached = host.cachedRegisterOf(key);
+    const options =
+      onResponse === undefined
+        ? { deadline, cached: held }
+        : { deadline, cached: held, needsAllMembers: true, onResponse };
+    return rounds.read(currentConfiguration.dataElectorate(), key, options);
   }
 
   /**
@@ -104,29 +109,30 @@ export class Reader {
    * the space reserved for deletes. So this waits for all members and retries on timeouts, and falls back only if the
    * members really disagree.
    */
-  async #askAll(key: string, deadline: number): Promise<InTime<ReadVerdict>> {
-    const { inForce, clock } = this.#options;
-    for (let left = askingsMax; ; left--) {
-      const answered: StoreId[] = [];
-      const heard = (store: StoreId, counts: boolean) => void (counts && answered.push(store));
-      const verdict = await this.#ask(key, deadline, heard);
-      const isUnheard = verdict.kind === "late" && !isQuorum(inForce.dataElectorate().quorum, answered);
-      if (!isUnheard || left === 0 || clock.now() >= deadline) return verdict;
+  async #quorumReadWithRetries(key: string, deadline: number): Promise<InTime<ReadVerdict>> {
+    const { currentConfiguration, clock } = this.#options;
+    for (let left = quorumReadRetriesMax; ; left--) {
+      const responders: StoreId[] = [];
+      const onResponse = (store: StoreId, counts: boolean) => void (counts && responders.push(store));
+      const verdict = await this.#quorumRead(key, deadline, onResponse);
+      const lacksQuorum =
+        verdict.kind === "late" && !isQuorum(currentConfiguration.dataElectorate().quorum, responders);
+      if (!lacksQuorum || left === 0 || clock.now() >= deadline) return verdict;
     }
   }
 }
 
-function shown(content: Content): Current | HeldBy | undefined {
-  const hold = content.marks?.hold;
-  return hold === undefined ? copied(currentOf(content)) : new HeldBy(hold);
+function currentOrLock(content: Content): Current | LockedBy | undefined {
+  const lock = content.transactionState?.lock;
+  return lock === undefined ? copyCurrent(currentOf(content)) : new LockedBy(lock);
 }
 
 /** Copies the payload, because the acceptor or the proposer may still use the original bytes. */
-function copied(current: Current | undefined): Current | undefined {
+function copyCurrent(current: Current | undefined): Current | undefined {
   // Copy each property, because a spread would lose the getters of a register's content.
   return (
     current && {
-      payload: copyFor(current.payload),
+      payload: copyForCaller(current.payload),
       version: current.version,
       revision: current.revision,
       tag: current.tag,
@@ -135,7 +141,7 @@ function copied(current: Current | undefined): Current | undefined {
 }
 
 /** Decodes a register's content. Throws INTERNAL if the bytes are invalid. */
-export function decoded(value: Uint8Array): Content {
+export function decodeOrThrow(value: Uint8Array): Content {
   try {
     return decodeContent(value);
   } catch (error) {

@@ -1,7 +1,7 @@
-import type { Batch } from "../operations/batch.ts";
+import type { ReceivedBatch } from "../operations/batch.ts";
 import type { Applied } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
-import { type KeyQueue, type Operation, givenUp } from "../operations/key-queue.ts";
+import { type KeyQueue, type Operation, abandonedError } from "../operations/key-queue.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 
 /** Completes each operation and forwarded batch in the proposer's queues exactly once, and counts the pending ones. */
@@ -44,17 +44,17 @@ export class Settlement {
   }
 
   /** Fails an operation. The caller must ensure that no later round carries it. */
-  giveUp(operation: Operation, why: string): void {
-    this.settle(operation, givenUp(operation, why));
+  abandon(operation: Operation, why: string): void {
+    this.settle(operation, abandonedError(operation, why));
   }
 
   /** Counts the operations of a new forwarded batch. */
-  admit({ operations }: Batch): void {
+  admit({ operations }: ReceivedBatch): void {
     this.#forwarded += operations.length;
   }
 
   /** Removes batches from a queue, so that no later round carries them. */
-  release(queue: KeyQueue, isOver: (batch: Batch) => boolean): readonly Batch[] {
+  release(queue: KeyQueue, isOver: (batch: ReceivedBatch) => boolean): readonly ReceivedBatch[] {
     if (queue.batches.length === 0) return queue.batches;
     const released = queue.batches.filter(isOver);
     if (released.length === 0) return released;
@@ -64,7 +64,7 @@ export class Settlement {
   }
 
   /** Removes batches from a queue and notifies their origins, which then determine the outcome. */
-  decline(queue: KeyQueue, isDeclined: (batch: Batch) => boolean): void {
+  decline(queue: KeyQueue, isDeclined: (batch: ReceivedBatch) => boolean): void {
     for (const { reply } of this.release(queue, isDeclined)) reply({ kind: "declined" });
   }
 }

@@ -1,19 +1,19 @@
 import type { Clock } from "../api/ports.ts";
-import { Unready } from "../api/unready.ts";
+import { PendingDecision } from "../api/unready.ts";
 import { currentOf } from "../content/envelope.ts";
-import type { Chain } from "../operations/chain.ts";
+import type { Batch } from "../operations/chain.ts";
 import type { KeyQueue } from "../operations/key-queue.ts";
 
 /**
  * While a round's accepts are in flight, runs the queued changes speculatively on the content that the round proposes,
  * so that slow changes start computing early. New changes are included until `onArrival` is cleared.
  */
-export function speculate(queue: KeyQueue, { operations, envelope }: Chain, clock: Pick<Clock, "defer">): void {
+export function speculate(queue: KeyQueue, { operations, envelope }: Batch, clock: Pick<Clock, "defer">): void {
   // The key is locked, so later changes will not run (R23).
-  if (envelope.marks?.hold !== undefined) return;
+  if (envelope.transactionState?.lock !== undefined) return;
   let last = operations.at(-1);
   let content = currentOf(envelope);
-  const ask = (): void => {
+  const runQueued = (): void => {
     const at = last === undefined ? -1 : queue.operations.indexOf(last);
     // The last operation that ran has been abandoned, so the content after it is unknown.
     if (last !== undefined && at < 0) return;
@@ -22,23 +22,23 @@ export function speculate(queue: KeyQueue, { operations, envelope }: Chain, cloc
       if (operation.kind === "read") continue;
       const decision = operation.change(content);
       // Stop at a change that completes synchronously. The next round computes its result.
-      if (!(decision instanceof Unready)) return end();
+      if (!(decision instanceof PendingDecision)) return end();
       content = decision;
     }
   };
-  let isAsking = false;
-  const arrived = (): void => {
-    if (isAsking) return;
-    isAsking = true;
+  let isScheduled = false;
+  const onArrival = (): void => {
+    if (isScheduled) return;
+    isScheduled = true;
     clock.defer(() => {
-      isAsking = false;
+      isScheduled = false;
       // If the callback was cleared, the round has ended, and the next one runs the changes on the actual content.
-      if (queue.onArrival === arrived) ask();
+      if (queue.onArrival === onArrival) runQueued();
     });
   };
   const end = (): void => {
     queue.onArrival = undefined;
   };
-  queue.onArrival = arrived;
-  ask();
+  queue.onArrival = onArrival;
+  runQueued();
 }

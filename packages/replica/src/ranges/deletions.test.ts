@@ -16,17 +16,17 @@ const tombstone = (deletedAt: number, accepted: number, promised: number): Regis
 describe("Deletions", () => {
   it("counts each deletion once, however often its tombstone is promised or accepted again", () => {
     const deletions = new Deletions();
-    const told = (register: Register | undefined): boolean => {
+    const countsAsDeletion = (register: Register | undefined): boolean => {
       const { count } = deletions;
-      deletions.written("k", register);
-      return deletions.isAnyIn(all, count);
+      deletions.onWritten("k", register);
+      return deletions.mayHaveDeletedIn(all, count);
     };
-    expect(told(tombstone(5, 5, 5))).toBe(true);
-    expect(told(tombstone(5, 5, 9))).toBe(false);
-    expect(told(tombstone(5, 10, 10))).toBe(false);
-    expect(told(tombstone(12, 12, 12))).toBe(true);
-    expect(told(undefined)).toBe(false);
-    expect(told(tombstone(14, 14, 14))).toBe(true);
+    expect(countsAsDeletion(tombstone(5, 5, 5))).toBe(true);
+    expect(countsAsDeletion(tombstone(5, 5, 9))).toBe(false);
+    expect(countsAsDeletion(tombstone(5, 10, 10))).toBe(false);
+    expect(countsAsDeletion(tombstone(12, 12, 12))).toBe(true);
+    expect(countsAsDeletion(undefined)).toBe(false);
+    expect(countsAsDeletion(tombstone(14, 14, 14))).toBe(true);
   });
 
   it("lets a long snapshot finish while a tombstone cannot be collected because a member is down", async () => {

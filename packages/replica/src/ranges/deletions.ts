@@ -19,7 +19,7 @@ export class Deletions {
   }
 
   /** Called after a register was durably written or removed. */
-  written(key: string, register: Register | undefined): void {
+  onWritten(key: string, register: Register | undefined): void {
     if (register?.value === undefined || !isTombstone(register.value)) return void this.#revisions.delete(key);
     const revision = revisionOf(decodeContent(register.value));
     if (this.#revisions.get(key) === revision) return;
@@ -30,7 +30,7 @@ export class Deletions {
   }
 
   /** Whether a key in the range may have been deleted since {@link count} was `since`. */
-  isAnyIn(range: KeyRange, since: number): boolean {
+  mayHaveDeletedIn(range: KeyRange, since: number): boolean {
     if (this.#count - since > rememberedMax) return true;
     for (let index = since; index < this.#count; index++) {
       if (isInRange(this.#keys[index % rememberedMax] as string, range)) return true;

@@ -10,17 +10,18 @@ const pageEntries = 1_000;
  * Returns the key at which a store's last registers in a range start, or the start of the range if it has too few. This
  * is only a hint, because other stores may have more or fewer.
  */
-export async function beginningOfLast(
+export async function startOfLastKeys(
   store: AcceptorStore,
   { from, end }: KeyRange,
   { entriesMax, bytesMax }: { readonly entriesMax: number; readonly bytesMax: number },
 ): Promise<string> {
-  const keys = await (store.lastKeys?.(from, end, entriesMax) ?? lastOfAll(store, { from, end }, entriesMax, bytesMax));
+  const keys = await (store.lastKeys?.(from, end, entriesMax) ??
+    scanForLastKeys(store, { from, end }, entriesMax, bytesMax));
   return keys.length < entriesMax ? from : (keys.at(-1) ?? from);
 }
 
 /** Scans the entire range, and keeps only the last `entriesMax` keys. */
-async function lastOfAll(
+async function scanForLastKeys(
   store: AcceptorStore,
   { from, end }: KeyRange,
   entriesMax: number,

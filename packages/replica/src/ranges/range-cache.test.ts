@@ -4,7 +4,7 @@ import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import { compareKeys } from "../content/keys.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { RangeCache } from "./range-cache.ts";
-import { type StoreRanges, listedPart } from "./store-part.ts";
+import { type StoreRanges, scanRange } from "./store-part.ts";
 
 const keyOf = (index: number) => `k${String(index).padStart(3, "0")}`;
 const registerAt = (counter: number, value = new Uint8Array(1)): Register => {
@@ -37,29 +37,35 @@ describe("RangeCache", () => {
     let reads = 0;
     for (let seed = 1; seed <= 30; seed++) {
       const random = seededRandom(seed);
-      const below = (limit: number) => random.uint32() % limit;
+      const randomBelow = (limit: number) => random.uint32() % limit;
       const registers = new Map<string, Register>();
       let counter = 0;
       const bytesMax = seed % 3 === 0 ? 20_000 : 1e9;
       const ranges = new RangeCache(bytesMax, (bytes) => expect(bytes).toBeLessThanOrEqual(bytesMax));
       const write = () => {
-        const key = keyOf(below(200));
-        const isPromise = below(4) === 0;
+        const key = keyOf(randomBelow(200));
+        const isPromise = randomBelow(4) === 0;
         const register = isPromise ? { ...registerAt(++counter), value: undefined } : registerAt(++counter);
-        if (below(4) === 0) registers.delete(key);
+        if (randomBelow(4) === 0) registers.delete(key);
         else registers.set(key, register);
         ranges.written(key, registers.get(key));
       };
       const disk = storeOf(registers, () => {
-        for (let left = below(4); left > 0; left--) write();
+        for (let left = randomBelow(4); left > 0; left--) write();
       });
       const context = contextOf(disk.store, ranges);
       for (let step = 0; step < 200; step++) {
-        for (let left = below(3); left > 0; left--) write();
-        const [after, end] = [keyOf(below(200)), below(2) === 0 ? keyOf(below(250)) : undefined];
-        const body = { kind: "scan", after, values: false, entriesMax: 1 + below(50), ...(end && { end }) } as const;
+        for (let left = randomBelow(3); left > 0; left--) write();
+        const [after, end] = [keyOf(randomBelow(200)), randomBelow(2) === 0 ? keyOf(randomBelow(250)) : undefined];
+        const body = {
+          kind: "scan",
+          after,
+          values: false,
+          entriesMax: 1 + randomBelow(50),
+          ...(end && { end }),
+        } as const;
         const readsBefore = disk.reads.length;
-        const page = await listedPart(body, context);
+        const page = await scanRange(body, context);
         // A page read from disk may be older than a concurrent write, so check only cache hits.
         if (disk.reads.length > readsBefore) continue;
         const wanted = [...registers].filter(([key, { value }]) => {
@@ -79,13 +85,13 @@ describe("RangeCache", () => {
     const registers = new Map(Array.from({ length: 30 }, (_, index) => [keyOf(index), registerAt(index + 1)]));
     const { store, reads } = storeOf(registers, () => undefined);
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
-    const question = { kind: "scan", after: keyOf(4), values: true, entriesMax: 10 } as const;
-    const { keys, end, sum } = await listedPart(question, context);
+    const request = { kind: "scan", after: keyOf(4), values: true, entriesMax: 10 } as const;
+    const { keys, end, sum } = await scanRange(request, context);
     expect([keys.length, end]).toEqual([10, keyOf(14)]);
-    const comparison = { ...question, end: `${end}\u0000`, sum: sum as number };
-    expect(await listedPart(comparison, context)).toMatchObject({ keys: [], end: undefined, sum });
+    const comparison = { ...request, end: `${end}\u0000`, sum: sum as number };
+    expect(await scanRange(comparison, context)).toMatchObject({ keys: [], end: undefined, sum });
     context.ranges.written(keyOf(7), registerAt(99));
-    expect((await listedPart(comparison, context)).keys).toEqual(keys);
+    expect((await scanRange(comparison, context)).keys).toEqual(keys);
     expect(reads).toEqual([keyOf(4)]);
   });
 
@@ -94,7 +100,7 @@ describe("RangeCache", () => {
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
     const list = (index: number) => {
       const [after, end] = [`${keyOf(index)}a`, `${keyOf(index)}b`];
-      return listedPart({ kind: "scan", after, end, values: false, entriesMax: 9 }, context);
+      return scanRange({ kind: "scan", after, end, values: false, entriesMax: 9 }, context);
     };
     for (let index = 0; index < 300; index++) await list(index);
     await list(299);
@@ -107,7 +113,7 @@ describe("RangeCache", () => {
     const { store, reads } = storeOf(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];
     const context = contextOf(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));
-    const list = () => listedPart({ kind: "scan", after: "", values: false, entriesMax: 9 }, context);
+    const list = () => scanRange({ kind: "scan", after: "", values: false, entriesMax: 9 }, context);
     await list();
     await list();
     expect(reads).toHaveLength(1);

@@ -1,13 +1,13 @@
 import type { Register } from "@quorate/synod";
 import { compareKeys } from "../content/keys.ts";
 import { isInRange, keyAfter } from "../content/ranges.ts";
-import { firstPlace } from "../content/search.ts";
-import { added, emptySum, hashOf } from "../content/sum.ts";
+import { findFirstIndex } from "../content/search.ts";
+import { addToChecksum, emptySum, hashOf } from "../content/sum.ts";
 
 type Entry = readonly [key: string, register: Register];
 
 /** A cached range: all registers with a value in [`from`, `end`). An undefined `end` is unbounded. */
-interface Stretch {
+interface CachedRange {
   readonly from: string;
   end: string | undefined;
   entries: Entry[];
@@ -17,7 +17,7 @@ interface Stretch {
 }
 
 /** Selects the registers above `after` and below `end`, until either limit is reached. */
-export interface Part {
+export interface RangeQuery {
   readonly after: string;
   readonly end: string | undefined;
   readonly entriesMax: number;
@@ -25,7 +25,7 @@ export interface Part {
 }
 
 /** Registers with values, in key order, and their checksum. */
-export interface KnownPage {
+export interface CachedPage {
   readonly entries: readonly Entry[];
   readonly sum: number;
   /** The last key that the page covers, or undefined if it covers the entire requested range. */
@@ -33,7 +33,7 @@ export interface KnownPage {
 }
 
 /** A store read in progress, and the concurrent writes that it may miss. */
-interface Reading {
+interface PendingRead {
   readonly written: Map<string, Register | undefined>;
 }
 
@@ -47,10 +47,10 @@ const entryBytes = 800;
 const writtenMax = 4_096;
 
 /** The maximum number of cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
-const stretchesMax = 256;
+const rangesMax = 256;
 
 /** A cached range with more entries is truncated, because an insertion shifts all later entries. */
-const stretchMax = 8_192;
+const rangeEntriesMax = 8_192;
 
 /**
  * Caches the durable content of some ranges, so that listing them needs no disk reads. Writes are only recorded, and
@@ -60,10 +60,10 @@ export class RangeCache {
   readonly #bytesMax: number;
   readonly #onBytes: (bytes: number) => void;
   /** The cached ranges, sorted and non-overlapping. */
-  #stretches: Stretch[] = [];
+  #ranges: CachedRange[] = [];
   #bytes = 0;
   #written: (readonly [string, Register | undefined])[] = [];
-  readonly #readings = new Set<Reading>();
+  readonly #pendingReads = new Set<PendingRead>();
   #uses = 0;
 
   /** `onBytes` is called with the cache's memory usage whenever it changes. */
@@ -74,118 +74,117 @@ export class RangeCache {
 
   /** Called after a register was durably written or removed. */
   written(key: string, register: Register | undefined): void {
-    for (const { written } of this.#readings) written.set(key, register);
-    if (this.#stretches.length === 0) return;
-    if (this.#written.push([key, register]) > writtenMax) this.#forget();
+    for (const { written } of this.#pendingReads) written.set(key, register);
+    if (this.#ranges.length === 0) return;
+    if (this.#written.push([key, register]) > writtenMax) this.#clear();
   }
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
-  page({ after, end, entriesMax, bytesMax }: Part): KnownPage | undefined {
-    this.#catchUp();
-    let place = keyAfter(after);
-    let index = this.#indexOf(place);
+  page({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
+    this.#applyQueuedWrites();
+    let cursor = keyAfter(after);
+    let index = this.#indexOf(cursor);
     const entries: Entry[] = [];
     let [sum, bytes] = [emptySum, 0];
     for (; ; index++) {
-      const stretch = this.#stretches[index];
-      if (stretch === undefined || !isInRange(place, stretch)) break;
-      stretch.usedAt = ++this.#uses;
-      const behind = end === undefined ? stretch.entries.length : firstFrom(stretch.entries, end);
-      for (let at = firstFrom(stretch.entries, place); at < behind; at++) {
-        const entry = stretch.entries[at] as Entry;
+      const range = this.#ranges[index];
+      if (range === undefined || !isInRange(cursor, range)) break;
+      range.usedAt = ++this.#uses;
+      const endIndex = end === undefined ? range.entries.length : lowerBoundIndex(range.entries, end);
+      for (let at = lowerBoundIndex(range.entries, cursor); at < endIndex; at++) {
+        const entry = range.entries[at] as Entry;
         bytes += bytesOf(entry);
         if (entries.length > 0 && (entries.length === entriesMax || bytes > bytesMax)) {
           return { entries, sum, upTo: entries.at(-1)?.[0] };
         }
         entries.push(entry);
-        sum = added(sum, stretch.hashes[at] as number);
+        sum = addToChecksum(sum, range.hashes[at] as number);
       }
-      const isWhole = stretch.end === undefined || (end !== undefined && compareKeys(stretch.end, end) >= 0);
-      if (isWhole) return { entries, sum, upTo: undefined };
-      place = stretch.end as string;
+      const isComplete = range.end === undefined || (end !== undefined && compareKeys(range.end, end) >= 0);
+      if (isComplete) return { entries, sum, upTo: undefined };
+      cursor = range.end as string;
     }
     return entries.length === 0 ? undefined : { entries, sum, upTo: entries.at(-1)?.[0] };
   }
 
   /** Call this before reading from the store. The returned function caches the result. */
-  reading(): (after: string, end: string | undefined, entries: readonly Entry[]) => void {
-    const reading: Reading = { written: new Map() };
-    this.#readings.add(reading);
+  beginRead(): (after: string, end: string | undefined, entries: readonly Entry[]) => void {
+    const read: PendingRead = { written: new Map() };
+    this.#pendingReads.add(read);
     return (after, end, entries) => {
-      this.#readings.delete(reading);
-      this.#catchUp();
-      this.#keep({ from: keyAfter(after), end, entries, written: reading.written });
+      this.#pendingReads.delete(read);
+      this.#applyQueuedWrites();
+      this.#insertRange({ from: keyAfter(after), end, entries, written: read.written });
     };
   }
 
-  #keep({
+  #insertRange({
     from,
     end,
     entries,
     written,
-  }: Pick<Stretch, "from" | "end"> & {
+  }: Pick<CachedRange, "from" | "end"> & {
     readonly entries: readonly Entry[];
     readonly written: ReadonlyMap<string, Register | undefined>;
   }): void {
     // An empty range would shadow the one that contains it.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
-    this.#cut(from, end);
-    const stretch = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
-    this.#stretches.splice(this.#indexOf(from) + 1, 0, stretch);
-    this.#bytes += weightOf(stretch.entries);
+    this.#clearInterval(from, end);
+    const range = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
+    this.#ranges.splice(this.#indexOf(from) + 1, 0, range);
+    this.#bytes += weightOf(range.entries);
     for (const [key, register] of written) this.#put(key, register);
-    this.#settle();
+    this.#evictToLimit();
   }
 
-  #settle(): void {
-    while (this.#bytes > this.#bytesMax || this.#stretches.length > stretchesMax)
-      this.#drop(leastUsed(this.#stretches));
+  #evictToLimit(): void {
+    while (this.#bytes > this.#bytesMax || this.#ranges.length > rangesMax) this.#drop(leastRecentlyUsed(this.#ranges));
     this.#onBytes(this.#bytes);
   }
 
   /** Clears an interval: cached ranges inside it are removed, and overlapping ones are truncated or removed. */
-  #cut(from: string, end: string | undefined): void {
-    const isApart = (stretch: Stretch): boolean =>
-      (stretch.end !== undefined && compareKeys(stretch.end, from) <= 0) ||
-      (end !== undefined && compareKeys(stretch.from, end) >= 0);
-    for (const stretch of this.#stretches.filter((each) => !isApart(each))) {
-      if (compareKeys(stretch.from, from) < 0) this.#shorten(stretch, from);
-      else this.#drop(stretch);
+  #clearInterval(from: string, end: string | undefined): void {
+    const isDisjoint = (range: CachedRange): boolean =>
+      (range.end !== undefined && compareKeys(range.end, from) <= 0) ||
+      (end !== undefined && compareKeys(range.from, end) >= 0);
+    for (const range of this.#ranges.filter((each) => !isDisjoint(each))) {
+      if (compareKeys(range.from, from) < 0) this.#truncate(range, from);
+      else this.#drop(range);
     }
   }
 
-  #shorten(stretch: Stretch, end: string): void {
-    const left = firstFrom(stretch.entries, end);
-    this.#bytes -= weightOf(stretch.entries.splice(left));
-    stretch.hashes.length = left;
-    stretch.end = end;
+  #truncate(range: CachedRange, end: string): void {
+    const left = lowerBoundIndex(range.entries, end);
+    this.#bytes -= weightOf(range.entries.splice(left));
+    range.hashes.length = left;
+    range.end = end;
   }
 
-  #drop(stretch: Stretch): void {
-    this.#stretches.splice(this.#stretches.indexOf(stretch), 1);
-    this.#bytes -= weightOf(stretch.entries);
+  #drop(range: CachedRange): void {
+    this.#ranges.splice(this.#ranges.indexOf(range), 1);
+    this.#bytes -= weightOf(range.entries);
   }
 
-  #forget(): void {
-    this.#stretches = [];
+  #clear(): void {
+    this.#ranges = [];
     this.#written = [];
     this.#bytes = 0;
     this.#onBytes(0);
   }
 
-  #catchUp(): void {
+  #applyQueuedWrites(): void {
     const written = this.#written;
     if (written.length === 0) return;
     this.#written = [];
     for (const [key, register] of written) this.#put(key, register);
-    this.#settle();
+    this.#evictToLimit();
   }
 
   #put(key: string, register: Register | undefined): void {
-    const stretch = this.#stretches[this.#indexOf(key)];
-    if (stretch === undefined || !isInRange(key, stretch)) return;
-    const { entries, hashes } = stretch;
-    const at = firstFrom(entries, key);
+    const range = this.#ranges[this.#indexOf(key)];
+    if (range === undefined || !isInRange(key, range)) return;
+    const { entries, hashes } = range;
+    const at = lowerBoundIndex(entries, key);
     const before = entries[at]?.[0] === key ? entries[at] : undefined;
     if (before !== undefined) this.#bytes -= bytesOf(before);
     if (register?.value === undefined) {
@@ -199,23 +198,23 @@ export class RangeCache {
     this.#bytes += bytesOf(entry);
     entries.splice(at, before === undefined ? 0 : 1, entry);
     hashes.splice(at, before === undefined ? 0 : 1, hashOfEntry(entry));
-    if (entries.length > stretchMax) this.#shorten(stretch, (entries[stretchMax / 2] as Entry)[0]);
+    if (entries.length > rangeEntriesMax) this.#truncate(range, (entries[rangeEntriesMax / 2] as Entry)[0]);
   }
 
   /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
   #indexOf(key: string): number {
-    const stretches = this.#stretches;
-    return firstPlace(stretches.length, (place) => compareKeys((stretches[place] as Stretch).from, key) > 0) - 1;
+    const ranges = this.#ranges;
+    return findFirstIndex(ranges.length, (place) => compareKeys((ranges[place] as CachedRange).from, key) > 0) - 1;
   }
 }
 
 /** Returns the index of the first entry that is not below a key. */
-function firstFrom(entries: readonly Entry[], key: string): number {
-  return firstPlace(entries.length, (place) => compareKeys((entries[place] as Entry)[0], key) >= 0);
+function lowerBoundIndex(entries: readonly Entry[], key: string): number {
+  return findFirstIndex(entries.length, (place) => compareKeys((entries[place] as Entry)[0], key) >= 0);
 }
 
-function leastUsed(stretches: readonly Stretch[]): Stretch {
-  return stretches.reduce((least, each) => (each.usedAt < least.usedAt ? each : least));
+function leastRecentlyUsed(ranges: readonly CachedRange[]): CachedRange {
+  return ranges.reduce((least, each) => (each.usedAt < least.usedAt ? each : least));
 }
 
 function hashOfEntry([key, { accepted }]: Entry): number {

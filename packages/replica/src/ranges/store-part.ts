@@ -4,8 +4,8 @@ import type { FencedBody } from "../api/frame.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import { compareKeys } from "../content/keys.ts";
 import { isInRange, keyAfter } from "../content/ranges.ts";
-import { added, emptySum, hashOf } from "../content/sum.ts";
-import type { KnownPage, Part, RangeCache } from "./range-cache.ts";
+import { addToChecksum, emptySum, hashOf } from "../content/sum.ts";
+import type { CachedPage, RangeQuery, RangeCache } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
@@ -25,7 +25,7 @@ type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>
 const sparesMax = 64;
 
 /** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
-export async function listedPart(
+export async function scanRange(
   { after = "", end, entriesMax = 1, sum: known, values }: ScanBody,
   context: Source,
 ): Promise<ScanPage> {
@@ -35,7 +35,7 @@ export async function listedPart(
       ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
       : // The requester's page was full, and the same registers may be slightly larger here.
         { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + sparesMax, bytesMax: 2 * pageBytesMax };
-  const { entries, sum, upTo } = await partOf(part, context);
+  const { entries, sum, upTo } = await readRangePage(part, context);
   const rest = { end: upTo, total: total(), sum };
   if (known === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
   return {
@@ -46,11 +46,11 @@ export async function listedPart(
   };
 }
 
-async function partOf(part: Part, { store, ranges }: Source): Promise<KnownPage> {
+async function readRangePage(part: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
   const known = ranges?.page(part);
   if (known !== undefined) return known;
   const { after, end, entriesMax, bytesMax } = part;
-  const keep = ranges?.reading();
+  const keep = ranges?.beginRead();
   const { entries: read, last } = await store.list(after, entriesMax, bytesMax, end);
   const lastRead = read.at(-1)?.[0] ?? after;
   const upTo = last || (end !== undefined && compareKeys(lastRead, end) >= 0) ? undefined : lastRead;
@@ -58,9 +58,9 @@ async function partOf(part: Part, { store, ranges }: Source): Promise<KnownPage>
   const range = { from: keyAfter(after), end };
   const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
   keep?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
-  return { entries, sum: sumOf(entries), upTo };
+  return { entries, sum: checksumOf(entries), upTo };
 }
 
-function sumOf(entries: readonly (readonly [string, Register])[]): number {
-  return entries.reduce((sum, [key, { accepted }]) => added(sum, hashOf(key, accepted)), emptySum);
+function checksumOf(entries: readonly (readonly [string, Register])[]): number {
+  return entries.reduce((sum, [key, { accepted }]) => addToChecksum(sum, hashOf(key, accepted)), emptySum);
 }

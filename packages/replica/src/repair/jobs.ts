@@ -9,7 +9,7 @@ import type { Lack } from "./difference.ts";
 
 export interface JobsOptions {
   readonly self: StoreId;
-  readonly host: Pick<AcceptorHost, "heldOf" | "mend" | "isFull">;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "storeRepairCopies" | "isFull">;
   readonly proposer: Pick<Proposer, "identity">;
   readonly requests: Pick<RepairRequests, "fetch">;
   readonly clock: Clock;
@@ -78,7 +78,7 @@ export class Jobs {
   }
 
   #holds({ key, ballot }: Lack): boolean {
-    const held = this.#options.host.heldOf(key);
+    const held = this.#options.host.cachedRegisterOf(key);
     return held !== undefined && compareBallots(held.accepted, ballot) >= 0;
   }
 
@@ -107,7 +107,7 @@ export class Jobs {
       const fetched = await requests.fetch(member, context, rest);
       // The member is not responding. Identity rounds need only a quorum.
       if (fetched === undefined) return this.#refresh(rest, done);
-      const mended = await host.mend({ ...context, to: self }, fetched.copies);
+      const mended = await host.storeRepairCopies({ ...context, to: self }, fetched.copies);
       if (mended === undefined) return;
       this.#taken += mended.taken;
       done(rest.length - fetched.rest.length - mended.refused.length);

@@ -1,15 +1,15 @@
 import type { Member } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
-import type { MemberStanding, Standing } from "../api/standing.ts";
+import type { MemberReplicationLag, ReplicationLag } from "../api/standing.ts";
 
 /** The lag of a member that has not reported it yet. */
-const unheard: Standing = { isBehind: false, missing: 0, comparedMs: undefined };
+const unheard: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };
 
 /** Tracks the lag that other members last reported, and whether they respond. */
 export class LagTracker {
   readonly #clock: Pick<Clock, "now">;
-  readonly #told = new Map<StoreId, { readonly standing: Standing; readonly atMs: number }>();
+  readonly #told = new Map<StoreId, { readonly standing: ReplicationLag; readonly atMs: number }>();
   readonly #heard = new Map<StoreId, { process: ProposerId; atMs: number }>();
   /** The stores that did not answer the last request, each with its last known process. */
   readonly #silent = new Map<StoreId, ProposerId | undefined>();
@@ -18,7 +18,7 @@ export class LagTracker {
     this.#clock = clock;
   }
 
-  tells(store: StoreId, standing: Standing): void {
+  tells(store: StoreId, standing: ReplicationLag): void {
     this.#told.set(store, { standing, atMs: this.#clock.now() });
   }
 
@@ -48,7 +48,7 @@ export class LagTracker {
     return before === undefined || before === process ? "same" : "new";
   }
 
-  of({ node, store }: Pick<Member, "node" | "store">): MemberStanding {
+  of({ node, store }: Pick<Member, "node" | "store">): MemberReplicationLag {
     const told = this.#told.get(store);
     const answers = told !== undefined && !this.#silent.has(store);
     if (told === undefined) return { node, store, ...unheard, answers };

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { RegisterPage } from "../api/replica.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import type { Message } from "../api/frame.ts";
-import type { Clock, Link } from "../api/ports.ts";
+import type { Clock, PeerConnection } from "../api/ports.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -74,7 +74,7 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
 
   it("repairs a value that only the slowest member holds, which majority rounds would miss", async () => {
     const far = new Set<string | undefined>();
-    const slowed = (link: Link, clock: Clock): Link => ({
+    const slowed = (link: PeerConnection, clock: Clock): PeerConnection => ({
       ...link,
       get protocol() {
         return link.protocol;
@@ -124,7 +124,7 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
 
   it.each([1_000, 4_000])("catches up even if every peer takes %d ms to respond", async (delayMs) => {
     const slow = new Set<Message["body"]["kind"]>(["same", "differs", "fetched"]);
-    const slowed = (link: Link, clock: Clock): Link => ({
+    const slowed = (link: PeerConnection, clock: Clock): PeerConnection => ({
       ...link,
       get protocol() {
         return link.protocol;

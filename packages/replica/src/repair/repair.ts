@@ -5,11 +5,11 @@ import type { Exchange } from "../rounds/exchange.ts";
 import type { Frame } from "../api/frame.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { reservedEnd } from "../content/keys.ts";
-import type { Electorate } from "../rounds/phase.ts";
+import type { QuorumContext } from "../rounds/phase.ts";
 import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import type { Tempo } from "../api/replica.ts";
-import type { MemberStanding, Standing } from "../api/standing.ts";
+import type { RepairRate } from "../api/replica.ts";
+import type { MemberReplicationLag, ReplicationLag } from "../api/standing.ts";
 import { RepairRequests } from "./requests.ts";
 import { Jobs } from "./jobs.ts";
 import { LagTracker } from "./lag.ts";
@@ -37,7 +37,7 @@ export interface RepairOptions {
   readonly knowsDigests: (member: Member) => boolean;
   readonly proposer: Proposer;
   readonly clock: Clock;
-  readonly tempo: Tempo;
+  readonly tempo: RepairRate;
   readonly pageBytesMax: number;
   /** How long to wait for a member's response once another member has responded. */
   readonly roundMs: number;
@@ -113,7 +113,7 @@ export class Repair {
   }
 
   /** The lag of this store. */
-  get standing(): Standing {
+  get standing(): ReplicationLag {
     const { clock } = this.#options;
     return {
       isBehind: this.#isBehind,
@@ -123,7 +123,7 @@ export class Repair {
   }
 
   /** The lag of each voter, as last known to this node. Empty on a node that is not a voter. */
-  get members(): readonly MemberStanding[] {
+  get members(): readonly MemberReplicationLag[] {
     const { self } = this.#options;
     return (this.#electorate()?.members ?? []).map((member) =>
       member.store === self
@@ -156,7 +156,7 @@ export class Repair {
   }
 
   /** Returns the voters to compare with. Undefined unless the configuration is stable and this store is a voter. */
-  #electorate(): Electorate | undefined {
+  #electorate(): QuorumContext | undefined {
     const { inForce } = this.#options;
     return inForce.role === "voter" && inForce.configuration?.kind === "stable" ? inForce.dataElectorate() : undefined;
   }
@@ -191,7 +191,7 @@ export class Repair {
     if (!this.#isStepping) this.#later(this.#options.tempo.hurryMs);
   }
 
-  #wantAll(electorate: Electorate | undefined): void {
+  #wantAll(electorate: QuorumContext | undefined): void {
     this.#compared.clear();
     this.#wanted.clear();
     this.#spare.clear();
@@ -199,7 +199,7 @@ export class Repair {
     for (const { store } of this.#others(electorate)) this.#wanted.set(store, undefined);
   }
 
-  #others(electorate: Electorate | undefined): readonly Member[] {
+  #others(electorate: QuorumContext | undefined): readonly Member[] {
     return electorate?.members.filter(({ store }) => store !== this.#options.self) ?? [];
   }
 
@@ -254,10 +254,13 @@ export class Repair {
   }
 
   /** Starts an urgent pass, unless this store may not vote yet and so could not store any copies. */
-  async #hurry(electorate: Electorate): Promise<boolean> {
+  async #hurry(electorate: QuorumContext): Promise<boolean> {
     const { host, self, failpoint } = this.#options;
     await failpoint(repairFailpoint);
-    const mended = await host.mend({ ...electorate.context, to: self }, { keys: [], ballots: [], values: [] });
+    const mended = await host.storeRepairCopies(
+      { ...electorate.context, to: self },
+      { keys: [], ballots: [], values: [] },
+    );
     if (mended === undefined || this.#isOver(electorate)) return false;
     this.#spareSome(electorate);
     this.#urgent = urgentPassOf(this.#wanted);
@@ -272,7 +275,7 @@ export class Repair {
    * from clients. The slow pass covers the skipped members later. Each member prefers those before it in the list,
    * which spreads the load.
    */
-  #spareSome(electorate: Electorate): void {
+  #spareSome(electorate: QuorumContext): void {
     const { self, knowsDigests } = this.#options;
     const { members } = electorate;
     const at = members.findIndex(({ store }) => store === self);
@@ -301,7 +304,7 @@ export class Repair {
   }
 
   /** Compares a range with other members, part by part, and begins to copy what is missing. */
-  async #compare(electorate: Electorate, pass: AntiEntropyPass, whole: Range): Promise<void> {
+  async #compare(electorate: QuorumContext, pass: AntiEntropyPass, whole: Range): Promise<void> {
     const { tempo, clock } = this.#options;
     for (let range: Range | undefined = whole; range !== undefined; ) {
       // The background pass includes unresponsive members, and so detects their return.
@@ -325,7 +328,11 @@ export class Repair {
     }
   }
 
-  async #ask({ context }: Electorate, asked: readonly Member[], range: Range): Promise<ReadonlyMap<StoreId, Finding>> {
+  async #ask(
+    { context }: QuorumContext,
+    asked: readonly Member[],
+    range: Range,
+  ): Promise<ReadonlyMap<StoreId, Finding>> {
     const { clock } = this.#options;
     const question = { ...range, standing: this.standing };
     const askedAtMs = clock.now();
@@ -347,7 +354,7 @@ export class Repair {
     return findings;
   }
 
-  #isOver({ context }: Electorate): boolean {
+  #isOver({ context }: QuorumContext): boolean {
     return this.#stopped || this.#options.inForce.context().configuration !== context.configuration;
   }
 
@@ -355,7 +362,7 @@ export class Repair {
    * Repairs a member whose release has no anti-entropy, using identity rounds. The first responsive member that
    * supports anti-entropy runs them.
    */
-  #help(electorate: Electorate, { store }: Member, keys: readonly string[] | undefined): void {
+  #help(electorate: QuorumContext, { store }: Member, keys: readonly string[] | undefined): void {
     if (keys === undefined) return;
     this.#standings.tells(store, { isBehind: keys.length > 0, missing: keys.length, comparedMs: 0 });
     const { self, knowsDigests } = this.#options;
@@ -365,7 +372,7 @@ export class Repair {
   }
 
   /** Completes a pass. Resolves with false if some registers could not be copied. */
-  async #finish(electorate: Electorate, pass: AntiEntropyPass): Promise<boolean> {
+  async #finish(electorate: QuorumContext, pass: AntiEntropyPass): Promise<boolean> {
     await this.#jobs.idle();
     if (this.#isOver(electorate)) return true;
     if (pass.isUrgent) this.#urgent = undefined;
@@ -386,14 +393,14 @@ export class Repair {
   }
 
   /** Once this store has been compared with a majority, counting itself, it lacks no chosen value (R6). */
-  #settle(electorate: Electorate): void {
+  #settle(electorate: QuorumContext): void {
     if (!this.#isMajority(electorate, this.#compared)) return;
     this.#isBehind = false;
     this.#comparedAtMs = this.#options.clock.now();
   }
 
   /** Whether these stores and this one are a majority. */
-  #isMajority({ members }: Electorate, others: Iterable<StoreId>): boolean {
+  #isMajority({ members }: QuorumContext, others: Iterable<StoreId>): boolean {
     return isQuorum(quorumOf(storesOf(members)), [this.#options.self, ...others]);
   }
 }

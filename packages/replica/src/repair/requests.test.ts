@@ -22,7 +22,7 @@ function silentMember() {
   const member = { knowsDigests: true };
   const requests = new RepairRequests({
     exchange: {
-      ask: (_members, _context, body) => {
+      request: (_members, _context, body) => {
         asked.push(body.kind as FencedBody["kind"]);
         return () => undefined;
       },

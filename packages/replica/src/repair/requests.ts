@@ -1,9 +1,9 @@
 import type { Copies, Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Context, Exchange } from "../rounds/exchange.ts";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Standing } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/standing.ts";
 import { digestOf } from "../content/digest.ts";
 import type { Finding, Range } from "./anti-entropy-pass.ts";
 
@@ -20,7 +20,7 @@ const repetitionsMax = 5;
 const readsMax = 16;
 
 export interface RepairRequestsOptions {
-  readonly exchange: Pick<Exchange, "ask">;
+  readonly exchange: Pick<Exchange, "request">;
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly knowsDigests: (member: Member) => boolean;
   readonly clock: Clock;
@@ -35,13 +35,13 @@ export interface RepairRequestsOptions {
 type CompareBody = Extract<FencedBody, { readonly kind: "compare" }>;
 
 /** A range of this store, with this store's lag. */
-type Compared = Range & { readonly standing: Standing };
+type Compared = Range & { readonly standing: ReplicationLag };
 
 /** A member's reply to a comparison, with its lag. */
 export interface Heard {
   readonly finding: Finding;
   /** Undefined if the member did not respond, or does not report its lag. */
-  readonly standing: Standing | undefined;
+  readonly standing: ReplicationLag | undefined;
 }
 
 /**
@@ -124,13 +124,13 @@ export class RepairRequests {
     context: Context,
     body: FencedBody,
     others: Set<() => void> = new Set(),
-  ): Promise<AnswerBody | undefined> {
+  ): Promise<ResponseBody | undefined> {
     const { exchange, knowsDigests, clock, timeoutMs, hasHeard, onLate } = this.#options;
     const needsDigests = body.kind === "compare" || body.kind === "fetch";
     return new Promise((resolve) => {
       let askedAtMs = clock.now();
       const questions: (() => void)[] = [];
-      const settle = (answer: AnswerBody | undefined) => {
+      const settle = (answer: ResponseBody | undefined) => {
         this.#waiting.delete(giveUp);
         others.delete(hurry);
         cancel();
@@ -152,7 +152,7 @@ export class RepairRequests {
         cancel = clock.after(patienceForAll * timeoutMs, askAgain);
         ask();
       };
-      const ask = () => questions.push(exchange.ask([member], context, body, (_, answer) => settle(answer)));
+      const ask = () => questions.push(exchange.request([member], context, body, (_, answer) => settle(answer)));
       let cancel = clock.after(patienceForAll * timeoutMs, askAgain);
       others.add(hurry);
       this.#waiting.add(giveUp);

@@ -1,10 +1,10 @@
-import type { Tempo } from "../api/replica.ts";
+import type { RepairRate } from "../api/replica.ts";
 /**
  * Ranges are small because reading and hashing them takes event loop time from clients. An urgent pass compares about
  * 20,000 registers per second and uses a third of a core on each of two members. The background pass compares 256 per
  * second, or a million in about an hour.
  */
-export const usualTempo: Tempo = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };
+export const usualTempo: RepairRate = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };
 
 /**
  * The bounds of a pause, in multiples of `hurryMs`, and the factor applied to the observed delay. A store that is
@@ -16,7 +16,7 @@ const patient = { restsMin: 4, restsMax: 16, delays: 8 };
 
 /** Returns the pause after a range that was delayed by `lateMs`, locally or on a peer. */
 export function restAfter(
-  { everyMs, hurryMs }: Tempo,
+  { everyMs, hurryMs }: RepairRate,
   { isUrgent, isBehind, lateMs }: { readonly isUrgent: boolean; readonly isBehind: boolean; readonly lateMs: number },
 ): number {
   if (!isUrgent) return everyMs;

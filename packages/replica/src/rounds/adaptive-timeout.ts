@@ -1,7 +1,7 @@
 /**
  * After the first rejection, a phase waits 1/`rejectionShare` of the round timeout, or longer if that proved too short.
  */
-const dissentShare = 10;
+const rejectionShare = 10;
 
 /**
  * After a conflict, a phase waits at least 1/`aliveShare` of the round timeout, or `aliveFactor` times the typical
@@ -22,14 +22,14 @@ const latencyWeight = 0.3;
 /** Tracks the latency of this node's phases, and derives their timeouts from it. */
 export class AdaptiveTimeout {
   readonly roundMs: number;
-  #dissentMs: number;
+  #rejectionWaitMs: number;
   #typicalMs = 0;
   #latencyMs = 0;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(roundMs: number) {
     this.roundMs = roundMs;
-    this.#dissentMs = roundMs / dissentShare;
+    this.#rejectionWaitMs = roundMs / rejectionShare;
   }
 
   /**
@@ -51,34 +51,34 @@ export class AdaptiveTimeout {
   }
 
   /** How long a phase waits after its first rejection. */
-  get dissentMs(): number {
-    return this.#dissentMs;
+  get rejectionWaitMs(): number {
+    return this.#rejectionWaitMs;
   }
 
   /** How long a phase waits after the first conflict: longer than a healthy store takes to reply. */
   get conflictMs(): number {
     const shortest = this.roundMs / aliveShare;
-    return Math.min(this.roundMs / dissentShare, Math.max(shortest, aliveFactor * this.#typicalMs));
+    return Math.min(this.roundMs / rejectionShare, Math.max(shortest, aliveFactor * this.#typicalMs));
   }
 
   /** Records a phase that reached a verdict. `rejectedAtMs` is the time of its first negative reply, if any. */
-  ended(startedAtMs: number, dissentAtMs: number | undefined, nowMs: number): void {
+  recordVerdict(startedAtMs: number, rejectedAtMs: number | undefined, nowMs: number): void {
     // A pause of this process delays all running phases, and must not count once for each of them.
     if (startedAtMs >= this.#sampledAtMs && nowMs - startedAtMs <= this.timeoutMs) {
       this.#latencyMs += latencyWeight * (nowMs - startedAtMs - this.#latencyMs);
       this.#sampledAtMs = nowMs;
     }
-    this.#took(nowMs - startedAtMs);
-    if (dissentAtMs === undefined || (nowMs - dissentAtMs) * 2 >= this.#dissentMs) return;
-    this.#dissentMs = Math.max(this.roundMs / dissentShare, this.#dissentMs / 2);
+    this.#addSample(nowMs - startedAtMs);
+    if (rejectedAtMs === undefined || (nowMs - rejectedAtMs) * 2 >= this.#rejectionWaitMs) return;
+    this.#rejectionWaitMs = Math.max(this.roundMs / rejectionShare, this.#rejectionWaitMs / 2);
   }
 
   /** Records a phase that timed out without any negative reply. */
-  missed(timeoutMs: number): void {
-    this.#took(timeoutMs);
+  recordTimeout(timeoutMs: number): void {
+    this.#addSample(timeoutMs);
   }
 
-  #took(tookMs: number): void {
+  #addSample(tookMs: number): void {
     this.#typicalMs += weight * (tookMs - this.#typicalMs);
   }
 
@@ -86,7 +86,7 @@ export class AdaptiveTimeout {
    * Doubles the wait after a rejection. If one store always rejects and the others are slow, a short wait would prevent
    * a quorum.
    */
-  lengthen(): void {
-    this.#dissentMs = Math.min(this.roundMs, this.#dissentMs * 2);
+  extendRejectionWait(): void {
+    this.#rejectionWaitMs = Math.min(this.roundMs, this.#rejectionWaitMs * 2);
   }
 }

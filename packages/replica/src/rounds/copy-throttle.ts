@@ -23,13 +23,13 @@ const shrinkage = 0.5;
  * is part of a store's baseline latency, and does not slow the copy.
  */
 export class CopyThrottle {
-  readonly #restMaxMs: number;
+  readonly #pauseMaxMs: number;
   readonly #quickestMs = new Map<StoreId, number>();
   #entries = entriesMin;
-  #restMs = 0;
+  #pauseMs = 0;
 
-  constructor(restMaxMs: number) {
-    this.#restMaxMs = restMaxMs;
+  constructor(pauseMaxMs: number) {
+    this.#pauseMaxMs = pauseMaxMs;
   }
 
   /** The number of registers to request in the next page. */
@@ -38,16 +38,16 @@ export class CopyThrottle {
   }
 
   /** The pause before the next page, which equals the delay of the last one. */
-  get restMs(): number {
-    return this.#restMs;
+  get pauseMs(): number {
+    return this.#pauseMs;
   }
 
   /** Records the latency of a page. */
-  answered(store: StoreId, tookMs: number): void {
+  recordPage(store: StoreId, tookMs: number): void {
     const quickestMs = Math.min(tookMs, this.#quickestMs.get(store) ?? tookMs);
     this.#quickestMs.set(store, quickestMs);
     const lateMs = Math.max(0, tookMs - quickestMs * (1 + promptShare) - promptMs);
-    this.#restMs = Math.min(this.#restMaxMs, lateMs);
+    this.#pauseMs = Math.min(this.#pauseMaxMs, lateMs);
     const entries = this.#entries * (lateMs > 0 ? shrinkage : growth);
     this.#entries = Math.min(entriesMax, Math.max(entriesMin, entries));
   }

@@ -6,10 +6,10 @@ import type { Clock } from "../api/ports.ts";
 /**
  * Blocks this node's rounds until it knows that all snapshotting stores have adopted the backup configuration (R25).
  */
-export class CutGate implements Gate {
+export class SnapshotGate implements Gate {
   readonly #configuration: Configuration;
   readonly #clock: Pick<Clock, "now" | "after">;
-  readonly #there: Set<StoreId>;
+  readonly #adopters: Set<StoreId>;
   readonly #waiting = new Set<() => void>();
   #isOpen = false;
   #isOver = false;
@@ -18,8 +18,8 @@ export class CutGate implements Gate {
   constructor(configuration: Configuration, self: StoreId, clock: Pick<Clock, "now" | "after">) {
     this.#configuration = configuration;
     this.#clock = clock;
-    this.#there = new Set([self]);
-    this.heard(self);
+    this.#adopters = new Set([self]);
+    this.recordAdoption(self);
   }
 
   get isOpen(): boolean {
@@ -27,24 +27,24 @@ export class CutGate implements Gate {
   }
 
   /** Records that a store has adopted the configuration, or a later one. */
-  heard(store: StoreId): void {
-    this.#there.add(store);
-    if (mayBegin(this.#configuration, this.#there)) this.open();
+  recordAdoption(store: StoreId): void {
+    this.#adopters.add(store);
+    if (mayBegin(this.#configuration, this.#adopters)) this.open();
   }
 
   /** Opens the gate because another node knows that all snapshotting stores have adopted the configuration. */
   open(): void {
     this.#isOpen = true;
-    this.#tell();
+    this.#wakeWaiters();
   }
 
   /** Called when a later configuration is adopted. Waiting rounds must restart. */
   end(): void {
     this.#isOver = true;
-    this.#tell();
+    this.#wakeWaiters();
   }
 
-  async opened(untilMs: number): Promise<boolean> {
+  async waitUntilOpen(untilMs: number): Promise<boolean> {
     if (!this.#isOpen && !this.#isOver) {
       await new Promise<void>((resolve) => {
         const end = () => {
@@ -61,10 +61,10 @@ export class CutGate implements Gate {
 
   /** The snapshotting stores that have not confirmed the adoption. */
   get missing(): readonly StoreId[] {
-    return cutOf(this.#configuration).filter((store) => !this.#there.has(store));
+    return cutOf(this.#configuration).filter((store) => !this.#adopters.has(store));
   }
 
-  #tell(): void {
+  #wakeWaiters(): void {
     for (const end of this.#waiting) end();
   }
 }

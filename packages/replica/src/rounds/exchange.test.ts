@@ -3,7 +3,7 @@ import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
 import { Exchange } from "./exchange.ts";
-import type { AnswerBody, FencedBody, Frame, FrameHeader, Message } from "../api/frame.ts";
+import type { ResponseBody, FencedBody, Frame, FrameHeader, Message } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Outbox } from "./outbox.ts";
 import type { ReplicaEvent } from "../api/ports.ts";
@@ -11,13 +11,13 @@ import type { ReplicaEvent } from "../api/ports.ts";
 const [self, b, c] = [memberOf("self"), memberOf("b"), memberOf("c")];
 const mine = "process-1" as ProposerId;
 const context = { cluster: "cluster-1", epoch: 3, configuration: "c3" };
-const installed: AnswerBody = { kind: "installed" };
-const announced: AnswerBody = { kind: "announced" };
+const installed: ResponseBody = { kind: "installed" };
+const announced: ResponseBody = { kind: "announced" };
 
 let clock: ManualClock;
 let sent: { readonly address: string; readonly frame: Frame }[];
 let events: ReplicaEvent[];
-let own: ((answer: AnswerBody) => void)[];
+let own: ((answer: ResponseBody) => void)[];
 let outbox: Outbox;
 let exchange: Exchange;
 
@@ -37,20 +37,20 @@ beforeEach(() => {
     process: mine,
     transport,
     outbox,
-    askSelf: (_, __, answer) => own.push(answer),
+    sendToSelf: (_, __, answer) => own.push(answer),
     clock,
-    onAnswered: () => {},
+    onAnyResponse: () => {},
   });
 });
 
-function told(ballot: Ballot): AnswerBody {
+function attemptedReply(ballot: Ballot): ResponseBody {
   return { kind: "attempted", ballot, answers: [] };
 }
 
 function outboxOf(bytesMax: number): Outbox {
   const from = { node: "self", store: self.store, process: mine };
-  const complete = (header: FrameHeader) => ({ ...header, from, durable: 0, seen: [] });
-  return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), complete });
+  const completeHeader = (header: FrameHeader) => ({ ...header, from, durable: 0, seen: [] });
+  return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), completeHeader });
 }
 
 const links = new Map<string, { send(frame: Frame): void }>();
@@ -61,11 +61,11 @@ function linkTo(address: string): { send(frame: Frame): void } {
 }
 
 /** Sends a read to b and c, and collects the stores that respond. */
-function asked(): { readonly attempt: number; readonly heard: StoreId[]; forget(): void } {
-  const heard: StoreId[] = [];
+function sendRead(): { readonly attempt: number; readonly responders: StoreId[]; forget(): void } {
+  const responders: StoreId[] = [];
   const attempt = nextAttempt++;
-  const forget = exchange.ask([b, c], context, { kind: "read", key: "k" }, (store) => heard.push(store));
-  return { attempt, heard, forget };
+  const forget = exchange.request([b, c], context, { kind: "read", key: "k" }, (store) => responders.push(store));
+  return { attempt, responders, forget };
 }
 let nextAttempt = 1;
 beforeEach(() => {
@@ -82,10 +82,10 @@ function receive(from: Member, attempt: number, change: Partial<Frame> & { reado
 
 describe("R12: matching responses to requests", () => {
   it("delivers one response from each addressed store", () => {
-    const { attempt, heard } = asked();
+    const { attempt, responders } = sendRead();
     receive(c, attempt);
     receive(b, attempt);
-    expect(heard).toEqual([c.store, b.store]);
+    expect(responders).toEqual([c.store, b.store]);
   });
 
   it.each<readonly [string, Parameters<typeof receive>[2]]>([
@@ -95,53 +95,55 @@ describe("R12: matching responses to requests", () => {
     ["from another configuration of the same epoch", { configuration: "forged" }],
     ["addressed to an earlier process of this store", { process: "process-0" as ProposerId }],
   ])("ignores a response %s", (_, change) => {
-    const { attempt, heard } = asked();
+    const { attempt, responders } = sendRead();
     receive(b, attempt, change);
-    expect(heard).toEqual([]);
+    expect(responders).toEqual([]);
     receive(b, attempt);
-    expect(heard).toEqual([b.store]);
+    expect(responders).toEqual([b.store]);
   });
 
   it("ignores a response from a store that was not addressed", () => {
-    const { attempt, heard } = asked();
+    const { attempt, responders } = sendRead();
     receive(memberOf("stranger"), attempt);
-    expect(heard).toEqual([]);
+    expect(responders).toEqual([]);
   });
 
   it("ignores a duplicate response", () => {
-    const { attempt, heard } = asked();
+    const { attempt, responders } = sendRead();
     receive(b, attempt);
     receive(b, attempt);
-    expect(heard).toEqual([b.store]);
+    expect(responders).toEqual([b.store]);
   });
 
   it("does not match a response to an earlier attempt with a later one", () => {
-    const earlier = asked();
+    const earlier = sendRead();
     earlier.forget();
-    const later = asked();
+    const later = sendRead();
     receive(b, earlier.attempt);
-    expect([...earlier.heard, ...later.heard]).toEqual([]);
+    expect([...earlier.responders, ...later.responders]).toEqual([]);
     receive(b, later.attempt);
-    expect(later.heard).toEqual([b.store]);
+    expect(later.responders).toEqual([b.store]);
   });
 
   it("bypasses the network for the local store, and counts its response once", async () => {
-    const heard: AnswerBody[] = [];
-    exchange.ask([self, b], context, { kind: "read", key: "k" }, (_, body) => heard.push(body));
+    const responders: ResponseBody[] = [];
+    exchange.request([self, b], context, { kind: "read", key: "k" }, (_, body) => responders.push(body));
     await clock.settle();
     expect(sent.map(({ address }) => address)).toEqual([b.address]);
     for (const answer of [...own, ...own]) answer(installed);
-    expect(heard).toEqual([installed]);
+    expect(responders).toEqual([installed]);
   });
 });
 
 describe("a request to an address whose store id is unknown", () => {
   it("delivers the first response, from any store and cluster", () => {
-    const heard: StoreId[] = [];
-    exchange.askAddress("memory://x", { ...context, cluster: "" }, { kind: "probe" }, (store) => heard.push(store));
+    const responders: StoreId[] = [];
+    exchange.requestAddress("memory://x", { ...context, cluster: "" }, { kind: "probe" }, (store) =>
+      responders.push(store),
+    );
     receive(b, 1, { cluster: "other", epoch: 9 });
     receive(c, 1);
-    expect(heard).toEqual([b.store]);
+    expect(responders).toEqual([b.store]);
   });
 });
 
@@ -150,7 +152,7 @@ describe("outgoing frames", () => {
   const keysOf = (messages: readonly Message[]) => messages.map(({ body }) => ("key" in body ? body.key : body.kind));
 
   it("batch all messages of one tick to one peer, in order and under one header", async () => {
-    for (const key of ["x", "y", "z"]) exchange.ask([b, c], context, read(key), () => {});
+    for (const key of ["x", "y", "z"]) exchange.request([b, c], context, read(key), () => {});
     await clock.settle();
     expect(sent.map(({ address, frame }) => [address, keysOf(frame.messages)])).toEqual([
       [b.address, ["x", "y", "z"]],
@@ -161,8 +163,8 @@ describe("outgoing frames", () => {
   });
 
   it("never mix requests from different configurations", async () => {
-    exchange.ask([b], context, read("x"), () => {});
-    exchange.ask([b], { ...context, epoch: 4, configuration: "c4" }, read("y"), () => {});
+    exchange.request([b], context, read("x"), () => {});
+    exchange.request([b], { ...context, epoch: 4, configuration: "c4" }, read("y"), () => {});
     await clock.settle();
     expect(sent.map(({ frame }) => [frame.epoch, keysOf(frame.messages)])).toEqual([
       [3, ["x"]],
@@ -174,7 +176,7 @@ describe("outgoing frames", () => {
     const value = new Uint8Array(4000);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2", "3"]) {
-      exchange.ask([b], context, { kind: "accept", key, ballot, value, next: undefined }, () => {});
+      exchange.request([b], context, { kind: "accept", key, ballot, value, next: undefined }, () => {});
     }
     await clock.settle();
     expect(sent.map(({ frame }) => keysOf(frame.messages))).toEqual([["1", "2"], ["3"]]);
@@ -196,7 +198,11 @@ describe("outgoing frames", () => {
       [2, 100],
       [3, 64],
     ]);
-    large.post(link, { ...context, to: b.store }, { kind: "answer", attempt: 1, process: mine, body: told(ballot) });
+    large.post(
+      link,
+      { ...context, to: b.store },
+      { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) },
+    );
     for (let index = 0; index < 64; index++) post(3, read("r"));
     expect(sent.length).toBe(2);
     await clock.settle();
@@ -208,14 +214,14 @@ describe("outgoing frames", () => {
 
   it("deliver attempt results to their origins before the accepts are sent", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
-    exchange.ask(
+    exchange.request(
       [b, c],
       context,
       { kind: "accept", key: "1", ballot, value: new Uint8Array(1), next: undefined },
       () => {},
     );
     for (const { address, store } of [b, c]) {
-      const message = { kind: "answer", attempt: 1, process: mine, body: told(ballot) } as const;
+      const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
       outbox.post(linkTo(address), { ...context, to: store }, message);
     }
     const firsts = () => sent.map(({ frame }) => frame.messages[0]?.body.kind);
@@ -229,14 +235,14 @@ describe("outgoing frames", () => {
 
   it("are delayed by at most one tick, even if attempt results are sent in every tick", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
-    const message = { kind: "answer", attempt: 1, process: mine, body: told(ballot) } as const;
+    const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
     let turns = 0;
-    const tell = () => {
+    const postAttempted = () => {
       outbox.post(linkTo(c.address), { ...context, to: c.store }, message);
-      if (++turns < 10) clock.defer(tell);
+      if (++turns < 10) clock.defer(postAttempted);
     };
-    exchange.ask([b], context, read("x"), () => {});
-    tell();
+    exchange.request([b], context, read("x"), () => {});
+    postAttempted();
     await clock.settle();
     expect(sent.length).toBe(11);
     expect(sent.findIndex(({ address }) => address === b.address)).toBe(1);
@@ -246,7 +252,7 @@ describe("outgoing frames", () => {
     const value = new Uint8Array(4700);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2"]) {
-      exchange.ask([b], context, { kind: "accept", key, ballot, value, next: undefined }, () => {});
+      exchange.request([b], context, { kind: "accept", key, ballot, value, next: undefined }, () => {});
     }
     await clock.settle();
     expect(sent.map(({ frame }) => keysOf(frame.messages))).toEqual([["1"], ["2"]]);

@@ -1,5 +1,5 @@
 import type { Frame, FrameHeader, Message } from "../api/frame.ts";
-import type { Clock, Link as Way, Observer } from "../api/ports.ts";
+import type { Clock, PeerConnection as Way, Observer } from "../api/ports.ts";
 import { weightOf } from "./weight.ts";
 
 interface OpenFrame {
@@ -31,32 +31,32 @@ const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confir
 export class Outbox {
   readonly #clock: Clock;
   readonly #bytesMax: number;
-  readonly #complete: (header: FrameHeader) => Omit<Frame, "messages">;
+  readonly #completeHeader: (header: FrameHeader) => Omit<Frame, "messages">;
   readonly #observe: Observer;
   #open = new Map<Way, OpenFrame[]>();
   /** The frames of `attempted` replies. */
-  #told = new Map<Way, OpenFrame[]>();
+  #attempted = new Map<Way, OpenFrame[]>();
   /** The frames to send in the next tick, after this tick's `attempted` replies. */
-  #held = new Map<Way, OpenFrame[]>();
+  #delayed = new Map<Way, OpenFrame[]>();
   #isDeferred = false;
 
   constructor(options: {
     readonly clock: Clock;
     readonly bytesMax: number;
-    readonly complete: (header: FrameHeader) => Omit<Frame, "messages">;
+    readonly completeHeader: (header: FrameHeader) => Omit<Frame, "messages">;
     readonly observe: Observer;
   }) {
     this.#clock = options.clock;
     this.#bytesMax = options.bytesMax;
-    this.#complete = options.complete;
+    this.#completeHeader = options.completeHeader;
     this.#observe = options.observe;
   }
 
-  post(link: Way, header: FrameHeader, message: Message): void {
-    this.#flushLater();
-    const open = message.body.kind === "attempted" ? this.#told : this.#open;
-    const frames = open.get(link) ?? [];
-    if (frames.length === 0) open.set(link, frames);
+  post(connection: Way, header: FrameHeader, message: Message): void {
+    this.#scheduleFlush();
+    const open = message.body.kind === "attempted" ? this.#attempted : this.#open;
+    const frames = open.get(connection) ?? [];
+    if (frames.length === 0) open.set(connection, frames);
     const last = frames.at(-1);
     const bytes = weightOf(message);
     const isRead = readKinds.has(message.body.kind);
@@ -66,12 +66,12 @@ export class Outbox {
     }
     last.messages.push(message);
     last.bytes += bytes;
-    if (!isRead || ++last.reads < readsMax || this.#told.size + this.#held.size > 0) return;
-    this.#open.delete(link);
-    this.#send(link, frames);
+    if (!isRead || ++last.reads < readsMax || this.#attempted.size + this.#delayed.size > 0) return;
+    this.#open.delete(connection);
+    this.#send(connection, frames);
   }
 
-  #flushLater(): void {
+  #scheduleFlush(): void {
     if (this.#isDeferred) return;
     this.#isDeferred = true;
     this.#clock.defer(() => this.#flush());
@@ -79,23 +79,23 @@ export class Outbox {
 
   #flush(): void {
     this.#isDeferred = false;
-    const [held, told, open] = [this.#held, this.#told, this.#open];
-    [this.#held, this.#told, this.#open] = [new Map(), new Map(), new Map()];
-    for (const [link, frames] of [...held, ...told]) this.#send(link, frames);
-    if (told.size === 0) {
-      for (const [link, frames] of open) this.#send(link, frames);
+    const [delayed, attempted, open] = [this.#delayed, this.#attempted, this.#open];
+    [this.#delayed, this.#attempted, this.#open] = [new Map(), new Map(), new Map()];
+    for (const [connection, frames] of [...delayed, ...attempted]) this.#send(connection, frames);
+    if (attempted.size === 0) {
+      for (const [connection, frames] of open) this.#send(connection, frames);
       return;
     }
     // Send the delayed frames in the next tick even if it has new `attempted` replies. The current replies reach the
     // sockets before then.
-    this.#held = open;
-    this.#flushLater();
+    this.#delayed = open;
+    this.#scheduleFlush();
   }
 
-  #send(link: Way, frames: readonly OpenFrame[]): void {
+  #send(connection: Way, frames: readonly OpenFrame[]): void {
     for (const { header, messages } of frames) {
       this.#observe({ kind: "frame-sent", messages: messages.length });
-      link.send({ ...this.#complete(header), messages });
+      connection.send({ ...this.#completeHeader(header), messages });
     }
   }
 }

@@ -6,76 +6,76 @@ import { protocolOf } from "../api/protocol.ts";
 const [b, c] = ["store-b" as StoreId, "store-c" as StoreId];
 const process = "process-b" as ProposerId;
 
-function known(): Peers {
+function peersWithB(): Peers {
   const peers = new Peers();
-  peers.heard(b, process, 0);
+  peers.recordFrame(b, process, 0);
   return peers;
 }
 
 describe("Peers", () => {
   it("maps a process to its store according to the store's last frame", () => {
-    const peers = known();
+    const peers = peersWithB();
     expect(peers.storeOf(process)).toBe(b);
-    peers.heard(b, "process-b-again" as ProposerId, 5);
+    peers.recordFrame(b, "process-b-again" as ProposerId, 5);
     expect(peers.storeOf(process)).toBeUndefined();
     expect(peers.storeOf("process-b-again" as ProposerId)).toBe(b);
-    expect(peers.heardAtMs(b)).toBe(5);
-    expect(peers.heardAtMs(c)).toBeUndefined();
+    expect(peers.lastFrameAtMs(b)).toBe(5);
+    expect(peers.lastFrameAtMs(c)).toBeUndefined();
   });
 
   it("derives the supported message kinds from a store's last frame, and supports all for the local store", () => {
     const peers = new Peers(c);
-    const understood = (store: StoreId) => [peers.understands(store, "scan"), peers.understands(store, "compare")];
-    expect([understood(b), understood(c)]).toEqual([
+    const supportedKinds = (store: StoreId) => [peers.supports(store, "scan"), peers.supports(store, "compare")];
+    expect([supportedKinds(b), supportedKinds(c)]).toEqual([
       [false, false],
       [true, true],
     ]);
-    peers.heard(b, process, 0, protocolOf("compare"));
-    expect(understood(b)).toEqual([true, true]);
-    peers.heard(b, "an older release" as ProposerId, 1, undefined);
-    expect(understood(b)).toEqual([true, false]);
+    peers.recordFrame(b, process, 0, protocolOf("compare"));
+    expect(supportedKinds(b)).toEqual([true, true]);
+    peers.recordFrame(b, "an older release" as ProposerId, 1, undefined);
+    expect(supportedKinds(b)).toEqual([true, false]);
   });
 
   it("reports the minimum round-trip time of the last two windows", () => {
-    const peers = known();
+    const peers = peersWithB();
     expect(peers.distanceOf(b)).toBeUndefined();
-    const answered = (askedAtMs: number, atMs: number) => {
-      peers.heard(b, process, atMs);
-      peers.answered(b, 1, askedAtMs);
+    const recordRoundTrip = (askedAtMs: number, atMs: number) => {
+      peers.recordFrame(b, process, atMs);
+      peers.recordResponse(b, 1, askedAtMs);
     };
-    answered(0, 8);
-    answered(10, 13);
-    answered(20, 40);
+    recordRoundTrip(0, 8);
+    recordRoundTrip(10, 13);
+    recordRoundTrip(20, 40);
     expect(peers.distanceOf(b)).toBe(3);
-    answered(40_000, 40_009);
+    recordRoundTrip(40_000, 40_009);
     expect(peers.distanceOf(b)).toBe(3);
-    answered(80_000, 80_007);
+    recordRoundTrip(80_000, 80_007);
     expect(peers.distanceOf(b)).toBe(7);
-    peers.answered(b, 1, undefined);
+    peers.recordResponse(b, 1, undefined);
     expect(peers.distanceOf(b)).toBe(7);
   });
 
   it("keeps a peer marked unresponsive until it responds to a later request", () => {
-    const peers = known();
-    peers.gone(b, 10);
-    peers.gone(b, 20);
-    peers.answered(b, 10, 0);
-    expect(peers.isGone(b)).toBe(true);
-    peers.answered(b, 11, 0);
-    expect(peers.isGone(b)).toBe(false);
+    const peers = peersWithB();
+    peers.markUnresponsive(b, 10);
+    peers.markUnresponsive(b, 20);
+    peers.recordResponse(b, 10, 0);
+    expect(peers.isUnresponsive(b)).toBe(true);
+    peers.recordResponse(b, 11, 0);
+    expect(peers.isUnresponsive(b)).toBe(false);
   });
 
   it("tracks the minimum and the moving average of the forwarding latency", () => {
-    const peers = known();
-    peers.applied(b, 0, 10);
-    peers.applied(b, 100, 120);
-    expect(peers.forwardingTo(b)).toEqual({ leastMs: 10, typicalMs: 12 });
-    expect(peers.forwardingTo(c)).toEqual({ leastMs: undefined, typicalMs: undefined });
+    const peers = peersWithB();
+    peers.recordForwardLatency(b, 0, 10);
+    peers.recordForwardLatency(b, 100, 120);
+    expect(peers.forwardLatencyOf(b)).toEqual({ leastMs: 10, typicalMs: 12 });
+    expect(peers.forwardLatencyOf(c)).toEqual({ leastMs: undefined, typicalMs: undefined });
   });
 
   it("bounds the number of tracked stores", () => {
-    const peers = known();
-    for (let index = 0; index < 1_000; index++) peers.heard(`s${index}` as StoreId, `p${index}` as ProposerId, 0);
+    const peers = peersWithB();
+    for (let index = 0; index < 1_000; index++) peers.recordFrame(`s${index}` as StoreId, `p${index}` as ProposerId, 0);
     expect(peers.storeOf("p999" as ProposerId)).toBe("s999");
     expect(peers.storeOf("p1" as ProposerId)).toBeUndefined();
   });

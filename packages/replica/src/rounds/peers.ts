@@ -3,7 +3,7 @@ import type { Message } from "../api/frame.ts";
 import { leastPeerProtocol, peerProtocol, protocolOf } from "../api/protocol.ts";
 
 /** The minimum sample of the current and the previous time window. */
-class Least {
+class WindowedMinimum {
   #current = Number.POSITIVE_INFINITY;
   #previous = Number.POSITIVE_INFINITY;
   #endMs = 0;
@@ -27,11 +27,11 @@ class Least {
 interface Peer {
   process: ProposerId;
   protocol: number;
-  heardAtMs: number;
+  lastFrameAtMs: number;
   /** The last attempt before the peer was marked unresponsive. Only a response to a later attempt clears the mark. */
-  goneSince: number | undefined;
-  readonly distance: Least;
-  readonly forwarded: Least;
+  unresponsiveSince: number | undefined;
+  readonly distance: WindowedMinimum;
+  readonly forwarded: WindowedMinimum;
   /** The moving average of the forwarding latency. */
   typicalMs: number | undefined;
 }
@@ -58,23 +58,23 @@ export class Peers {
   }
 
   /** Records that a frame from the store arrived on a connection that supports versions up to `protocol`. */
-  heard(store: StoreId, process: ProposerId, nowMs: number, protocol: number = leastPeerProtocol): void {
+  recordFrame(store: StoreId, process: ProposerId, nowMs: number, protocol: number = leastPeerProtocol): void {
     const peer = this.#peers.get(store);
     if (peer !== undefined) {
       peer.process = process;
       peer.protocol = protocol;
-      peer.heardAtMs = nowMs;
+      peer.lastFrameAtMs = nowMs;
       return;
     }
     if (this.#peers.size >= peersMax) this.#peers.clear();
-    const [distance, forwarded] = [new Least(), new Least()];
-    const unknown = { goneSince: undefined, typicalMs: undefined };
-    this.#peers.set(store, { process, protocol, heardAtMs: nowMs, distance, forwarded, ...unknown });
+    const [distance, forwarded] = [new WindowedMinimum(), new WindowedMinimum()];
+    const unknown = { unresponsiveSince: undefined, typicalMs: undefined };
+    this.#peers.set(store, { process, protocol, lastFrameAtMs: nowMs, distance, forwarded, ...unknown });
   }
 
   /** Records whether the store's last frame reported disk space for new data. */
-  hasRoom(store: StoreId, hasRoom: boolean): void {
-    if (!hasRoom) this.#full.add(store);
+  setHasSpace(store: StoreId, hasSpace: boolean): void {
+    if (!hasSpace) this.#full.add(store);
     else if (this.#full.size > 0) this.#full.delete(store);
   }
 
@@ -95,19 +95,19 @@ export class Peers {
 
   /** Whether the store has no disk space for new data. With `sinceMs`, only a report since then counts. */
   isFull(store: StoreId, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
-    return this.#full.has(store) && (this.#peers.get(store)?.heardAtMs ?? sinceMs) >= sinceMs;
+    return this.#full.has(store) && (this.#peers.get(store)?.lastFrameAtMs ?? sinceMs) >= sinceMs;
   }
 
   /** Records that the store's latest frame responded to an attempt. */
-  answered(store: StoreId, attempt: number, askedAtMs: number | undefined): void {
+  recordResponse(store: StoreId, attempt: number, sentAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
-    if (askedAtMs !== undefined) peer.distance.add(peer.heardAtMs - askedAtMs, peer.heardAtMs);
-    if (peer.goneSince !== undefined && attempt > peer.goneSince) peer.goneSince = undefined;
+    if (sentAtMs !== undefined) peer.distance.add(peer.lastFrameAtMs - sentAtMs, peer.lastFrameAtMs);
+    if (peer.unresponsiveSince !== undefined && attempt > peer.unresponsiveSince) peer.unresponsiveSince = undefined;
   }
 
   /** Records that operations forwarded to the store at `sentAtMs` were chosen. */
-  applied(store: StoreId, sentAtMs: number, nowMs: number): void {
+  recordForwardLatency(store: StoreId, sentAtMs: number, nowMs: number): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
     const tookMs = nowMs - sentAtMs;
@@ -116,13 +116,13 @@ export class Peers {
   }
 
   /** Marks a store as unresponsive. Nothing is forwarded to it until it responds to an attempt after `lastAttempt`. */
-  gone(store: StoreId, lastAttempt: number): void {
+  markUnresponsive(store: StoreId, lastAttempt: number): void {
     const peer = this.#peers.get(store);
-    if (peer !== undefined) peer.goneSince ??= lastAttempt;
+    if (peer !== undefined) peer.unresponsiveSince ??= lastAttempt;
   }
 
-  isGone(store: StoreId): boolean {
-    return this.#peers.get(store)?.goneSince !== undefined;
+  isUnresponsive(store: StoreId): boolean {
+    return this.#peers.get(store)?.unresponsiveSince !== undefined;
   }
 
   /** Returns the store of a process, according to its last frame. */
@@ -135,7 +135,7 @@ export class Peers {
    * Whether the store's process supports a message kind, according to the protocol version of its last frame on any
    * stream. False until a frame has been received.
    */
-  understands(store: StoreId, kind: Message["body"]["kind"]): boolean {
+  supports(store: StoreId, kind: Message["body"]["kind"]): boolean {
     const spoken = store === this.#self ? peerProtocol : (this.#peers.get(store)?.protocol ?? 0);
     return spoken >= protocolOf(kind);
   }
@@ -145,8 +145,8 @@ export class Peers {
     return this.#peers.get(store)?.process;
   }
 
-  heardAtMs(store: StoreId): number | undefined {
-    return this.#peers.get(store)?.heardAtMs;
+  lastFrameAtMs(store: StoreId): number | undefined {
+    return this.#peers.get(store)?.lastFrameAtMs;
   }
 
   /** Returns the minimum recent round-trip time to the store. */
@@ -155,7 +155,7 @@ export class Peers {
   }
 
   /** The minimum and recent average latency from forwarding operations until the store reports them as chosen. */
-  forwardingTo(store: StoreId): { readonly leastMs: number | undefined; readonly typicalMs: number | undefined } {
+  forwardLatencyOf(store: StoreId): { readonly leastMs: number | undefined; readonly typicalMs: number | undefined } {
     const peer = this.#peers.get(store);
     return { leastMs: peer?.forwarded.value, typicalMs: peer?.typicalMs };
   }

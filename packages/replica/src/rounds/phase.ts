@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { Answer, Observed, Quorum, Refused, StoreId } from "@quorate/synod";
 import type { Context } from "./exchange.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
@@ -9,11 +9,11 @@ import type { Clock } from "../api/ports.ts";
 export interface Gate {
   readonly isOpen: boolean;
   /** Resolves with whether the gate opened by `untilMs`. Resolves early if a later configuration supersedes it. */
-  opened(untilMs: number): Promise<boolean>;
+  waitUntilOpen(untilMs: number): Promise<boolean>;
 }
 
 /** The members that a phase addresses, the quorum that it needs, and its configuration (R2). */
-export interface Electorate {
+export interface QuorumContext {
   readonly context: Context;
   readonly members: readonly Member[];
   readonly quorum: Quorum;
@@ -35,31 +35,37 @@ export interface PhaseOptions {
   /** The reply to substitute when a store confirms the value that this node already has. */
   readonly confirmed?: Observed;
   /** Called for each reply, with whether it counts as a vote. */
-  readonly heard?: (store: StoreId, counts: boolean) => void;
+  readonly onResponse?: (store: StoreId, counts: boolean) => void;
 }
 
 /** Evaluates the replies to one kind of request. */
-export interface Judge<Reply extends AnswerBody, Verdict extends { readonly kind: string }> {
+export interface PhaseRule<Reply extends ResponseBody, Verdict extends { readonly kind: string }> {
   /** Whether a body is a valid reply to the request. */
-  readonly counts: (body: AnswerBody) => body is Reply;
-  readonly verdict: (electorate: Electorate, answers: readonly Answer<Reply | Refused>[]) => Verdict;
+  readonly counts: (body: ResponseBody) => body is Reply;
+  readonly verdict: (quorumContext: QuorumContext, responses: readonly Answer<Reply | Refused>[]) => Verdict;
 }
 
 /** The positive replies, which do not shorten the phase's timeout. */
-const assents: ReadonlySet<AnswerBody["kind"]> = new Set(["promised", "accepted", "observed", "collected", "kept"]);
+const positiveKinds: ReadonlySet<ResponseBody["kind"]> = new Set([
+  "promised",
+  "accepted",
+  "observed",
+  "collected",
+  "kept",
+]);
 
-const refusal: Refused = { kind: "refused" };
+const rejection: Refused = { kind: "refused" };
 
 /** One request to a set of stores, from sending until a verdict or the timeout. */
-export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: string }> {
-  readonly electorate: Electorate;
+export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: string }> {
+  readonly quorumContext: QuorumContext;
   /** When the phase times out. The first negative reply brings this forward. */
   dueMs: number;
   /** The time to the verdict or the timeout. It stays 0 if the phase is ended for another reason. */
   tookMs = 0;
   /** The latency of each reply, if detailed reporting is enabled. */
-  answeredAfterMs: number[] | undefined;
-  readonly #judge: Judge<Reply, Verdict>;
+  responseTimesMs: number[] | undefined;
+  readonly #rule: PhaseRule<Reply, Verdict>;
   readonly #timeouts: AdaptiveTimeout;
   readonly #clock: Pick<Clock, "now">;
   readonly #startedAtMs: number;
@@ -70,31 +76,31 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
    */
   readonly #isMeasured: boolean;
   readonly #confirmed: PhaseOptions["confirmed"];
-  readonly #heard: PhaseOptions["heard"];
-  readonly #answers: Answer<Reply | Refused>[] = [];
-  #dissent: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
+  readonly #onResponse: PhaseOptions["onResponse"];
+  readonly #responses: Answer<Reply | Refused>[] = [];
+  #firstRejection: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
   /** Called once with the verdict. Undefined afterwards. */
   #end: ((phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void) | undefined;
 
   constructor(
-    electorate: Electorate,
-    judge: Judge<Reply, Verdict>,
+    quorumContext: QuorumContext,
+    rule: PhaseRule<Reply, Verdict>,
     timeouts: AdaptiveTimeout,
     clock: Pick<Clock, "now">,
-    { timeoutMs, until, confirmed, heard }: PhaseOptions,
+    { timeoutMs, until, confirmed, onResponse }: PhaseOptions,
     end: (phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void,
   ) {
-    const isMeasured = timeoutMs === undefined && until === undefined && heard === undefined;
-    this.electorate = electorate;
+    const isMeasured = timeoutMs === undefined && until === undefined && onResponse === undefined;
+    this.quorumContext = quorumContext;
     this.#isMeasured = isMeasured;
     this.#timeoutMs = timeoutMs ?? (isMeasured ? timeouts.timeoutMs : timeouts.roundMs);
     this.#startedAtMs = clock.now();
     this.dueMs = this.#startedAtMs + this.#timeoutMs;
-    this.#judge = judge;
+    this.#rule = rule;
     this.#timeouts = timeouts;
     this.#clock = clock;
     this.#confirmed = confirmed;
-    this.#heard = heard;
+    this.#onResponse = onResponse;
     this.#end = end;
   }
 
@@ -103,42 +109,44 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   }
 
   /** The stores that replied, in order. */
-  get answered(): readonly StoreId[] {
-    return this.#answers.map(({ from }) => from);
+  get responders(): readonly StoreId[] {
+    return this.#responses.map(({ from }) => from);
   }
 
   /** Records a store's reply. Returns true if `dueMs` moved earlier. */
-  hear(from: StoreId, said: AnswerBody): boolean {
-    const body = said.kind === "confirmed" ? (this.#confirmed ?? said) : said;
-    const counts = this.#judge.counts(body);
-    this.#answers.push({ from, reply: counts ? body : refusal });
-    this.answeredAfterMs?.push(this.#clock.now() - this.#startedAtMs);
-    this.#heard?.(from, counts);
-    const verdict = this.#judge.verdict(this.electorate, this.#answers);
+  recordResponse(from: StoreId, response: ResponseBody): boolean {
+    const body = response.kind === "confirmed" ? (this.#confirmed ?? response) : response;
+    const counts = this.#rule.counts(body);
+    this.#responses.push({ from, reply: counts ? body : rejection });
+    this.responseTimesMs?.push(this.#clock.now() - this.#startedAtMs);
+    this.#onResponse?.(from, counts);
+    const verdict = this.#rule.verdict(this.quorumContext, this.#responses);
     if (verdict.kind !== "pending") {
       const now = this.#clock.now();
       this.tookMs = now - this.#startedAtMs;
-      this.#timeouts.ended(this.#startedAtMs, this.#dissent?.atMs, now);
+      this.#timeouts.recordVerdict(this.#startedAtMs, this.#firstRejection?.atMs, now);
       this.#finish(verdict as InTime<Verdict>);
       return false;
     }
-    if (assents.has(body.kind) || this.#dissent !== undefined) return false;
+    if (positiveKinds.has(body.kind) || this.#firstRejection !== undefined) return false;
     // One store rejected the request and the others may be down, so retrying soon is better than waiting for them.
     const atMs = this.#clock.now();
     const isConflict = body.kind === "conflict" && counts;
     // After a conflict the same store will promise a higher ballot, so the phase can end as lost without the others.
     const lost = isConflict ? ({ kind: "lost", highest: body.highest } as unknown as Verdict) : undefined;
-    this.#dissent = { atMs, verdict: lost };
-    this.dueMs = atMs + Math.min(this.#timeoutMs, isConflict ? this.#timeouts.conflictMs : this.#timeouts.dissentMs);
+    this.#firstRejection = { atMs, verdict: lost };
+    this.dueMs =
+      atMs + Math.min(this.#timeoutMs, isConflict ? this.#timeouts.conflictMs : this.#timeouts.rejectionWaitMs);
     return true;
   }
 
   /** Handles the timeout. */
-  giveUp(): void {
+  timeOut(): void {
     this.tookMs = this.#clock.now() - this.#startedAtMs;
-    if (this.#dissent?.verdict !== undefined) return this.#finish(this.#dissent.verdict as InTime<Verdict>);
-    if (this.#dissent !== undefined) this.#timeouts.lengthen();
-    else if (this.#isMeasured) this.#timeouts.missed(this.#timeoutMs);
+    if (this.#firstRejection?.verdict !== undefined)
+      return this.#finish(this.#firstRejection.verdict as InTime<Verdict>);
+    if (this.#firstRejection !== undefined) this.#timeouts.extendRejectionWait();
+    else if (this.#isMeasured) this.#timeouts.recordTimeout(this.#timeoutMs);
     this.end();
   }
 

@@ -4,12 +4,12 @@ import { expect, it } from "vitest";
 import { Ballots } from "../acceptor/ballots.ts";
 import type { Exchange } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import type { Electorate } from "./phase.ts";
+import type { QuorumContext } from "./phase.ts";
 import { Rounds } from "./rounds.ts";
 
 const roundMs = 300;
 const store = "s" as StoreId;
-const electorate: Electorate = {
+const quorumContext: QuorumContext = {
   context: { cluster: "c", epoch: 1, configuration: "i" },
   members: [{ node: "n", store, address: "a" } as Member],
   quorum: quorumOf([store]),
@@ -17,31 +17,31 @@ const electorate: Electorate = {
 };
 
 /** Creates a `Rounds` instance that sends its requests through the given function. */
-function start(ask: Exchange["ask"]) {
+function start(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
-  return { clock, ballots, rounds: new Rounds({ exchange: { ask }, ballots, clock, roundMs }) };
+  return { clock, ballots, rounds: new Rounds({ exchange: { request }, ballots, clock, roundMs }) };
 }
 
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {
   const { clock, ballots, rounds } = start(() => () => {});
   for (let time = 0; time < 50; time++) {
-    const collecting = rounds.collect(electorate, "k", ballots.draw(1));
+    const collecting = rounds.collect(quorumContext, "k", ballots.draw(1));
     await clock.advance(roundMs);
     expect(await collecting).toEqual({ kind: "late" });
   }
-  const preparing = rounds.prepare(electorate, "k", ballots.draw(1));
+  const preparing = rounds.prepare(quorumContext, "k", ballots.draw(1));
   await clock.advance(roundMs);
   expect(await Promise.race([preparing, Promise.resolve("waits")])).toEqual({ kind: "late" });
 });
 
 it("a phase that ends while its request is still being sent leaves no pending request behind", async () => {
-  let asked = 0;
+  let pendingRequests = 0;
   const { rounds } = start((_, __, ___, onAnswer) => {
-    asked++;
+    pendingRequests++;
     onAnswer(store, { kind: "refused", why: "not-voting", detail: "just opened" });
-    return () => void asked--;
+    return () => void pendingRequests--;
   });
-  expect(await rounds.read(electorate, "k", { deadline: 1_000, held: undefined })).toEqual({ kind: "unsettled" });
-  expect(asked).toBe(0);
+  expect(await rounds.read(quorumContext, "k", { deadline: 1_000, cached: undefined })).toEqual({ kind: "unsettled" });
+  expect(pendingRequests).toBe(0);
 });

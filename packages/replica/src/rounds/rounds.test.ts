@@ -2,7 +2,7 @@ import { type Ballot, type ProposerId, absurdJump, compareBallots, zeroBallot } 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { changeTo } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import type { AnswerBody } from "../api/frame.ts";
+import type { ResponseBody } from "../api/frame.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 let node: ScriptedMember;
@@ -11,22 +11,22 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-const absent: AnswerBody = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot };
-const accepted: AnswerBody = { kind: "accepted", nextPromised: true };
+const absent: ResponseBody = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot };
+const accepted: ResponseBody = { kind: "accepted", nextPromised: true };
 const other = (counter: number, epoch = 3): Ballot => ({ epoch, counter, proposer: "zz" as ProposerId });
 const write = (key = "k") =>
   node.replica
     .change(key, () => ({ kind: "write", payload: Uint8Array.of(1), output: "done" }), node.clock.now() + 60_000)
     .catch((error: unknown) => error);
 
-function ballotIn(sent: Sent | undefined): Ballot {
-  if (sent?.question.body.kind !== "prepare" && sent?.question.body.kind !== "accept") throw new Error("no ballot");
-  return sent.question.body.ballot;
+function ballotOfRequest(sent: Sent | undefined): Ballot {
+  if (sent?.request.body.kind !== "prepare" && sent?.request.body.kind !== "accept") throw new Error("no ballot");
+  return sent.request.body.ballot;
 }
 
-function epochsIn(sent: Sent | undefined): readonly number[] {
-  if (sent?.question.body.kind !== "adopt") throw new Error("no links");
-  return sent.question.body.links.map(({ configuration }) => configuration.epoch);
+function adoptedEpochsOf(sent: Sent | undefined): readonly number[] {
+  if (sent?.request.body.kind !== "adopt") throw new Error("no links");
+  return sent.request.body.links.map(({ configuration }) => configuration.epoch);
 }
 
 describe("a Paxos phase", () => {
@@ -40,9 +40,9 @@ describe("a Paxos phase", () => {
   it("completes at a quorum without waiting for an unresponsive member", async () => {
     const result = write();
     const [toB] = await node.take("prepare");
-    node.answer(toB, absent);
+    node.respond(toB, absent);
     const [accept] = await node.take("accept");
-    node.answer(accept, accepted);
+    node.respond(accept, accepted);
     await node.clock.settle();
     expect(await result).toMatchObject({ output: "done", version: 1 });
     expect(node.clock.now()).toBe(0);
@@ -50,32 +50,32 @@ describe("a Paxos phase", () => {
 
   it("does not count duplicate responses from one member as a quorum", async () => {
     void write();
-    node.store.hold("write");
+    node.store.block("write");
     const [toB] = await node.take("prepare");
-    for (let copy = 0; copy < 3; copy++) node.answer(toB, absent);
+    for (let copy = 0; copy < 3; copy++) node.respond(toB, absent);
     expect(await node.take("accept")).toEqual([]);
   });
 
   it("does not count a member twice if it responds to another member's request", async () => {
     void write();
-    node.store.hold("write");
+    node.store.block("write");
     const [toB, toC] = await node.take("prepare");
-    node.answer(toB, absent);
-    node.answer(toC, absent, { from: { node: "b", store: node.b.store, process: "x" as ProposerId } });
+    node.respond(toB, absent);
+    node.respond(toC, absent, { from: { node: "b", store: node.b.store, process: "x" as ProposerId } });
     expect(await node.take("accept")).toEqual([]);
-    node.answer(toC, absent);
+    node.respond(toC, absent);
     expect(await node.take("accept")).toHaveLength(2);
   });
 
-  it.each<readonly [string, AnswerBody]>([
+  it.each<readonly [string, ResponseBody]>([
     ["a read response", { kind: "observed", accepted: zeroBallot, value: undefined }],
     ["an accept response", accepted],
     ["a reserve response", { kind: "reserved" }],
   ])("treats %s to a prepare as a rejection", async (_, body) => {
     void write();
     const [toB, toC] = await node.take("prepare");
-    node.answer(toB, body);
-    node.answer(toC, body);
+    node.respond(toB, body);
+    node.respond(toC, body);
     expect(await node.take("accept")).toEqual([]);
     await node.clock.advance(testLimits.backoffMaxMs);
     expect(await node.take("prepare")).not.toEqual([]);
@@ -86,28 +86,28 @@ describe("a Paxos phase", () => {
     const first = await node.take("prepare");
     await node.clock.advance(testLimits.roundMs + testLimits.backoffMaxMs);
     const second = await node.take("prepare");
-    expect(compareBallots(ballotIn(second[0]), ballotIn(first[0]))).toBeGreaterThan(0);
-    for (const sent of first) node.answer(sent, absent);
+    expect(compareBallots(ballotOfRequest(second[0]), ballotOfRequest(first[0]))).toBeGreaterThan(0);
+    for (const sent of first) node.respond(sent, absent);
     expect(await node.take("accept")).toEqual([]);
-    node.answer(second[0], absent);
+    node.respond(second[0], absent);
     const [accept] = await node.take("accept");
-    expect(ballotIn(accept)).toEqual(ballotIn(second[0]));
+    expect(ballotOfRequest(accept)).toEqual(ballotOfRequest(second[0]));
   });
 
   it("is retried with a higher ballot after a conflict", async () => {
     void write();
     const [toB, toC] = await node.take("prepare");
-    for (const sent of [toB, toC]) node.answer(sent, { kind: "conflict", highest: other(500) });
+    for (const sent of [toB, toC]) node.respond(sent, { kind: "conflict", highest: other(500) });
     await node.clock.advance(testLimits.backoffMaxMs);
     const [again] = await node.take("prepare");
-    expect(compareBallots(ballotIn(again), other(500))).toBeGreaterThan(0);
+    expect(compareBallots(ballotOfRequest(again), other(500))).toBeGreaterThan(0);
     expect(node.events).toContainEqual({ kind: "conflict", phase: "prepare", highest: other(500) });
   });
 });
 
 describe("a phase that one of the two peers rejects immediately", () => {
   /** Runs a write in which b responds immediately and c after `delayMs`. Resolves with its duration. */
-  async function writeWith(ofB: AnswerBody, delayMs: number): Promise<number> {
+  async function timeWrite(ofB: ResponseBody, delayMs: number): Promise<number> {
     const result = write(`k${++written}`);
     let isOver = false;
     void result.then(() => (isOver = true));
@@ -115,33 +115,33 @@ describe("a phase that one of the two peers rejects immediately", () => {
     const arriving: (readonly [atMs: number, sent: Sent])[] = [];
     while (!isOver && node.clock.now() - startedMs < 10_000) {
       for (const sent of await node.take("prepare", "accept")) {
-        if (sent.frame.to === node.b.store) node.answer(sent, ofB);
+        if (sent.frame.to === node.b.store) node.respond(sent, ofB);
         else arriving.push([node.clock.now() + delayMs, sent]);
       }
       await node.clock.advance(1);
       const due = arriving.filter(([atMs]) => atMs <= node.clock.now());
       arriving.splice(0, due.length);
-      for (const [, sent] of due) node.answer(sent, sent.question.body.kind === "prepare" ? absent : accepted);
+      for (const [, sent] of due) node.respond(sent, sent.request.body.kind === "prepare" ? absent : accepted);
     }
     return node.clock.now() - startedMs;
   }
   let written = 0;
-  const refusal: AnswerBody = { kind: "refused", why: "wrong-store", detail: "another store is here" };
+  const rejection: ResponseBody = { kind: "refused", why: "wrong-store", detail: "another store is here" };
 
   it("completes without delay if the other peer is fast", async () => {
-    expect(await writeWith(refusal, 2)).toBeLessThan(10);
+    expect(await timeWrite(rejection, 2)).toBeLessThan(10);
   });
 
   it("still reaches a quorum if the other peer is slow, and remembers the longer wait", async () => {
     const slowMs = testLimits.roundMs / 2;
-    expect(await writeWith(refusal, slowMs)).toBeLessThan(2_000);
-    expect(await writeWith(refusal, slowMs)).toBeLessThan(2 * slowMs + 20);
+    expect(await timeWrite(rejection, slowMs)).toBeLessThan(2_000);
+    expect(await timeWrite(rejection, slowMs)).toBeLessThan(2 * slowMs + 20);
   });
 
   it("is retried well before the round timeout if the other peer is down", async () => {
     void write();
     const [toB] = await node.take("prepare");
-    node.answer(toB, { kind: "conflict", highest: other(500) });
+    node.respond(toB, { kind: "conflict", highest: other(500) });
     await node.clock.advance(testLimits.roundMs / 10 + testLimits.backoffMaxMs);
     expect(await node.take("prepare")).not.toEqual([]);
   });
@@ -150,11 +150,11 @@ describe("a phase that one of the two peers rejects immediately", () => {
     void write();
     for (let time = 1; time <= 6; time++) {
       const [toB] = await node.take("prepare");
-      node.answer(toB, { kind: "conflict", highest: other(500 * time) });
+      node.respond(toB, { kind: "conflict", highest: other(500 * time) });
       await node.clock.advance(testLimits.roundMs / 10 + testLimits.backoffMaxMs);
     }
     const [toB] = await node.take("prepare");
-    expect(compareBallots(ballotIn(toB), other(3000))).toBeGreaterThan(0);
+    expect(compareBallots(ballotOfRequest(toB), other(3000))).toBeGreaterThan(0);
   });
 });
 
@@ -163,7 +163,7 @@ describe("R2: a phase whose configuration is superseded", () => {
     void write();
     await node.take("prepare");
     const { joint } = changeTo(node.last, [node.self, node.b]);
-    node.ask(node.b, joint, { kind: "adopt", links: [joint] });
+    node.request(node.b, joint, { kind: "adopt", links: [joint] });
     await node.clock.settle();
     await node.clock.advance(testLimits.backoffMaxMs);
     const again = await node.take("prepare");
@@ -174,7 +174,7 @@ describe("R2: a phase whose configuration is superseded", () => {
 describe("R20: an implausibly high ballot counter", () => {
   const poison = other(absurdJump * 2);
 
-  it.each<readonly [string, AnswerBody]>([
+  it.each<readonly [string, ResponseBody]>([
     ["a conflict", { kind: "conflict", highest: poison }],
     [
       "the accepted ballot of a promise",
@@ -184,19 +184,19 @@ describe("R20: an implausibly high ballot counter", () => {
   ])("is reported, treated as a rejection and not adopted when it appears in %s", async (_, body) => {
     void write();
     const [toB, toC] = await node.take("prepare");
-    for (const sent of [toB, toC]) node.answer(sent, body);
+    for (const sent of [toB, toC]) node.respond(sent, body);
     expect(await node.take("accept")).toEqual([]);
     expect(node.events).toContainEqual(expect.objectContaining({ kind: "absurd-counter", counter: poison.counter }));
     await node.clock.advance(testLimits.backoffMaxMs);
     const [again] = await node.take("prepare");
-    expect(ballotIn(again).counter).toBeLessThan(1000);
+    expect(ballotOfRequest(again).counter).toBeLessThan(1000);
   });
 
   it("is rejected and not adopted when it appears in a request", async () => {
-    const answers = node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: poison });
+    const responses = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: poison });
     await node.clock.settle();
-    expect(answers).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
-    const read = node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50) });
+    expect(responses).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
+    const read = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50) });
     await node.clock.settle();
     expect(read).toMatchObject([{ kind: "promised" }]);
   });
@@ -204,16 +204,16 @@ describe("R20: an implausibly high ballot counter", () => {
 
 describe("R1: a ballot must have the epoch of its message", () => {
   it.each([2, 4])("rejects a ballot of epoch %i in a message of epoch 3", async (epoch) => {
-    const prepare = node.ask(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50, epoch) });
+    const prepare = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50, epoch) });
     const value = Uint8Array.of(1);
-    const accept = node.ask(node.b, node.last, {
+    const accept = node.request(node.b, node.last, {
       kind: "accept",
       key: "k",
       ballot: other(50, epoch),
       value,
       next: undefined,
     });
-    const next = node.ask(node.b, node.last, {
+    const next = node.request(node.b, node.last, {
       kind: "accept",
       key: "k",
       ballot: other(50),
@@ -221,7 +221,7 @@ describe("R1: a ballot must have the epoch of its message", () => {
       next: other(51, epoch),
     });
     await node.clock.settle();
-    for (const answers of [prepare, accept, next]) expect(answers).toMatchObject([{ why: "wrong-epoch" }]);
+    for (const responses of [prepare, accept, next]) expect(responses).toMatchObject([{ why: "wrong-epoch" }]);
     expect(node.store.batches.at(-1)?.registers.map(([key]) => key)).not.toContain("k");
   });
 });
@@ -231,38 +231,38 @@ describe("R2: updating a member that reports an older epoch", () => {
     void write("x");
     void write("y");
     for (const sent of await node.take("prepare")) {
-      if (sent.frame.to === node.b.store) node.answer(sent, { kind: "refused", why: "behind", epoch: 1 });
+      if (sent.frame.to === node.b.store) node.respond(sent, { kind: "refused", why: "behind", epoch: 1 });
     }
     const adoptions = await node.take("adopt");
-    expect(adoptions.map((sent) => [sent.frame.to, epochsIn(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
+    expect(adoptions.map((sent) => [sent.frame.to, adoptedEpochsOf(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
   });
 
   it("sends the missing configurations even if the rejection arrives after a quorum", async () => {
     const reading = node.replica.read("k", node.clock.now() + 60_000);
     const [toB, toC] = await node.take("read");
     const nothing = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
-    node.answer(toC, nothing);
+    node.respond(toC, nothing);
     expect(await reading).toBeUndefined();
-    node.answer(toB, { kind: "refused", why: "behind", epoch: 1 });
+    node.respond(toB, { kind: "refused", why: "behind", epoch: 1 });
     const adoptions = await node.take("adopt");
-    expect(adoptions.map((sent) => [sent.frame.to, epochsIn(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
+    expect(adoptions.map((sent) => [sent.frame.to, adoptedEpochsOf(sent)])).toEqual([[node.b.store, [1, 2, 3]]]);
   });
 
   it("ignores a rejection from another cluster or addressed to another process", async () => {
     void write();
     const [toB] = await node.take("prepare");
-    node.answer(toB, { kind: "refused", why: "behind", epoch: 1 }, { cluster: "another" });
+    node.respond(toB, { kind: "refused", why: "behind", epoch: 1 }, { cluster: "another" });
     const process = "before" as ProposerId;
     const answer = { kind: "answer", attempt: 1, process, body: { kind: "refused", why: "behind", epoch: 1 } } as const;
-    node.answer(toB, answer.body, { messages: [answer] });
+    node.respond(toB, answer.body, { messages: [answer] });
     expect(await node.take("adopt")).toEqual([]);
   });
 
   it("sends the entire history to a store without a configuration (R3)", async () => {
     void write();
     const [toB] = await node.take("prepare");
-    node.answer(toB, { kind: "refused", why: "behind", epoch: 0 });
+    node.respond(toB, { kind: "refused", why: "behind", epoch: 0 });
     const [adoption] = await node.take("adopt");
-    expect(epochsIn(adoption)).toEqual([1, 2, 3]);
+    expect(adoptedEpochsOf(adoption)).toEqual([1, 2, 3]);
   });
 });

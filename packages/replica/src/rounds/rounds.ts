@@ -19,9 +19,9 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../content/churn-map.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
-import type { AnswerBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
-import { type Electorate, type Gate, type InTime, type Judge, Phase, type PhaseOptions } from "./phase.ts";
+import { type QuorumContext, type Gate, type InTime, type PhaseRule, Phase, type PhaseOptions } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** Whether every store has responded to a collect request. */
@@ -36,18 +36,18 @@ const late = { kind: "late" } as const;
  * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
  */
 export class Rounds {
-  readonly #exchange: Pick<Exchange, "ask">;
+  readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;
   readonly #timeouts: AdaptiveTimeout;
-  readonly #judges: Judges;
+  readonly #rules: PhaseRules;
   readonly #delays: Delays | undefined;
-  readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "electorate" | "giveUp" | "end">, true>();
+  readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
   #wakesAtMs: number = Number.POSITIVE_INFINITY;
   #cancelWake: () => void = () => {};
   #stopped = false;
 
   constructor(options: {
-    readonly exchange: Pick<Exchange, "ask">;
+    readonly exchange: Pick<Exchange, "request">;
     readonly ballots: Ballots;
     readonly clock: Clock;
     readonly roundMs: number;
@@ -57,7 +57,7 @@ export class Rounds {
     this.#exchange = options.exchange;
     this.#clock = options.clock;
     this.#timeouts = new AdaptiveTimeout(options.roundMs);
-    this.#judges = judgesWith(options.ballots);
+    this.#rules = createPhaseRules(options.ballots);
   }
 
   /** The moving average of the phase latency. */
@@ -71,50 +71,51 @@ export class Rounds {
   }
 
   prepare(
-    electorate: Electorate,
+    quorumContext: QuorumContext,
     key: string,
     ballot: Ballot,
-    { isThorough, ...options }: PrepareOptions = {},
+    { needsAllMembers, ...options }: PrepareOptions = {},
   ): Promise<InTime<PrepareVerdict>> {
-    const judge = isThorough === true ? this.#judges.thoroughPrepare : this.#judges.prepare;
-    return this.#phase(electorate, { kind: "prepare", key, ballot }, judge, options);
+    const rule = needsAllMembers === true ? this.#rules.thoroughPrepare : this.#rules.prepare;
+    return this.#phase(quorumContext, { kind: "prepare", key, ballot }, rule, options);
   }
 
   accept(
-    electorate: Electorate,
+    quorumContext: QuorumContext,
     key: string,
     proposal: { readonly ballot: Ballot; readonly value: Uint8Array; readonly next: Ballot | undefined },
     options: PhaseOptions = {},
   ): Promise<InTime<AcceptVerdict>> {
     const { ballot, value, next } = proposal;
-    return this.#phase(electorate, { kind: "accept", key, ballot, value, next }, this.#judges.accept, options);
+    return this.#phase(quorumContext, { kind: "accept", key, ballot, value, next }, this.#rules.accept, options);
   }
 
   /**
    * Requests that the members remove a tombstone (R14, step b), and waits for all replies. Each store decides
    * independently.
    */
-  collect(electorate: Electorate, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
+  collect(quorumContext: QuorumContext, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
     const options = { timeoutMs: this.#timeouts.roundMs };
-    return this.#phase(electorate, { kind: "collect", key, ballot }, this.#judges.collect, options);
+    return this.#phase(quorumContext, { kind: "collect", key, ballot }, this.#rules.collect, options);
   }
 
   /**
    * Runs a quorum read, until `deadline` or the phase timeout. If this process already has a value, the stores only
    * confirm its ballot, because a ballot identifies one value (R15).
    */
-  read(electorate: Electorate, key: string, asked: ReadOptions): Promise<InTime<ReadVerdict>> {
-    const { deadline, held, isThorough, heard } = asked;
-    const { gate } = electorate;
-    if (gate?.isOpen === false) return this.#behind(gate, deadline, () => this.read(electorate, key, asked));
+  read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadVerdict>> {
+    const { deadline, cached, needsAllMembers, onResponse } = readOptions;
+    const { gate } = quorumContext;
+    if (gate?.isOpen === false)
+      return this.#afterGate(gate, deadline, () => this.read(quorumContext, key, readOptions));
     const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
-    const judge = isThorough === true ? this.#judges.thoroughRead : this.#judges.read;
+    const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
     const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs };
-    if (heard !== undefined) options.heard = heard;
-    if (held?.value === undefined) return this.#phase(electorate, { kind: "read", key }, judge, options);
-    const { accepted, value } = held;
+    if (onResponse !== undefined) options.onResponse = onResponse;
+    if (cached?.value === undefined) return this.#phase(quorumContext, { kind: "read", key }, rule, options);
+    const { accepted, value } = cached;
     options.confirmed = { kind: "observed", accepted, value };
-    return this.#phase(electorate, { kind: "confirm", key, ballot: accepted }, judge, options);
+    return this.#phase(quorumContext, { kind: "confirm", key, ballot: accepted }, rule, options);
   }
 
   /** Ends all running phases without a verdict. Later phases end immediately. */
@@ -129,82 +130,82 @@ export class Rounds {
    * for removed members would take until the timeout.
    */
   supersede(configuration: string): void {
-    for (const phase of this.#open.keys()) if (phase.electorate.context.configuration !== configuration) phase.end();
+    for (const phase of this.#open.keys()) if (phase.quorumContext.context.configuration !== configuration) phase.end();
   }
 
-  #phase<Reply extends AnswerBody, Verdict extends { readonly kind: string }>(
-    electorate: Electorate,
+  #phase<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
+    quorumContext: QuorumContext,
     body: FencedBody,
-    judge: Judge<Reply, Verdict>,
+    rule: PhaseRule<Reply, Verdict>,
     options: PhaseOptions,
   ): Promise<InTime<Verdict>> {
     if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
-    const { gate } = electorate;
+    const { gate } = quorumContext;
     if (gate?.isOpen === false) {
-      return this.#behind(gate, Number.POSITIVE_INFINITY, () => this.#phase(electorate, body, judge, options));
+      return this.#afterGate(gate, Number.POSITIVE_INFINITY, () => this.#phase(quorumContext, body, rule, options));
     }
     return new Promise((resolve) => {
-      let forget = nothingAsked;
-      const phase = new Phase(electorate, judge, this.#timeouts, this.#clock, options, (ended, verdict) => {
-        forget();
+      let cancel = noop;
+      const phase = new Phase(quorumContext, rule, this.#timeouts, this.#clock, options, (ended, verdict) => {
+        cancel();
         this.#open.delete(ended);
-        if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#tellSlow(ended, body);
+        if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
         resolve(verdict);
       });
-      if (this.#delays?.isDetailed === true) phase.answeredAfterMs = [];
+      if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
       this.#open.set(phase, true);
-      this.#wakeAt(phase.dueMs);
+      this.#scheduleTimer(phase.dueMs);
       void options.until?.then(() => phase.end());
-      forget = this.#exchange.ask(electorate.members, electorate.context, body, (from, reply) => {
-        if (phase.hear(from, reply)) this.#wakeAt(phase.dueMs);
+      cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
+        if (phase.recordResponse(from, reply)) this.#scheduleTimer(phase.dueMs);
       });
       // The local store may have replied synchronously and ended the phase.
-      if (phase.isOver) forget();
+      if (phase.isOver) cancel();
     });
   }
 
   /** Starts a phase once the backup snapshot's gate is open, or times out if that takes too long (R25). */
-  async #behind<Verdict extends { readonly kind: string }>(
+  async #afterGate<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,
     begin: () => Promise<InTime<Verdict>>,
   ): Promise<InTime<Verdict>> {
-    const isOpen = await gate.opened(Math.min(deadline, this.#clock.now() + this.#timeouts.roundMs));
+    const isOpen = await gate.waitUntilOpen(Math.min(deadline, this.#clock.now() + this.#timeouts.roundMs));
     return isOpen ? begin() : late;
   }
 
-  #tellSlow({ electorate, answered, answeredAfterMs, tookMs }: Slow, body: FencedBody): void {
+  #reportSlowPhase({ quorumContext, responders, responseTimesMs, tookMs }: SlowPhase, body: FencedBody): void {
     const step = stepOf(body);
     if (step === undefined || !("key" in body)) return;
-    const silent = electorate.members.map(({ store }) => store).filter((store) => !answered.includes(store));
-    const answers = answeredAfterMs?.map((afterMs, at) => ({ store: answered[at] as StoreId, afterMs }));
-    const told = { key: body.key, step, tookMs, last: answered.at(-1), silent };
-    this.#delays?.onStep(answers === undefined ? told : { ...told, answers });
+    const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
+    const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
+    const slowStep = { key: body.key, step, tookMs, last: responders.at(-1), silent };
+    this.#delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
   }
 
   /**
    * Schedules the shared timer. One timer serves all phases, because nearly all of them end long before their timeout.
    */
-  #wakeAt(dueMs: number): void {
+  #scheduleTimer(dueMs: number): void {
     if (this.#wakesAtMs <= dueMs) return;
     this.#cancelWake();
     this.#wakesAtMs = dueMs;
-    this.#cancelWake = this.#clock.after(Math.max(0, dueMs - this.#clock.now()), () => this.#endDue());
+    this.#cancelWake = this.#clock.after(Math.max(0, dueMs - this.#clock.now()), () => this.#timeOutDuePhases());
   }
 
-  #endDue(): void {
+  #timeOutDuePhases(): void {
     this.#wakesAtMs = Number.POSITIVE_INFINITY;
     const now = this.#clock.now();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const phase of this.#open.keys()) {
       if (phase.dueMs > now) nextMs = Math.min(nextMs, phase.dueMs);
-      else phase.giveUp();
+      else phase.timeOut();
     }
-    if (nextMs < Number.POSITIVE_INFINITY) this.#wakeAt(nextMs);
+    if (nextMs < Number.POSITIVE_INFINITY) this.#scheduleTimer(nextMs);
   }
 }
 
-type Slow = Pick<Phase<never, never>, "electorate" | "answered" | "answeredAfterMs" | "tookMs">;
+type SlowPhase = Pick<Phase<never, never>, "quorumContext" | "responders" | "responseTimesMs" | "tookMs">;
 
 /** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
 function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
@@ -213,70 +214,73 @@ function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
 }
 
 /** The placeholder for `cancel` until the request is sent. */
-function nothingAsked(): void {}
+function noop(): void {}
 
 export interface PrepareOptions extends PhaseOptions {
   /** Whether to wait for all members before treating the register as absent. */
-  readonly isThorough?: boolean;
+  readonly needsAllMembers?: boolean;
 }
 
 export interface ReadOptions {
   readonly deadline: number;
-  readonly held: Register | undefined;
+  readonly cached: Register | undefined;
   /** Whether to wait for all members before treating the read as inconclusive. */
-  readonly isThorough?: boolean;
-  readonly heard?: PhaseOptions["heard"];
+  readonly needsAllMembers?: boolean;
+  readonly onResponse?: PhaseOptions["onResponse"];
 }
 
-interface Judges {
-  readonly prepare: Judge<Promised | Conflict, PrepareVerdict>;
-  readonly thoroughPrepare: Judge<Promised | Conflict, PrepareVerdict>;
-  readonly accept: Judge<Accepted | Conflict, AcceptVerdict>;
-  readonly read: Judge<Observed, ReadVerdict>;
-  readonly thoroughRead: Judge<Observed, ReadVerdict>;
-  readonly collect: Judge<Collected | Kept, CollectVerdict>;
+interface PhaseRules {
+  readonly prepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
+  readonly thoroughPrepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
+  readonly accept: PhaseRule<Accepted | Conflict, AcceptVerdict>;
+  readonly read: PhaseRule<Observed, ReadVerdict>;
+  readonly thoroughRead: PhaseRule<Observed, ReadVerdict>;
+  readonly collect: PhaseRule<Collected | Kept, CollectVerdict>;
 }
 
 /**
  * Builds the reply evaluators. They track the ballots in replies, and ignore a reply with an implausible counter (R20).
  */
-function judgesWith(ballots: Ballots): Judges {
-  const isConflict = (body: AnswerBody): body is Conflict => body.kind === "conflict" && ballots.meet(body.highest);
-  const read: Judges["read"] = {
-    counts: (body): body is Observed => body.kind === "observed" && ballots.meet(body.accepted),
-    verdict: ({ quorum, since, context }, answers) => readVerdict(quorum, context.epoch, answers, since),
+function createPhaseRules(ballots: Ballots): PhaseRules {
+  const isConflict = (body: ResponseBody): body is Conflict =>
+    body.kind === "conflict" && ballots.observeBallot(body.highest);
+  const read: PhaseRules["read"] = {
+    counts: (body): body is Observed => body.kind === "observed" && ballots.observeBallot(body.accepted),
+    verdict: ({ quorum, since, context }, responses) => readVerdict(quorum, context.epoch, responses, since),
   };
-  const prepare: Judges["prepare"] = {
+  const prepare: PhaseRules["prepare"] = {
     counts: (body): body is Promised | Conflict =>
-      body.kind === "promised" ? ballots.meet(body.accepted) && ballots.meet(body.floor) : isConflict(body),
-    verdict: ({ quorum }, answers) => prepareVerdict(quorum, answers),
+      body.kind === "promised"
+        ? ballots.observeBallot(body.accepted) && ballots.observeBallot(body.floor)
+        : isConflict(body),
+    verdict: ({ quorum }, responses) => prepareVerdict(quorum, responses),
   };
   return {
     prepare,
     thoroughPrepare: {
       counts: prepare.counts,
-      verdict: (electorate, answers) => {
-        const verdict = prepare.verdict(electorate, answers);
+      verdict: (quorumContext, responses) => {
+        const verdict = prepare.verdict(quorumContext, responses);
         const isOpen = verdict.kind === "won" && verdict.found.value === undefined;
-        return isOpen && answers.length < electorate.members.length ? { kind: "pending" } : verdict;
+        return isOpen && responses.length < quorumContext.members.length ? { kind: "pending" } : verdict;
       },
     },
     accept: {
       counts: (body): body is Accepted | Conflict => body.kind === "accepted" || isConflict(body),
-      verdict: ({ quorum }, answers) => acceptVerdict(quorum, answers),
+      verdict: ({ quorum }, responses) => acceptVerdict(quorum, responses),
     },
     read,
     thoroughRead: {
       counts: read.counts,
-      verdict: (electorate, answers) => {
-        const verdict = read.verdict(electorate, answers);
-        const isOpen = verdict.kind === "unsettled" && answers.length < electorate.members.length;
+      verdict: (quorumContext, responses) => {
+        const verdict = read.verdict(quorumContext, responses);
+        const isOpen = verdict.kind === "unsettled" && responses.length < quorumContext.members.length;
         return isOpen ? { kind: "pending" } : verdict;
       },
     },
     collect: {
       counts: (body): body is Collected | Kept => body.kind === "collected" || body.kind === "kept",
-      verdict: ({ members }, answers) => ({ kind: answers.length === members.length ? "answered" : "pending" }),
+      verdict: ({ members }, responses) => ({ kind: responses.length === members.length ? "answered" : "pending" }),
     },
   };
 }

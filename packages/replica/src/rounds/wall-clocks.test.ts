@@ -13,26 +13,26 @@ function clocksAt(start: number) {
   const state = { steady: 0, wall: start, members: members("a") };
   const clock = { now: () => state.steady, wall: () => state.wall, after: () => () => {}, defer: () => {} };
   const clocks = new WallClocks("a" as StoreId, clock, () => state.members);
-  const hear = (store: string, wallMs: number, agreedMs?: number) =>
-    clocks.heard(
+  const receiveTime = (store: string, wallMs: number, agreedMs?: number) =>
+    clocks.recordFrame(
       store as StoreId,
       `${store}1` as ProposerId,
       agreedMs === undefined ? { wallMs } : { wallMs, agreedMs },
     );
-  return { state, clocks, hear };
+  return { state, clocks, hear: receiveTime };
 }
 
 it("R24: the cluster time is the time that a majority of the members' clocks has reached", () => {
-  const { state, clocks, hear } = clocksAt(1_000_000);
+  const { state, clocks, hear: receiveTime } = clocksAt(1_000_000);
   expect(clocks.time()).toBe(1_000_000);
   state.members = members("a", "b", "c");
   expect(clocks.time()).toBeUndefined();
-  hear("b", 1_000_010);
+  receiveTime("b", 1_000_010);
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_000, 1_000_010]);
   // One clock is an hour ahead, then an hour behind.
-  hear("c", 4_600_000);
+  receiveTime("c", 4_600_000);
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_010, 1_000_010]);
-  hear("c", -2_600_000);
+  receiveTime("c", -2_600_000);
   expect(clocks.time()).toBe(1_000_000);
   // The local clock jumps, while the other clocks advance normally.
   state.steady += 500;
@@ -44,13 +44,13 @@ it("R24: a restarted node adopts the cluster time from a member that knows all c
   const knowing = clocksAt(1_000_000);
   knowing.state.members = members("a", "b", "c");
   knowing.hear("b", 1_600_000);
-  expect(knowing.clocks.toTell("b" as StoreId)).toEqual({ wallMs: 1_000_000 });
+  expect(knowing.clocks.timeFieldsFor("b" as StoreId)).toEqual({ wallMs: 1_000_000 });
   knowing.hear("c", 1_000_000);
-  expect(knowing.clocks.toTell("c" as StoreId)).toEqual({ wallMs: 1_000_000, agreedMs: 1_000_000 });
+  expect(knowing.clocks.timeFieldsFor("c" as StoreId)).toEqual({ wallMs: 1_000_000, agreedMs: 1_000_000 });
   // The member with the wrong clock restarts while the third member is down.
-  const { state, clocks, hear } = clocksAt(1_600_000);
+  const { state, clocks, hear: receiveTime } = clocksAt(1_600_000);
   state.members = members("a", "b", "c");
-  hear("b", 1_000_000, 1_000_000);
+  receiveTime("b", 1_000_000, 1_000_000);
   state.steady += 700;
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_700, 1_000_700]);
 });
@@ -58,12 +58,12 @@ it("R24: a restarted node adopts the cluster time from a member that knows all c
 it("the cluster time ignores members of an older release that never report their time", () => {
   const { state, clocks } = clocksAt(1_000_000);
   state.members = members("a", "b", "c");
-  const hear = () => {
-    for (const store of ["b", "c"]) clocks.heard(store as StoreId, `${store}1` as ProposerId, {});
+  const receiveTime = () => {
+    for (const store of ["b", "c"]) clocks.recordFrame(store as StoreId, `${store}1` as ProposerId, {});
   };
-  hear();
+  receiveTime();
   state.steady += 4_000;
-  hear();
+  receiveTime();
   expect(clocks.time()).toBeUndefined();
   state.steady += 2_000;
   expect(clocks.time()).toBe(1_000_000);
@@ -71,14 +71,14 @@ it("the cluster time ignores members of an older release that never report their
 
 it("the time is sent to each member once a second, and immediately after that member restarts", () => {
   const { state, clocks } = clocksAt(5);
-  const told = (store: string) => clocks.toTell(store as StoreId).wallMs;
-  const start = (process: string) => clocks.heard("b" as StoreId, process as ProposerId, {});
+  const timeSentTo = (store: string) => clocks.timeFieldsFor(store as StoreId).wallMs;
+  const start = (process: string) => clocks.recordFrame("b" as StoreId, process as ProposerId, {});
   start("b1");
-  expect([told("b"), told("b"), told("c"), told("")]).toEqual([5, undefined, 5, undefined]);
+  expect([timeSentTo("b"), timeSentTo("b"), timeSentTo("c"), timeSentTo("")]).toEqual([5, undefined, 5, undefined]);
   start("b1");
-  expect(told("b")).toBeUndefined();
+  expect(timeSentTo("b")).toBeUndefined();
   start("b2");
-  expect(told("b")).toBe(5);
+  expect(timeSentTo("b")).toBe(5);
   state.steady = 1_000;
-  expect(told("b")).toBe(5);
+  expect(timeSentTo("b")).toBe(5);
 });

@@ -4,17 +4,17 @@ import type { Frame } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** The interval at which the wall-clock time is piggybacked on a frame to each member. */
-const tellEveryMs = 1_000;
+const reportIntervalMs = 1_000;
 
 /** A member that sends frames without the time for this long runs a release that does not report it. */
-const muteMs = 5_000;
+const reportTimeoutMs = 5_000;
 
 /** The maximum number of stores that are tracked. A cluster has far fewer. */
 const storesMax = 64;
 
-export type Told = Pick<Frame, "wallMs" | "agreedMs">;
+export type TimeFields = Pick<Frame, "wallMs" | "agreedMs">;
 
-const nothing: Told = {};
+const noFields: TimeFields = {};
 
 /**
  * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would expire things early
@@ -29,7 +29,7 @@ export class WallClocks {
   readonly #clocks = new Map<StoreId, number>();
   /** The time reported by a node that knows the clocks of all members. */
   #agreed: number | undefined;
-  readonly #toldAtMs = new Map<StoreId, number>();
+  readonly #reportedAtMs = new Map<StoreId, number>();
   readonly #processes = new Map<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>();
 
   constructor(self: StoreId, clock: Clock, configuration: () => Configuration | undefined) {
@@ -39,22 +39,24 @@ export class WallClocks {
   }
 
   /** Returns the time fields for a frame to this store, if they are due. */
-  toTell(store: StoreId | ""): Told {
-    if (store === "" || this.#clock.wall === undefined) return nothing;
+  timeFieldsFor(store: StoreId | ""): TimeFields {
+    if (store === "" || this.#clock.wall === undefined) return noFields;
     const now = this.#clock.now();
-    if (now - (this.#toldAtMs.get(store) ?? Number.NEGATIVE_INFINITY) < tellEveryMs) return nothing;
-    if (this.#toldAtMs.size >= storesMax) this.#toldAtMs.clear();
-    this.#toldAtMs.set(store, now);
+    if (now - (this.#reportedAtMs.get(store) ?? Number.NEGATIVE_INFINITY) < reportIntervalMs) return noFields;
+    if (this.#reportedAtMs.size >= storesMax) this.#reportedAtMs.clear();
+    this.#reportedAtMs.set(store, now);
     const wallMs = this.#clock.wall();
-    const { times, members } = this.#known();
-    return members > 0 && times.length === members ? { wallMs, agreedMs: now + passedBy(times, members) } : { wallMs };
+    const { times, members } = this.#knownClocks();
+    return members > 0 && times.length === members
+      ? { wallMs, agreedMs: now + majorityTime(times, members) }
+      : { wallMs };
   }
 
   /** Records the time fields of a received frame, which may be absent. */
-  heard(store: StoreId, process: ProposerId, { wallMs, agreedMs }: Told): void {
+  recordFrame(store: StoreId, process: ProposerId, { wallMs, agreedMs }: TimeFields): void {
     if (this.#processes.get(store)?.id !== process) {
       // The sender has no readings yet, so include the time in the response.
-      this.#toldAtMs.delete(store);
+      this.#reportedAtMs.delete(store);
       if (this.#processes.size >= storesMax) this.#processes.clear();
       this.#processes.set(store, { id: process, sinceMs: this.#clock.now() });
     }
@@ -67,7 +69,7 @@ export class WallClocks {
 
   /** Returns the time that a majority of the members' clocks has reached, or undefined if too few clocks are known. */
   time(): number | undefined {
-    return this.#agreedOr(passedBy);
+    return this.#clusterTime(majorityTime);
   }
 
   /**
@@ -75,11 +77,11 @@ export class WallClocks {
    * expiry computed from it never fires early.
    */
   timeAtMost(): number | undefined {
-    return this.#agreedOr((times, members) => times.toReversed()[majority(members) - 1] as number);
+    return this.#clusterTime((times, members) => times.toReversed()[majority(members) - 1] as number);
   }
 
-  #agreedOr(choose: (times: readonly number[], members: number) => number): number | undefined {
-    const { times, members } = this.#known();
+  #clusterTime(choose: (times: readonly number[], members: number) => number): number | undefined {
+    const { times, members } = this.#knownClocks();
     if (members === 0) return undefined;
     // With one clock wrong and another unknown, it is impossible to decide which of two readings is right.
     const isUnsure = times.length < members;
@@ -88,24 +90,24 @@ export class WallClocks {
   }
 
   /** Returns the known clocks of the members, latest first. */
-  #known(): { readonly times: readonly number[]; readonly members: number } {
+  #knownClocks(): { readonly times: readonly number[]; readonly members: number } {
     const configuration = this.#configuration();
     const ownMs = this.#clock.wall?.();
     if (configuration === undefined || ownMs === undefined) return { times: [], members: 0 };
     const now = this.#clock.now();
-    const telling = membersOf(configuration).filter(({ store }) => !this.#isMute(store, now));
-    const times = telling.flatMap(({ store }) =>
+    const reporting = membersOf(configuration).filter(({ store }) => !this.#reportsNoTime(store, now));
+    const times = reporting.flatMap(({ store }) =>
       store === this.#self ? ownMs - now : (this.#clocks.get(store) ?? []),
     );
-    return { times: times.toSorted((a, b) => b - a), members: telling.length };
+    return { times: times.toSorted((a, b) => b - a), members: reporting.length };
   }
 
-  #isMute(store: StoreId, now: number): boolean {
+  #reportsNoTime(store: StoreId, now: number): boolean {
     const process = this.#processes.get(store);
-    return process !== undefined && !this.#clocks.has(store) && now - process.sinceMs > muteMs;
+    return process !== undefined && !this.#clocks.has(store) && now - process.sinceMs > reportTimeoutMs;
   }
 }
 
-function passedBy(times: readonly number[], members: number): number {
+function majorityTime(times: readonly number[], members: number): number {
   return times[majority(members) - 1] as number;
 }

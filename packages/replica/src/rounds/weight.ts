@@ -1,5 +1,5 @@
 import type { Message } from "../api/frame.ts";
-import { answerWeight } from "../operations/batch.ts";
+import { estimateResultBytes } from "../operations/batch.ts";
 
 /** The fixed overhead of a message, excluding its strings and bytes. */
 const fixed = 256;
@@ -28,7 +28,7 @@ export function weightOf({ body }: Message): number {
         fixed + 4 * body.key.length,
       );
     case "attempted":
-      return body.answers.reduce((sum, answer) => sum + answerWeight(answer), fixed);
+      return body.answers.reduce((sum, answer) => sum + estimateResultBytes(answer), fixed);
     default:
       return fixed + weightOfPart(body);
   }

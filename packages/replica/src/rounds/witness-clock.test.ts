@@ -18,7 +18,7 @@ describe("the clock of a witness", () => {
         { ...createManualClock(), wall: () => trueMs + offMs },
         () => configuration,
       );
-      for (const { store } of [b, w]) clocks.heard(store, "p" as ProposerId, { wallMs: trueMs });
+      for (const { store } of [b, w]) clocks.recordFrame(store, "p" as ProposerId, { wallMs: trueMs });
       expect([clocks.time(), clocks.timeAtMost()]).toEqual([trueMs, trueMs]);
     },
   );

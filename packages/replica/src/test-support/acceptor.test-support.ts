@@ -13,7 +13,7 @@ import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import { AcceptorHost, type AcceptorHostOptions } from "../acceptor/acceptor-host.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { readStore } from "../core.ts";
-import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { AcceptPublisher } from "../learning/accept-publisher.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/index.ts";
@@ -50,7 +50,7 @@ export function changeTo(
  * Returns the history of a cluster that grows from its first member (epoch 1) to all members (joint at epoch 2, stable
  * at epoch 3).
  */
-export function growthTo(
+export function growthHistory(
   members: readonly [Member, ...Member[]],
   id: ConfigurationId = "c1" as ConfigurationId,
 ): {
@@ -63,45 +63,45 @@ export function growthTo(
   return { first: link, ...changeTo(link, members) };
 }
 
-type HeldMethod = "write" | "get" | "list" | "erase";
+type StoreMethod = "write" | "get" | "list" | "erase";
 
 /** A store whose calls a test can block, fail and inspect. */
-export interface HeldStore extends AcceptorStore {
+export interface ControlledStore extends AcceptorStore {
   readonly batches: StoreBatch[];
   /** Blocks calls of this method until the returned function is called. */
-  hold(method: HeldMethod): () => void;
+  block(method: StoreMethod): () => void;
   /** Makes all further calls of this method reject. */
-  fail(method: HeldMethod): void;
+  fail(method: StoreMethod): void;
 }
 
-export function createHeldStore(disk: MemoryDisk = createMemoryDisk()): HeldStore {
+export function createControlledStore(disk: MemoryDisk = createMemoryDisk()): ControlledStore {
   const store = createMemoryStore(disk);
   const batches: StoreBatch[] = [];
-  const held = new Map<string, Promise<void>>();
+  const blocked = new Map<string, Promise<void>>();
   const failing = new Set<string>();
-  const pass = async (method: string) => {
-    await held.get(method);
+  const intercept = async (method: string) => {
+    await blocked.get(method);
     if (failing.has(method)) throw new Error(`the disk fails at ${method}`);
   };
   return {
     batches,
-    hold: (method) => {
+    block: (method) => {
       const { promise, resolve } = Promise.withResolvers<void>();
-      held.set(method, promise);
+      blocked.set(method, promise);
       return () => {
-        if (held.get(method) === promise) held.delete(method);
+        if (blocked.get(method) === promise) blocked.delete(method);
         resolve();
       };
     },
     fail: (method) => failing.add(method),
     open: () => store.open(),
-    get: (keys) => pass("get").then(() => store.get(keys)),
-    list: (after, entriesMax, bytesMax) => pass("list").then(() => store.list(after, entriesMax, bytesMax)),
+    get: (keys) => intercept("get").then(() => store.get(keys)),
+    list: (after, entriesMax, bytesMax) => intercept("list").then(() => store.list(after, entriesMax, bytesMax)),
     write: (batch) => {
       batches.push(batch);
-      return pass("write").then(() => store.write(batch));
+      return intercept("write").then(() => store.write(batch));
     },
-    erase: () => pass("erase").then(() => store.erase()),
+    erase: () => intercept("erase").then(() => store.erase()),
     close: () => store.close(),
   };
 }
@@ -110,7 +110,7 @@ type PageLimits = Pick<AcceptorHostOptions, "pageEntriesMax" | "pageBytesMax">;
 
 export interface TestHost {
   readonly host: AcceptorHost;
-  readonly store: HeldStore;
+  readonly store: ControlledStore;
   readonly clock: ManualClock;
   readonly self: Member;
   readonly events: ReplicaEvent[];
@@ -118,13 +118,13 @@ export interface TestHost {
   /** The epochs of the adoptions that the host reported. */
   readonly adopted: number[];
   /** Sends a request in a configuration, and returns the array that will receive its response. */
-  ask(body: FencedBody | ControlBody, link?: Link): AnswerBody[];
+  request(body: FencedBody | ControlBody, link?: Link): ResponseBody[];
 }
 
 /** Starts a host on a newly formatted store that belongs to no cluster. */
 async function startHost(limits: PageLimits): Promise<TestHost> {
   const clock = createManualClock();
-  const store = createHeldStore();
+  const store = createControlledStore();
   let drawn = 0;
   const opened = await readStore({ store, random: { uint32: () => ++drawn } }, await store.open());
   store.batches.length = 0;
@@ -146,27 +146,27 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
     mayVote: () => true,
     mayBegin: () => true,
     onWritten: (key, register) => publisher.written(key, register),
-    standing: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
+    replicationLag: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
     onFollow: (body, from, answer) => publisher.follow(body, from, answer),
   });
   const self: Member = { ...memberOf("self"), store: opened.state.identity.store };
-  const ask: TestHost["ask"] = (body, link) => {
-    const answers: AnswerBody[] = [];
+  const request: TestHost["request"] = (body, link) => {
+    const answers: ResponseBody[] = [];
     const { epoch, id } = link?.configuration ?? { epoch: 0, id: "" };
-    host.ask({ cluster, to: self.store, epoch, configuration: id }, body, "asker", (answer) => answers.push(answer));
+    host.submit({ cluster, to: self.store, epoch, configuration: id }, body, "asker", (answer) => answers.push(answer));
     return answers;
   };
-  return { host, store, clock, self, events, fatal, adopted, ask };
+  return { host, store, clock, self, events, fatal, adopted, request };
 }
 
 /** Starts a host whose store is the only member of a cluster. */
 export async function startMember(
   limits: PageLimits = { pageEntriesMax: 100, pageBytesMax: 1024 },
-): Promise<TestHost & ReturnType<typeof growthTo>> {
+): Promise<TestHost & ReturnType<typeof growthHistory>> {
   const test = await startHost(limits);
-  const growth = growthTo([test.self, memberOf("b"), memberOf("c")]);
-  const formed = test.host.form(cluster, growth.first, undefined);
+  const growth = growthHistory([test.self, memberOf("b"), memberOf("c")]);
+  const formed = test.host.formCluster(cluster, growth.first, undefined);
   await test.clock.settle();
   await formed;
   test.store.batches.length = 0;

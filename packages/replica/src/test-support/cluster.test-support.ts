@@ -10,7 +10,7 @@ import { openReplica } from "../open-replica.ts";
 import type { AcceptorStore, Clock, Failpoint, Random, ReplicaEvent, Transport } from "../api/ports.ts";
 import type { Commands } from "../api/command.ts";
 import type { Delays } from "../api/delays.ts";
-import type { Attention, Replica, ReplicaLimits } from "../api/replica.ts";
+import type { WriteSubscription, Replica, ReplicaLimits } from "../api/replica.ts";
 import { encodeText } from "../content/text.ts";
 
 /** A real-time clock. The tests of this package wait for conditions, never for a fixed time. */
@@ -93,7 +93,7 @@ export interface TestClusterOptions {
   readonly limits?: Partial<ReplicaLimits>;
   readonly firstLevel?: number;
   readonly commands?: Commands;
-  readonly attention?: Attention;
+  readonly attention?: WriteSubscription;
   readonly delays?: Delays;
   /** The failpoint of every node. */
   readonly failpoint?: Failpoint;

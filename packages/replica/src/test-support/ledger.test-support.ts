@@ -5,14 +5,14 @@ import type { Frame } from "../api/frame.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
 /** The output of a change that the ledger tracks. */
-export type Deed =
+export type LedgerOutput =
   | { readonly kind: "appended" }
   | { readonly kind: "mismatch" }
   /** `tags` lists the tags that the deleted value contained. */
   | { readonly kind: "deleted"; readonly tags: readonly string[] };
 
 /** Returns the tags in a register. */
-function tagsIn(current: Pick<Current, "payload"> | undefined): readonly string[] {
+function tagsOf(current: Pick<Current, "payload"> | undefined): readonly string[] {
   return current === undefined ? [] : decodeText(current.payload).split(";").slice(0, -1);
 }
 
@@ -20,21 +20,24 @@ function tagsIn(current: Pick<Current, "payload"> | undefined): readonly string[
  * Appends a tag. With `expected`, it appends only if the key has that revision, or is absent if the revision is
  * undefined.
  */
-export function appending(tag: string, expected: { readonly revision: string | undefined } | "anything"): Change<Deed> {
+export function appendTag(
+  tag: string,
+  expected: { readonly revision: string | undefined } | "anything",
+): Change<LedgerOutput> {
   return (current) => {
     if (expected !== "anything" && expected.revision !== current?.revision) {
       return { kind: "keep", output: { kind: "mismatch" } };
     }
-    const payload = encodeText([...tagsIn(current), tag].map((each) => `${each};`).join(""));
+    const payload = encodeText([...tagsOf(current), tag].map((each) => `${each};`).join(""));
     return { kind: "write", payload, output: { kind: "appended" } };
   };
 }
 
 /** Deletes the key and outputs the tags that it contained. */
-export const deleting: Change<Deed> = (current) =>
+export const deleteKey: Change<LedgerOutput> = (current) =>
   current === undefined
     ? { kind: "keep", output: { kind: "mismatch" } }
-    : { kind: "delete", output: { kind: "deleted", tags: tagsIn(current) } };
+    : { kind: "delete", output: { kind: "deleted", tags: tagsOf(current) } };
 
 /** Compares revisions in the replica's order. The result is negative if `a` is older. */
 export function compareRevisions(a: string, b: string): number {
@@ -83,13 +86,13 @@ export class Ledger {
   }
 
   /** Records the outcome of an append. `since` is the newest revision that was known when the operation started. */
-  appended(key: string, tag: string, outcome: Outcome, revision?: string, since?: string): void {
+  recordAppend(key: string, tag: string, outcome: Outcome, revision?: string, since?: string): void {
     this.#tags.set(tag, { key, outcome });
-    if (revision !== undefined) this.#seen(key, revision, since, `the write of ${tag}`, true);
+    if (revision !== undefined) this.#checkRevision(key, revision, since, `the write of ${tag}`, true);
   }
 
   /** Records a successful compare-and-set on `base`. No other one may succeed on that revision. */
-  replaced(key: string, base: string | undefined, tag: string): void {
+  recordCompareAndSet(key: string, base: string | undefined, tag: string): void {
     if (base === undefined) return;
     const rival = this.#bases.get(`${key} ${base}`);
     if (rival !== undefined) this.problems.push(`${key}: ${rival} and ${tag} both replaced revision ${base}`);
@@ -97,22 +100,22 @@ export class Ledger {
   }
 
   /** Records that a delete is about to be sent, after which the key may be absent. */
-  deletes(key: string): void {
+  beginDelete(key: string): void {
     this.#deleted.add(key);
   }
 
-  deleted(key: string, result: Deed | "unknown"): void {
+  deleted(key: string, result: LedgerOutput | "unknown"): void {
     if (result === "unknown") this.#lossy.add(key);
-    else if (result.kind === "deleted") for (const tag of result.tags) this.#find(key, tag);
+    else if (result.kind === "deleted") for (const tag of result.tags) this.#countTag(key, tag);
   }
 
-  read(key: string, current: Current | undefined, since: string | undefined): void {
-    if (current !== undefined) this.#seen(key, current.revision, since, "a read", false);
+  recordRead(key: string, current: Current | undefined, since: string | undefined): void {
+    if (current !== undefined) this.#checkRevision(key, current.revision, since, "a read", false);
     else if (since !== undefined && !this.#deleted.has(key)) this.problems.push(`${key}: a read found nothing`);
   }
 
   /** Checks, for every accept in a frame, that its ballot never carries two different values (R15). */
-  overhear({ messages }: Frame): void {
+  checkAccepts({ messages }: Frame): void {
     for (const { body } of messages) {
       if (body.kind !== "accept") continue;
       const { ballot, value } = body;
@@ -124,12 +127,12 @@ export class Ledger {
   }
 
   /** Records the final value of a key, which accounts for its remaining tags. */
-  final(key: string, current: Current | undefined): void {
-    for (const tag of tagsIn(current)) this.#find(key, tag);
+  recordFinal(key: string, current: Current | undefined): void {
+    for (const tag of tagsOf(current)) this.#countTag(key, tag);
   }
 
   /** Checks that acknowledged tags appear exactly once, unknown ones at most once, and the others never. */
-  settle(): void {
+  checkOutcomes(): void {
     for (const [tag, { key, outcome }] of this.#tags) {
       const count = this.#found.get(tag) ?? 0;
       const isLost = outcome === "applied" && count === 0 && !this.#lossy.has(key);
@@ -138,13 +141,13 @@ export class Ledger {
     }
   }
 
-  #find(key: string, tag: string): void {
+  #countTag(key: string, tag: string): void {
     const entry = this.#tags.get(tag);
     if (entry !== undefined && entry.key !== key) this.problems.push(`${tag} of ${entry.key} is in ${key}`);
     this.#found.set(tag, (this.#found.get(tag) ?? 0) + 1);
   }
 
-  #seen(key: string, revision: string, since: string | undefined, what: string, isNew: boolean): void {
+  #checkRevision(key: string, revision: string, since: string | undefined, what: string, isNew: boolean): void {
     const order = since === undefined ? 1 : compareRevisions(revision, since);
     if (order < 0 || (isNew && order === 0)) {
       this.problems.push(`${key}: ${what} has revision ${revision}, after ${since} was known`);

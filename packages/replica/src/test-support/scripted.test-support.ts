@@ -1,13 +1,19 @@
 import type { Link, Member, NodeId } from "@quorate/membership";
 import type { ProposerId } from "@quorate/synod";
-import { type HeldStore, cluster, createHeldStore, growthTo, memberOf } from "./acceptor.test-support.ts";
+import {
+  type ControlledStore,
+  cluster,
+  createControlledStore,
+  growthHistory,
+  memberOf,
+} from "./acceptor.test-support.ts";
 import { testLimits } from "./cluster.test-support.ts";
 import type { Commands } from "../api/command.ts";
-import type { AnswerBody, Frame, Question, QuestionBody } from "../api/frame.ts";
+import type { ResponseBody, Frame, PeerRequest, RequestBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
 import type { MemoryDisk } from "../memory/index.ts";
 import { openReplica } from "../open-replica.ts";
-import type { FrameReceiver, Link as Way, ReplicaEvent } from "../api/ports.ts";
+import type { FrameReceiver, PeerConnection as Way, ReplicaEvent } from "../api/ports.ts";
 import type { Replica, ReplicaLimits } from "../api/replica.ts";
 
 /** A request that the replica sent, and the frame that contained it. */
@@ -15,28 +21,28 @@ export interface Sent {
   /** The destination address. */
   readonly to: string;
   readonly frame: Frame;
-  readonly question: Question;
+  readonly request: PeerRequest;
 }
 
 /** A real replica on a manual clock, whose peers are simulated by the test. */
 export interface Scripted {
   readonly replica: Replica;
   readonly clock: ManualClock;
-  readonly store: HeldStore;
+  readonly store: ControlledStore;
   readonly events: ReplicaEvent[];
   readonly self: Member;
   /** Runs pending tasks, and returns the requests of these kinds that were sent since the last call. */
-  readonly take: (...kinds: readonly QuestionBody["kind"][]) => Promise<readonly Sent[]>;
+  readonly take: (...kinds: readonly RequestBody["kind"][]) => Promise<readonly Sent[]>;
   /** Runs pending tasks, and returns the responses sent on the replica's outgoing connections since the last call. */
-  readonly takeAnswers: () => Promise<readonly AnswerBody[]>;
+  readonly takeResponses: () => Promise<readonly ResponseBody[]>;
   /** Delivers a peer's response. `change` overrides fields of the frame. */
-  readonly answer: (sent: Sent | undefined, body: AnswerBody, change?: Partial<Frame>) => void;
+  readonly respond: (sent: Sent | undefined, body: ResponseBody, change?: Partial<Frame>) => void;
   /** Delivers a peer's request, and returns the array that will receive the responses. */
-  readonly ask: (from: Member, link: Link, body: QuestionBody, change?: Partial<Frame>) => AnswerBody[];
+  readonly request: (from: Member, link: Link, body: RequestBody, change?: Partial<Frame>) => ResponseBody[];
 }
 
 /** A member whose peers respond only when the test does so for them. */
-export interface ScriptedMember extends Scripted, ReturnType<typeof growthTo> {
+export interface ScriptedMember extends Scripted, ReturnType<typeof growthHistory> {
   readonly b: Member;
   readonly c: Member;
 }
@@ -52,26 +58,26 @@ export async function startScripted(
   commands?: Commands,
 ): Promise<Scripted> {
   const clock = createManualClock();
-  const store = createHeldStore(disk);
+  const store = createControlledStore(disk);
   const events: ReplicaEvent[] = [];
   let receive: FrameReceiver = () => {};
   let sent: { readonly frame: Frame; readonly to: string }[] = [];
-  let answered: AnswerBody[] = [];
-  const ways = new Map<string, Way>();
+  let responded: ResponseBody[] = [];
+  const connections = new Map<string, Way>();
   const replica = await openReplica({
     node: "self" as NodeId,
     address: "memory://self",
     store,
     transport: {
       connect: (address) => {
-        const way = ways.get(address) ?? {
+        const connection = connections.get(address) ?? {
           send: (frame) => {
             sent.push({ frame, to: address });
-            for (const message of frame.messages) if (message.kind === "answer") answered.push(message.body);
+            for (const message of frame.messages) if (message.kind === "answer") responded.push(message.body);
           },
         };
-        ways.set(address, way);
-        return way;
+        connections.set(address, connection);
+        return connection;
       },
       listen: (receiver) => {
         receive = receiver;
@@ -113,34 +119,34 @@ export async function startScripted(
         ),
       );
     },
-    takeAnswers: async () => {
+    takeResponses: async () => {
       await clock.settle();
-      const answers = answered;
-      answered = [];
-      return answers;
+      const responses = responded;
+      responded = [];
+      return responses;
     },
-    answer: (asked, body, change = {}) => {
+    respond: (asked, body, change = {}) => {
       if (asked === undefined) throw new Error("there is no such question to answer");
-      const { frame, question } = asked;
+      const { frame, request } = asked;
       const store = frame.to === "" ? memberOf("unknown").store : frame.to;
       const from: Member = { ...memberOf("peer"), store };
-      const reply = { kind: "answer", attempt: question.attempt, process: frame.from.process, body } as const;
+      const reply = { kind: "answer", attempt: request.attempt, process: frame.from.process, body } as const;
       receive(
         { ...frameFrom(from, frame.epoch, frame.configuration), messages: [reply], ...change },
         { send: () => {} },
       );
     },
-    ask: (from, link, body, change = {}) => {
-      const answers: AnswerBody[] = [];
+    request: (from, link, body, change = {}) => {
+      const responses: ResponseBody[] = [];
       const back: Way = {
         send: ({ messages }) => {
-          for (const message of messages) if (message.kind === "answer") answers.push(message.body);
+          for (const message of messages) if (message.kind === "answer") responses.push(message.body);
         },
       };
       const { epoch, id } = link.configuration;
       const messages = [{ kind: "question", attempt: 1, body }] as const;
       receive({ ...frameFrom(from, epoch, id), messages, ...change }, back);
-      return answers;
+      return responses;
     },
   };
 }
@@ -152,15 +158,15 @@ export async function startScriptedMember(
   commands?: Commands,
 ): Promise<ScriptedMember> {
   const scripted = await startScripted(limits, disk, commands);
-  const { replica, self, clock, ask } = scripted;
+  const { replica, self, clock, request } = scripted;
   const forming = replica.form();
   await clock.settle();
   await forming;
   const [b, c] = [memberOf("b"), memberOf("c")];
   const { configuration } = replica.status();
   if (configuration?.kind !== "stable") throw new Error("no cluster was formed");
-  const growth = growthTo([self, b, c], configuration.id);
-  const adopted = ask(b, growth.last, { kind: "adopt", links: [growth.first, growth.joint, growth.last] });
+  const growth = growthHistory([self, b, c], configuration.id);
+  const adopted = request(b, growth.last, { kind: "adopt", links: [growth.first, growth.joint, growth.last] });
   await clock.settle();
   if (adopted[0]?.kind !== "adopted") throw new Error(`the configuration was not adopted: ${JSON.stringify(adopted)}`);
   return { ...scripted, ...growth, b, c };

@@ -1,5 +1,5 @@
 import type { Frame, Message } from "../api/frame.ts";
-import type { Clock, Link, Transport } from "../api/ports.ts";
+import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 
 /** The maximum number of queued bytes. Further frames are dropped, as in the real transport. */
 const queueBytesMax = 32 * 1024 * 1024;
@@ -14,7 +14,7 @@ export interface SlowLink {
 export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
   let sentBytes = 0;
   let freeAtMs = 0;
-  const slowed = (link: Link, clock: Clock): Link => ({
+  const throttle = (link: PeerConnection, clock: Clock): PeerConnection => ({
     send: (frame) => {
       const bytes = bytesOf(frame);
       const beginMs = Math.max(freeAtMs, clock.now());
@@ -27,10 +27,11 @@ export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
   return {
     sentBytes: () => sentBytes,
     transport: (transport, clock) => {
-      const links = new Map<string, Link>();
+      const links = new Map<string, PeerConnection>();
       return {
         connect: (to) => {
-          const link = links.get(to) ?? (to === address ? slowed(transport.connect(to), clock) : transport.connect(to));
+          const link =
+            links.get(to) ?? (to === address ? throttle(transport.connect(to), clock) : transport.connect(to));
           links.set(to, link);
           return link;
         },
@@ -43,10 +44,10 @@ export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
 
 /** Returns the size of a frame's values. The rest of the frame is negligible. */
 function bytesOf({ messages }: Frame): number {
-  return messages.flatMap(({ body }) => valuesIn(body)).reduce((sum, { length }) => sum + length, 0);
+  return messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
 }
 
-function valuesIn(body: Message["body"]): readonly Uint8Array[] {
+function valuesOf(body: Message["body"]): readonly Uint8Array[] {
   switch (body.kind) {
     case "fill":
       return body.copies.values;

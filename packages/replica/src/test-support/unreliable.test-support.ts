@@ -1,7 +1,7 @@
-import type { AcceptorStore, Clock, Link, Random, Transport } from "../api/ports.ts";
+import type { AcceptorStore, Clock, PeerConnection, Random, Transport } from "../api/ports.ts";
 
 /** The fault rates and delays of the network and the disk. A test may change them while it runs. */
-export interface Weather {
+export interface FaultRates {
   lossPercent: number;
   repeatPercent: number;
   delayMsMax: number;
@@ -11,19 +11,19 @@ export interface Weather {
 /** Wraps a transport so that it drops, duplicates, delays and reorders frames. */
 export function unreliableTransport(
   transport: Transport,
-  { clock, random, weather }: { readonly clock: Clock; readonly random: Random; readonly weather: Weather },
+  { clock, random, faults }: { readonly clock: Clock; readonly random: Random; readonly faults: FaultRates },
 ): Transport {
-  const links = new WeakMap<Link, Link>();
+  const links = new WeakMap<PeerConnection, PeerConnection>();
   const isHit = (percent: number) => random.uint32() % 100 < percent;
-  const wrap = (link: Link): Link => {
+  const wrap = (link: PeerConnection): PeerConnection => {
     const known = links.get(link);
     if (known !== undefined) return known;
-    const wrapped: Link = {
+    const wrapped: PeerConnection = {
       send: (frame) => {
-        if (isHit(weather.lossPercent)) return;
-        const copies = isHit(weather.repeatPercent) ? 2 : 1;
+        if (isHit(faults.lossPercent)) return;
+        const copies = isHit(faults.repeatPercent) ? 2 : 1;
         for (let copy = 0; copy < copies; copy++) {
-          clock.after(random.uint32() % (weather.delayMsMax + 1), () => link.send(frame));
+          clock.after(random.uint32() % (faults.delayMsMax + 1), () => link.send(frame));
         }
       },
     };
@@ -43,11 +43,11 @@ export function unreliableTransport(
  */
 export function slowStore(
   store: AcceptorStore,
-  { clock, random, weather }: { readonly clock: Clock; readonly random: Random; readonly weather: Weather },
+  { clock, random, faults }: { readonly clock: Clock; readonly random: Random; readonly faults: FaultRates },
 ): AcceptorStore {
   const pause = () =>
     new Promise<void>((resolve) => {
-      clock.after(random.uint32() % (weather.syncMsMax + 1), resolve);
+      clock.after(random.uint32() % (faults.syncMsMax + 1), resolve);
     });
   return {
     open: () => store.open(),

@@ -23,7 +23,7 @@ export interface VirtualCluster extends TestCluster {
 }
 
 /** The default timeout of an operation, and the timeout of `until`. */
-const patientMs = 5_000;
+const operationTimeoutMs = 5_000;
 const awaitedMsMax = 60_000;
 
 /** Starts nodes like {@link startTestCluster}. Virtual time advances continuously until the cluster is closed. */
@@ -34,12 +34,12 @@ export async function startVirtualCluster(
 ): Promise<VirtualCluster> {
   const clock = createManualClock();
   let isOver = false;
-  const flow = async () => {
+  const advanceUntilClosed = async () => {
     while (!isOver) await clock.advance(5);
   };
-  const flowing = flow();
+  const flowing = advanceUntilClosed();
   const cluster = await startTestCluster(names, seed, { ...options, clock });
-  const change: VirtualCluster["change"] = (node, key, change, timeoutMs = patientMs) =>
+  const change: VirtualCluster["change"] = (node, key, change, timeoutMs = operationTimeoutMs) =>
     node.replica.change(key, change, clock.now() + timeoutMs);
   return {
     ...cluster,
@@ -49,7 +49,7 @@ export async function startVirtualCluster(
       change(node, key, () => ({ kind: "write", payload: encodeText(text), output: undefined })),
     remove: (node, key) => change(node, key, () => ({ kind: "delete", output: undefined })),
     get: async (node, key) => {
-      const current = await node.replica.read(key, clock.now() + patientMs);
+      const current = await node.replica.read(key, clock.now() + operationTimeoutMs);
       return current && decodeText(current.payload);
     },
     pause: (ms) =>

@@ -74,6 +74,6 @@ export async function changeTo(
 }
 
 /** Whether a frame contains a request or a reply of this kind. */
-export function carries({ messages }: Frame, kind: Frame["messages"][number]["body"]["kind"]): boolean {
+export function containsKind({ messages }: Frame, kind: Frame["messages"][number]["body"]["kind"]): boolean {
   return messages.some(({ body }) => body.kind === kind);
 }

@@ -1,5 +1,5 @@
 import type { Frame } from "../api/frame.ts";
-import type { Clock, FrameReceiver, Link } from "../api/ports.ts";
+import type { Clock, FrameReceiver, PeerConnection } from "../api/ports.ts";
 
 /** How long a frame may take before a test fails instead of hanging. */
 const timeoutMs = 5_000;
@@ -7,7 +7,7 @@ const timeoutMs = 5_000;
 export interface Arrival {
   readonly frame: Frame;
   /** The connection on which to reply. */
-  readonly from: Link;
+  readonly from: PeerConnection;
 }
 
 /** Receives frames and returns them one at a time, in order. */

@@ -13,8 +13,8 @@ import {
   withCut,
 } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } from "@quorate/synod";
-import type { AnswerBody, Frame, Message, QuestionBody, Refusal } from "../api/frame.ts";
-import type { Standing } from "../api/standing.ts";
+import type { ResponseBody, Frame, Message, RequestBody, Rejection } from "../api/frame.ts";
+import type { ReplicationLag } from "../api/standing.ts";
 
 /** For each kind, a body with every field set, followed by variants with missing or empty fields. */
 type Samples<Body extends { readonly kind: string }> = {
@@ -24,7 +24,7 @@ type Samples<Body extends { readonly kind: string }> = {
   ];
 };
 
-type Announcement = Extract<QuestionBody, { readonly kind: "announce" }>;
+type Announcement = Extract<RequestBody, { readonly kind: "announce" }>;
 
 const process = "0123456789abcdef" as ProposerId;
 const other = "fedcba9876543210" as ProposerId;
@@ -69,12 +69,12 @@ const announcements: { readonly [Key in Phase]: Announcement } = {
   ABORTED: announcement("ABORTED"),
 };
 
-const behind: Standing = { isBehind: true, missing: Number.MAX_SAFE_INTEGER, comparedMs: undefined };
-const whole: Standing = { isBehind: false, missing: 0, comparedMs: 60_000 };
+const behind: ReplicationLag = { isBehind: true, missing: Number.MAX_SAFE_INTEGER, comparedMs: undefined };
+const upToDate: ReplicationLag = { isBehind: false, missing: 0, comparedMs: 60_000 };
 
-const questions: Samples<QuestionBody> = {
+const requests: Samples<RequestBody> = {
   compare: [
-    { kind: "compare", after: undefined, end: undefined, digest: 0, standing: whole },
+    { kind: "compare", after: undefined, end: undefined, digest: 0, standing: upToDate },
     { kind: "compare", after: keys[0], end: keys[2], digest: Number.MAX_SAFE_INTEGER, standing: behind },
   ],
   fetch: [
@@ -162,7 +162,7 @@ const probed: ProbeAnswer = {
 const cluster = "cluster-1";
 
 /** A sample for every rejection reason. */
-const refusals: { readonly [Why in Refusal["why"]]: Extract<AnswerBody, { readonly kind: "refused" }> } = {
+const refusals: { readonly [Why in Rejection["why"]]: Extract<ResponseBody, { readonly kind: "refused" }> } = {
   stale: { kind: "refused", why: "stale", links },
   behind: { kind: "refused", why: "behind", epoch: 2 },
   "wrong-cluster": { kind: "refused", why: "wrong-cluster", detail: "cluster-2" },
@@ -174,13 +174,13 @@ const refusals: { readonly [Why in Refusal["why"]]: Extract<AnswerBody, { readon
   "unknown-message": { kind: "refused", why: "unknown-message", detail: "4" },
 };
 
-const answers: Samples<AnswerBody> = {
+const answers: Samples<ResponseBody> = {
   same: [
-    { kind: "same", standing: whole },
+    { kind: "same", standing: upToDate },
     { kind: "same", standing: behind },
   ],
   differs: [
-    { kind: "differs", page: { ...copies, values: undefined, end: keys[3], total: 7 }, standing: whole },
+    { kind: "differs", page: { ...copies, values: undefined, end: keys[3], total: 7 }, standing: upToDate },
     { kind: "differs", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 0 }, standing: behind },
   ],
   fetched: [
@@ -272,10 +272,10 @@ const answers: Samples<AnswerBody> = {
 
 /** Samples of every kind of peer message, with and without each optional field, for testing a transport's encoding. */
 export const sampleMessages: readonly Message[] = [
-  ...Object.values(questions).flatMap((bodies: readonly QuestionBody[]) =>
+  ...Object.values(requests).flatMap((bodies: readonly RequestBody[]) =>
     bodies.map((body, index): Message => ({ kind: "question", attempt: index, body })),
   ),
-  ...Object.values(answers).flatMap((bodies: readonly AnswerBody[]) =>
+  ...Object.values(answers).flatMap((bodies: readonly ResponseBody[]) =>
     bodies.map((body, index): Message => ({ kind: "answer", attempt: 1e15 + index, process: other, body })),
   ),
 ];

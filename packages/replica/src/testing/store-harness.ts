@@ -16,7 +16,7 @@ export type StoreTest = (name: string, body: (subject: StoreUnderTest, store: Ac
 export const empty: StoreBatch = { registers: [], meta: [], counter: 0, registersTotal: 0 };
 
 /** Closes a store and returns a new, unopened one on the same storage. */
-export async function reopened(subject: StoreUnderTest, store: AcceptorStore): Promise<AcceptorStore> {
+export async function closeAndReopen(subject: StoreUnderTest, store: AcceptorStore): Promise<AcceptorStore> {
   await store.close();
   return await subject.reopen();
 }

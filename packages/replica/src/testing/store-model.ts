@@ -1,9 +1,9 @@
 import type { Register } from "@quorate/synod";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
-import { expect, pagesOf, registerOf, samplesOf, sortedKeys } from "./store-samples.ts";
+import { expect, listAllPages, registerOf, sampleKeys, sortedKeys } from "./store-samples.ts";
 
 const steps = 120;
-const keys: readonly string[] = samplesOf(40);
+const keys: readonly string[] = sampleKeys(40);
 
 interface Model {
   readonly registers: Map<string, Register>;
@@ -15,7 +15,7 @@ interface Model {
  * Applies the same random steps to a store and to a plain map, and compares their contents after each reopening. The
  * seed determines the steps.
  */
-export async function playAgainstModel(subject: { reopen(): Promise<AcceptorStore> }, seed: number): Promise<void> {
+export async function checkAgainstModel(subject: { reopen(): Promise<AcceptorStore> }, seed: number): Promise<void> {
   const below = randomBelow(seed);
   const model: Model = { registers: new Map(), sequence: 0, counter: 0 };
   let store = await subject.reopen();
@@ -47,11 +47,11 @@ function headOf({ registers, sequence, counter }: Model): object {
   return { sequence, counter, registers: registers.size };
 }
 
-async function expectContent(store: AcceptorStore, { registers }: Model, place: string): Promise<void> {
-  expect(await store.get(keys), `${place}, get`).toEqual(keys.map((key) => registers.get(key)));
+async function expectContent(store: AcceptorStore, { registers }: Model, label: string): Promise<void> {
+  expect(await store.get(keys), `${label}, get`).toEqual(keys.map((key) => registers.get(key)));
   const wanted = sortedKeys([...registers.keys()]).map((key) => [key, registers.get(key)]);
-  const { entries } = await pagesOf(store, 7, 1000, keys.length + 1);
-  expect(entries, `${place}, list`).toEqual(wanted);
+  const { entries } = await listAllPages(store, 7, 1000, keys.length + 1);
+  expect(entries, `${label}, list`).toEqual(wanted);
 }
 
 /** Generates a random batch and applies it to the model. */

@@ -16,8 +16,8 @@ export function promiseOnly(counter: number): Register {
 }
 
 /** A minimal assertion. `label` names the value in the failure message. */
-export function expect(actual: unknown, place = "the result"): { toEqual(wanted: unknown): void } {
-  return { toEqual: (wanted) => assertSame(withoutMaps(actual), withoutMaps(wanted), place) };
+export function expect(actual: unknown, label = "the result"): { toEqual(wanted: unknown): void } {
+  return { toEqual: (wanted) => assertSame(withoutMaps(actual), withoutMaps(wanted), label) };
 }
 
 /** The UTF-8 bytes of a text. */
@@ -26,7 +26,7 @@ export function bytesOf(text: string): Uint8Array {
 }
 
 /** A deterministic, unsorted list of distinct keys of mixed lengths and scripts. */
-export function samplesOf(count: number): string[] {
+export function sampleKeys(count: number): string[] {
   const heads = ["key/", "\u00fc", "\ue000", "\u{1f600}", "z"];
   return Array.from({ length: count }, (_, index) => `${heads[index % heads.length]}${(index * 7919) % 100_003}`);
 }
@@ -39,7 +39,7 @@ export function sortedKeys(keys: readonly string[]): string[] {
 /**
  * Lists page by page until the end, or until there are `count` entries. Throws on an empty page that is not the last.
  */
-export async function pagesOf(
+export async function listAllPages(
   store: AcceptorStore,
   entriesMax: number,
   bytesMax: number,

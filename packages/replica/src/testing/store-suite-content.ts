@@ -1,7 +1,7 @@
-import { bytesOf, expect, pagesOf, promiseOnly, registerOf, samplesOf, sortedKeys } from "./store-samples.ts";
-import { playAgainstModel } from "./store-model.ts";
+import { bytesOf, expect, listAllPages, promiseOnly, registerOf, sampleKeys, sortedKeys } from "./store-samples.ts";
+import { checkAgainstModel } from "./store-model.ts";
 import type { StoreBatch } from "../api/ports.ts";
-import { type StoreTest, empty, reopened } from "./store-harness.ts";
+import { type StoreTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /** Tests a store's guarantees for single registers. */
 export function registerTests(test: StoreTest): void {
@@ -32,7 +32,7 @@ export function registerTests(test: StoreTest): void {
       ["a MiB", { ...register, value: new Uint8Array(2 ** 20).map((_, index) => (index * 31) % 251) }],
     ] as const;
     await store.write({ ...empty, registers: forms, registersTotal: forms.length });
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     await again.open();
     expect(await again.get(forms.map(([name]) => name))).toEqual(forms.map(([, form]) => form));
   });
@@ -74,7 +74,7 @@ export function registerTests(test: StoreTest): void {
     ];
     const registers = keys.map((key, index) => [key, registerOf(index + 1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: keys.length });
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     await again.open();
     expect(await again.get(keys)).toEqual(registers.map(([, register]) => register));
     const listed = await again.list(undefined, 100, 100_000);
@@ -102,12 +102,12 @@ export function registerTests(test: StoreTest): void {
       expect(page.entries[0]?.[1].value).toEqual(bytesOf("value"));
       page.entries[0]?.[1].value?.fill(0);
     }
-    const { meta: kept } = await (await reopened(subject, store)).open();
+    const { meta: kept } = await (await closeAndReopen(subject, store)).open();
     expect(kept.get("m")).toEqual(bytesOf("meta"));
   });
 
   test("random batches, removals, erasings and reopenings leave what a plain map would hold", async (subject) => {
-    for (const seed of [1, 2, 3]) await playAgainstModel(subject, seed);
+    for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
   });
 }
 
@@ -136,7 +136,7 @@ export function listTests(test: StoreTest): void {
 
   test("pages are contiguous, complete and in order, whatever their limits", async (_subject, store) => {
     await store.open();
-    const keys = samplesOf(2500);
+    const keys = sampleKeys(2500);
     for (let start = 0; start < keys.length; start += 500) {
       const registers = keys.slice(start, start + 500).map((key) => [key, registerOf(1, key)] as const);
       await store.write({ ...empty, registers, registersTotal: start + 500 });
@@ -149,14 +149,14 @@ export function listTests(test: StoreTest): void {
       [10 ** 6, 10 ** 6],
     ] as const) {
       const scope = entriesMax === 1 ? 50 : wanted.length;
-      const { entries } = await pagesOf(store, entriesMax, bytesMax, scope);
+      const { entries } = await listAllPages(store, entriesMax, bytesMax, scope);
       expect(entries).toEqual(wanted.slice(0, scope));
     }
   });
 
   test("a page keeps to its limits, but always holds at least one entry", async (_subject, store) => {
     await store.open();
-    const keys = samplesOf(20).toSorted();
+    const keys = sampleKeys(20).toSorted();
     const value = new Uint8Array(1000);
     const registers = keys.map((key) => [key, { ...registerOf(1, ""), value }] as const);
     await store.write({ ...empty, registers, registersTotal: keys.length });

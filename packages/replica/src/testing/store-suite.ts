@@ -1,7 +1,7 @@
 import type { TestRunner } from "./runner.ts";
-import { bytesOf, expect, registerOf, rejectionOf, samplesOf } from "./store-samples.ts";
+import { bytesOf, expect, registerOf, rejectionOf, sampleKeys } from "./store-samples.ts";
 import { listTests, registerTests } from "./store-suite-content.ts";
-import { type StoreTest, type StoreUnderTest, empty, reopened } from "./store-harness.ts";
+import { type StoreTest, type StoreUnderTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /**
  * Declares the conformance tests for an {@link AcceptorStore} implementation: atomicity, ordering, persistence across
@@ -18,18 +18,18 @@ export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<Sto
       }
     });
   };
-  runner.describe("a store's life", () => lifeTests(test));
+  runner.describe("a store's life", () => lifecycleTests(test));
   runner.describe("a store's batches", () => batchTests(test));
   runner.describe("a store's registers", () => registerTests(test));
   runner.describe("a store's listing", () => listTests(test));
 }
 
-function lifeTests(test: StoreTest): void {
+function lifecycleTests(test: StoreTest): void {
   test("an empty disk opens with nothing in it, and stays empty when only opened", async (subject, store) => {
     const nothing = { sequence: 0, registers: 0, counter: 0, meta: new Map() };
     expect(await store.open()).toEqual(nothing);
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
-    expect(await (await reopened(subject, store)).open()).toEqual(nothing);
+    expect(await (await closeAndReopen(subject, store)).open()).toEqual(nothing);
   });
 
   test("everything a batch wrote is there after a reopening", async (subject, store) => {
@@ -37,7 +37,7 @@ function lifeTests(test: StoreTest): void {
     const register = registerOf(1, "value");
     const meta = ["identity", bytesOf("me")] as const;
     await store.write({ registers: [["key", register]], meta: [meta], counter: 41, registersTotal: 1 });
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 1, registers: 1, counter: 41, meta: new Map([meta]) });
     expect(await again.get(["key"])).toEqual([register]);
   });
@@ -61,11 +61,11 @@ function lifeTests(test: StoreTest): void {
 
   test("erasing removes every record and starts the numbers again, durably", async (subject, store) => {
     await store.open();
-    const registers = samplesOf(300).map((key) => [key, registerOf(1, key)] as const);
+    const registers = sampleKeys(300).map((key) => [key, registerOf(1, key)] as const);
     await store.write({ registers, meta: [["identity", bytesOf("me")]], counter: 9, registersTotal: 300 });
     await store.erase();
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
     expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
   });
@@ -78,7 +78,7 @@ function lifeTests(test: StoreTest): void {
     const written = store.write({ ...empty, registers: [["new", registerOf(1, "x")]], registersTotal: 1 });
     const read = store.get(["old", "new"]);
     expect([await erased, await written, (await read)[0]]).toEqual([undefined, 1, undefined]);
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 1, registers: 1, counter: 0, meta: new Map() });
     expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [["new", registerOf(1, "x")]], last: true });
   });
@@ -89,7 +89,7 @@ function batchTests(test: StoreTest): void {
     await store.open();
     expect(await store.write(empty)).toEqual(1);
     expect(await store.write(empty)).toEqual(2);
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect((await again.open()).sequence).toEqual(2);
     expect(await again.write(empty)).toEqual(3);
   });
@@ -105,7 +105,7 @@ function batchTests(test: StoreTest): void {
       }),
     );
     expect(await Promise.all(calls)).toEqual(Array.from({ length: 100 }, (_, index) => index + 1));
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 100, registers: 1, counter: 99, meta: new Map() });
     expect(await again.get(["key"])).toEqual([registerOf(100, "99")]);
   });
@@ -113,7 +113,7 @@ function batchTests(test: StoreTest): void {
   test("writes that wait when it is closed are finished first", async (subject, store) => {
     await store.open();
     const calls = Promise.all([store.write(empty), store.write(empty)]);
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await calls).toEqual([1, 2]);
     expect((await again.open()).sequence).toEqual(2);
   });
@@ -127,7 +127,7 @@ function batchTests(test: StoreTest): void {
     expect(await rejectionOf(store.get(["unpaired \udfff"]))).toEqual("rejected");
     expect(await store.get(["good"])).toEqual([undefined]);
     expect(await store.write(empty)).toEqual(1);
-    expect((await (await reopened(subject, store)).open()).sequence).toEqual(1);
+    expect((await (await closeAndReopen(subject, store)).open()).sequence).toEqual(1);
   });
 
   test("a meta record is replaced and removed, and never taken for a register of its name", async (subject, store) => {
@@ -150,7 +150,7 @@ function batchTests(test: StoreTest): void {
     });
     expect(await store.get(["kept"])).toEqual([undefined]);
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
-    const { meta } = await (await reopened(subject, store)).open();
+    const { meta } = await (await closeAndReopen(subject, store)).open();
     expect({ meta }).toEqual({
       meta: new Map([
         ["kept", bytesOf("2")],
@@ -172,7 +172,7 @@ function batchTests(test: StoreTest): void {
     });
     await store.write({ ...empty, registers: [["a", registerOf(2, "y")]], counter: 8, registersTotal: 2 });
     await store.write({ ...empty, registers: [["b", undefined]], counter: 2 ** 52, registersTotal: 1 });
-    const again = await reopened(subject, store);
+    const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 3, registers: 1, counter: 2 ** 52, meta: new Map() });
     expect(await again.get(["a", "b"])).toEqual([registerOf(2, "y"), undefined]);
   });

@@ -1,5 +1,5 @@
 import type { Frame, Message } from "../api/frame.ts";
-import type { Clock, FrameReceiver, Link, Transport } from "../api/ports.ts";
+import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
 import { isReadableBy, leastPeerProtocol } from "../api/protocol.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
@@ -51,18 +51,18 @@ type Test = (name: string, body: (bed: TransportBed) => Promise<void>) => void;
 
 function deliveryTests(test: Test): void {
   test("carries frames one way and answers back on the same link", async (bed) => {
-    const asker = new Mailbox(bed.clock);
-    const answerer = new Mailbox(bed.clock);
-    const { transport } = await bed.start(asker.receive);
-    const peer = await bed.start(answerer.receive);
-    transport.connect(peer.address).send(numbered(1));
-    const asked = await answerer.next();
-    assertSame(asked.frame, numbered(1), "the question");
-    asked.from.send(numbered(2));
-    const answered = await asker.next();
-    assertSame(answered.frame, numbered(2), "the answer");
-    answered.from.send(numbered(3));
-    assertSame((await answerer.next()).frame, numbered(3), "the second question");
+    const requester = new Mailbox(bed.clock);
+    const responder = new Mailbox(bed.clock);
+    const { transport } = await bed.start(requester.receive);
+    const peer = await bed.start(responder.receive);
+    transport.connect(peer.address).send(numberedFrame(1));
+    const request = await responder.next();
+    assertSame(request.frame, numberedFrame(1), "the question");
+    request.from.send(numberedFrame(2));
+    const response = await requester.next();
+    assertSame(response.frame, numberedFrame(2), "the answer");
+    response.from.send(numberedFrame(3));
+    assertSame((await responder.next()).frame, numberedFrame(3), "the second question");
   });
 
   test("gives the same link for the same address", async (bed) => {
@@ -76,7 +76,7 @@ function deliveryTests(test: Test): void {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
     const count = 1_000;
-    for (let number = 1; number <= count; number++) link.send(numbered(number));
+    for (let number = 1; number <= count; number++) link.send(numberedFrame(number));
     for (let number = 1; number <= count; number++) {
       assertSame((await mailbox.next()).frame.durable, number, "the frame's number");
     }
@@ -93,7 +93,7 @@ function deliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const messages = await readableAt(link, mailbox);
+    const messages = await supportedSamples(link, mailbox);
     for (const message of messages) link.send(frameWith([message]));
     for (const message of messages) {
       assertSame((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
@@ -104,7 +104,7 @@ function deliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const frame = frameWith(await readableAt(link, mailbox));
+    const frame = frameWith(await supportedSamples(link, mailbox));
     link.send(frame);
     assertSame((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);
@@ -132,9 +132,9 @@ function failureTests(test: Test): void {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const dead = await bed.start(new Mailbox(bed.clock).receive);
     await dead.stop();
-    for (let number = 1; number <= 100; number++) transport.connect(dead.address).send(numbered(number));
-    transport.connect((await bed.start(mailbox.receive)).address).send(numbered(1));
-    assertSame((await mailbox.next()).frame, numbered(1), "the frame to the living peer");
+    for (let number = 1; number <= 100; number++) transport.connect(dead.address).send(numberedFrame(number));
+    transport.connect((await bed.start(mailbox.receive)).address).send(numberedFrame(1));
+    assertSame((await mailbox.next()).frame, numberedFrame(1), "the frame to the living peer");
   });
 
   test("reaches a peer again after it restarted", async (bed) => {
@@ -142,15 +142,15 @@ function failureTests(test: Test): void {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(before.receive);
     const link = transport.connect(peer.address);
-    link.send(numbered(1));
+    link.send(numberedFrame(1));
     const { from } = await before.next();
     await peer.stop();
-    from.send(numbered(2));
+    from.send(numberedFrame(2));
     const after = new Mailbox(bed.clock);
     await bed.start(after.receive, peer.address);
     // Frames may be lost during a reconnect, so the sender retries.
     const arrived = await sendUntilArrived(bed.clock, link, after);
-    assertSame(arrived, numbered(3), "a frame after the restart");
+    assertSame(arrived, numberedFrame(3), "a frame after the restart");
   });
 
   test("does not mind sending after it was closed", async (bed) => {
@@ -158,14 +158,14 @@ function failureTests(test: Test): void {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(mailbox.receive);
     const link = transport.connect(peer.address);
-    link.send(numbered(1));
+    link.send(numberedFrame(1));
     const { from } = await mailbox.next();
     await transport.close();
-    link.send(numbered(2));
-    transport.connect(peer.address).send(numbered(3));
-    from.send(numbered(4));
+    link.send(numberedFrame(2));
+    transport.connect(peer.address).send(numberedFrame(3));
+    from.send(numberedFrame(4));
     const other = await bed.start(new Mailbox(bed.clock).receive);
-    other.transport.connect(peer.address).send(numbered(5));
+    other.transport.connect(peer.address).send(numberedFrame(5));
     assertSame((await mailbox.next()).frame.durable, 5, "the number of the frame after the closing");
   });
 }
@@ -173,7 +173,7 @@ function failureTests(test: Test): void {
 /**
  * Returns the samples that the receiver supports. A transport that reports no version supports those of release 0.1.0.
  */
-async function readableAt(link: Link, mailbox: Mailbox): Promise<readonly Message[]> {
+async function supportedSamples(link: PeerConnection, mailbox: Mailbox): Promise<readonly Message[]> {
   // When this frame arrives, the handshake is complete.
   link.send(probeFrame);
   await mailbox.next();
@@ -181,7 +181,7 @@ async function readableAt(link: Link, mailbox: Mailbox): Promise<readonly Messag
   return sampleMessages.filter((message) => isReadableBy(protocol, message));
 }
 
-function numbered(number: number): Frame {
+function numberedFrame(number: number): Frame {
   return frameWith([{ kind: "question", attempt: number, body: { kind: "read", key: `key-${number}` } }], number);
 }
 
@@ -192,10 +192,10 @@ async function expectArrival(bed: TransportBed, frame: Frame): Promise<void> {
   assertSame((await mailbox.next()).frame, frame, "the frame");
 }
 
-async function sendUntilArrived(clock: Clock, link: Link, mailbox: Mailbox): Promise<Frame> {
+async function sendUntilArrived(clock: Clock, link: PeerConnection, mailbox: Mailbox): Promise<Frame> {
   let cancel = (): void => undefined;
   const sendAgain = (): void => {
-    link.send(numbered(3));
+    link.send(numberedFrame(3));
     cancel = clock.after(20, sendAgain);
   };
   sendAgain();

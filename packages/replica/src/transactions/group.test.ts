@@ -7,7 +7,7 @@ import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { evaluationMs } from "./evaluation.ts";
-import { membersMax } from "./group.ts";
+import { groupSizeLimit } from "./group.ts";
 import { transactionFailpoints } from "./settler.ts";
 
 /** Starts three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
@@ -30,7 +30,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   return { cluster, n1, n2, n3, hooks, transact, append, texts, commits };
 }
 
-function textIn(contents: Contents, key: string): string {
+function textOf(contents: Contents, key: string): string {
   return decodeText(contents.get(key)?.payload ?? new Uint8Array());
 }
 
@@ -38,8 +38,8 @@ function textIn(contents: Contents, key: string): string {
 function appending(letter: string): (contents: Contents) => Resolution<string[]> {
   return (contents) => {
     const keys = [...contents.keys()];
-    const writes = new Map(keys.map((key) => [key, encodeText(textIn(contents, key) + letter)]));
-    return { writes, output: keys.map((key) => textIn(contents, key)) };
+    const writes = new Map(keys.map((key) => [key, encodeText(textOf(contents, key) + letter)]));
+    return { writes, output: keys.map((key) => textOf(contents, key)) };
   };
 }
 
@@ -47,7 +47,7 @@ const reading = (contents: Contents): Resolution<Contents> => ({ writes: new Map
 /** Background repair would copy a lock that only the coordinator's store has accepted. */
 const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || kind === "fetch";
 const never = (): Promise<never> => new Promise(() => {});
-const failure = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
+const errorOf = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
 describe("a transaction group", () => {
   it("commits conflicting transactions with one write, in arrival order", async () => {
@@ -65,19 +65,19 @@ describe("a transaction group", () => {
   it("shows each transaction the final revision and version of the earlier writes", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start();
     const before = await cluster.put(n1, "b", "0");
-    const told = new Map<string, unknown>();
+    const reported = new Map<string, unknown>();
     const [, first, , , last] = await Promise.all([
       append("ab", "1"),
       transact(["a", "b"], reading),
       append("ab", "2"),
-      n3.replica.transact(["a", "b"], appending("3"), cluster.now() + 5_000, undefined, told.set.bind(told)),
+      n3.replica.transact(["a", "b"], appending("3"), cluster.now() + 5_000, undefined, reported.set.bind(reported)),
       transact(["a", "b"], reading),
     ]);
     expect(commits()).toBe(1);
     for (const key of ["a", "b"]) {
       const stored = await n1.replica.read(key, cluster.now() + 5_000);
       expect(last.get(key)).toEqual(stored);
-      expect(told.get(key)).toEqual({ revision: stored?.revision, version: key === "a" ? 3 : 4 });
+      expect(reported.get(key)).toEqual({ revision: stored?.revision, version: key === "a" ? 3 : 4 });
     }
     const after = await cluster.put(n1, "b", "4");
     const states = [before, first.get("b"), last.get("b"), after];
@@ -110,13 +110,13 @@ describe("a transaction group", () => {
     const fail = (): never => {
       throw error;
     };
-    const scribble: Transform<never> = (contents) => (contents.get("a")?.payload.fill(0), fail());
+    const mutateAndFail: Transform<never> = (contents) => (contents.get("a")?.payload.fill(0), fail());
     const results = await Promise.all([
       append("ab", "1"),
-      failure(transact(["a", "b"], scribble)),
-      failure(transact(["a", "b"], () => Promise.reject(error))),
-      failure(transact(["a", "b"], () => ({ writes: new Map([["c", encodeText("x")]]), output: 0 }))),
-      failure(n3.replica.transact(["a", "b"], reading, cluster.now() + 5_000, fail)),
+      errorOf(transact(["a", "b"], mutateAndFail)),
+      errorOf(transact(["a", "b"], () => Promise.reject(error))),
+      errorOf(transact(["a", "b"], () => ({ writes: new Map([["c", encodeText("x")]]), output: 0 }))),
+      errorOf(n3.replica.transact(["a", "b"], reading, cluster.now() + 5_000, fail)),
       append("ac", "2"),
     ]);
     expect(results.slice(1)).toMatchObject([error, error, { reason: "INVALID_ARGUMENT" }, error, ["1", ""]]);
@@ -134,8 +134,8 @@ describe("a transaction group", () => {
     };
     const results = await Promise.all([
       append("ab", "1"),
-      transact(["a", "b"], reading).then((contents) => textIn(contents, "b")),
-      failure(transact(["a", "b"], (contents) => Promise.reject(new Error(textIn(contents, "b"))))),
+      transact(["a", "b"], reading).then((contents) => textOf(contents, "b")),
+      errorOf(transact(["a", "b"], (contents) => Promise.reject(new Error(textOf(contents, "b"))))),
     ]);
     expect(results).toEqual([["", "w"], "w1", new Error("w1")]);
   });
@@ -143,7 +143,7 @@ describe("a transaction group", () => {
   it("does not apply a transaction that timed out between its evaluation and the commit", async () => {
     const { cluster, append, transact, texts } = await start();
     const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appending("2")(contents));
-    const results = await Promise.all([failure(append("ab", "1", 10)), transact(["a", "b"], slow)]);
+    const results = await Promise.all([errorOf(append("ab", "1", 10)), transact(["a", "b"], slow)]);
     expect(results).toMatchObject([{ outcome: "not-applied" }, ["", ""]]);
     expect(await texts("ab")).toEqual(["2", "2"]);
   });
@@ -154,8 +154,8 @@ describe("a transaction group", () => {
       if (name === "txn-held") for (const node of [n1, n2]) node.crash();
     };
     const startedAt = cluster.now();
-    const short = failure(append("ab", "1", 100)).then((error) => ({ error, tookMs: cluster.now() - startedAt }));
-    const results = await Promise.all([short, failure(transact(["a", "b"], reading)), failure(append("ab", "2"))]);
+    const short = errorOf(append("ab", "1", 100)).then((error) => ({ error, tookMs: cluster.now() - startedAt }));
+    const results = await Promise.all([short, errorOf(transact(["a", "b"], reading)), errorOf(append("ab", "2"))]);
     expect(results).toMatchObject([
       { error: { outcome: "unknown" }, tookMs: 1_100 },
       { outcome: "not-applied" },
@@ -166,7 +166,7 @@ describe("a transaction group", () => {
   it("is delayed only once by a transform that never ends", async () => {
     const { cluster, append, transact, texts } = await start();
     const startedAt = cluster.now();
-    const [first, stuck, last] = [append("ab", "1"), failure(transact(["a", "b"], never, 500)), append("ab", "2")];
+    const [first, stuck, last] = [append("ab", "1"), errorOf(transact(["a", "b"], never, 500)), append("ab", "2")];
     await Promise.all([first, last]);
     await append("ab", "3");
     expect(cluster.now() - startedAt).toBeLessThan(2 * evaluationMs);
@@ -192,8 +192,8 @@ describe("a transaction group", () => {
 
   it("admits a bounded number of transactions", async () => {
     const { append, texts, commits } = await start();
-    await Promise.all(Array.from({ length: membersMax + 1 }, () => append("ab", ".")));
-    expect((await texts("b"))[0]).toHaveLength(membersMax + 1);
+    await Promise.all(Array.from({ length: groupSizeLimit + 1 }, () => append("ab", ".")));
+    expect((await texts("b"))[0]).toHaveLength(groupSizeLimit + 1);
     expect(commits()).toBe(2);
   });
 
@@ -365,16 +365,16 @@ describe("a transaction group", () => {
 
   it("has at most one writer below format level 4, and stores the commit record that release 0.2.0 reads", async () => {
     const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });
-    const told: unknown[] = [];
+    const reported: unknown[] = [];
     const [, , seen] = await Promise.all([
       append("ab", "1"),
-      n3.replica.transact(["a", "b"], appending("2"), cluster.now() + 5_000, (home) => told.push(home)),
+      n3.replica.transact(["a", "b"], appending("2"), cluster.now() + 5_000, (home) => reported.push(home)),
       transact(["a", "b"], reading),
     ]);
     expect(commits()).toBe(3);
     const [a, b] = await Promise.all(["a", "b"].map((key) => n1.replica.read(key, cluster.now() + 5_000)));
     expect([seen.get("a"), seen.get("b")]).toEqual([a, b]);
-    expect(told).toEqual([{ revision: a?.revision, version: 2 }]);
+    expect(reported).toEqual([{ revision: a?.revision, version: 2 }]);
     // An assigned revision would follow the position of the lock.
     expect(b).toMatchObject({ version: 2, revision: expect.stringMatching(/\.0$/) });
   });
@@ -385,7 +385,7 @@ describe("a transaction group", () => {
       const { cluster, n1, n2, n3, hooks, append } = await start();
       const reached = Promise.withResolvers<void>();
       hooks.at = (name) => (name === point ? (reached.resolve(), never()) : Promise.resolve());
-      const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(failure);
+      const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(errorOf);
       await reached.promise;
       n3.crash();
       hooks.at = () => Promise.resolve();
@@ -398,7 +398,7 @@ describe("a transaction group", () => {
       const { version } = await cluster.put(n2, "c", "free");
       expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
       const isDecided = point === "txn-decided" || point === "txn-finished";
-      expect(["a", "b", "c"].map((key) => textIn(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
+      expect(["a", "b", "c"].map((key) => textOf(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
       expect(version).toBe(isDecided ? 3 : 1);
       for (const result of await Promise.all(calls)) {
         if (point === "txn-finished") expect(result).toBeInstanceOf(Array);

@@ -1,7 +1,14 @@
 import type { Current } from "../api/change.ts";
 import { type Envelope, currentOf } from "../content/envelope.ts";
-import { type Finish, type Hold, type Note, type Position, type Write, marksOf } from "../content/marks.ts";
-import type { Intervention } from "../operations/operation.ts";
+import {
+  type SecondaryUpdate,
+  type Lock,
+  type CommitRecord,
+  type Position,
+  type Write,
+  transactionStateOf,
+} from "../content/marks.ts";
+import type { TransactionStep } from "../operations/operation.ts";
 
 /** The steps of a transaction (R23). Each is a pure function that changes one register. */
 
@@ -13,24 +20,25 @@ export interface Locked {
 }
 
 /** The result of an attempt to lock a register. */
-export type Holding =
+export type LockResult =
   | ({ readonly kind: "held" } & Locked)
-  | { readonly kind: "refused"; readonly hold: Hold }
+  | { readonly kind: "refused"; readonly lock: Lock }
   /** The primary key still has the commit record of another transaction. */
-  | { readonly kind: "noted"; readonly note: Note };
+  | { readonly kind: "noted"; readonly commitRecord: CommitRecord };
 
 /**
  * Locks a register, unless another transaction has locked it. `isPrimary` is true for the transaction's primary key.
  */
-export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
+export function lockStep(lock: Lock, isPrimary: boolean): TransactionStep<LockResult> {
   return (envelope, position) => {
-    const { marks } = envelope;
-    if (marks?.hold !== undefined) return { kind: "keep", output: { kind: "refused", hold: marks.hold } };
-    const note = marks?.note;
-    if (isHome && note !== undefined) return { kind: "keep", output: { kind: "noted", note } };
+    const { transactionState } = envelope;
+    if (transactionState?.lock !== undefined)
+      return { kind: "keep", output: { kind: "refused", lock: transactionState.lock } };
+    const commitRecord = transactionState?.commitRecord;
+    if (isPrimary && commitRecord !== undefined) return { kind: "keep", output: { kind: "noted", commitRecord } };
     return {
       kind: "mark",
-      marks: marksOf(hold, note),
+      transactionState: transactionStateOf(lock, commitRecord),
       output: { kind: "held", current: currentOf(envelope), position },
     };
   };
@@ -40,54 +48,63 @@ export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
  * Commits a transaction if it still has the lock on its primary key. Applies `write` to that key, and stores a commit
  * record with the updates of the other keys.
  */
-export function decide(
+export function commitStep(
   transaction: string,
   write: Write | undefined,
-  rest: readonly Finish[] | undefined,
-): Intervention<"decided" | "lost"> {
+  secondaryUpdates: readonly SecondaryUpdate[] | undefined,
+): TransactionStep<"decided" | "lost"> {
   return (envelope) => {
-    if (!isHeldBy(envelope, transaction)) return { kind: "keep", output: "lost" };
-    const note = rest && { transaction, rest };
-    return { kind: "mark", marks: marksOf(undefined, note), write, output: "decided" };
+    if (!isLockedBy(envelope, transaction)) return { kind: "keep", output: "lost" };
+    const commitRecord = secondaryUpdates && { transaction, secondaryUpdates };
+    return { kind: "mark", transactionState: transactionStateOf(undefined, commitRecord), write, output: "decided" };
   };
 }
 
 /** The status of a transaction, according to its primary key. */
-export type Fate =
+export type TransactionStatus =
   /** The lock on the primary key was just removed, so the transaction can never commit. */
   | { readonly kind: "aborted" }
-  | { readonly kind: "decided"; readonly note: Note }
+  | { readonly kind: "decided"; readonly commitRecord: CommitRecord }
   /** The transaction was aborted earlier, or has committed and finished. */
   | { readonly kind: "over" };
 
 /** Reads a transaction's status from its primary key, and aborts the transaction if it has not committed. */
-export function end(transaction: string): Intervention<Fate> {
+export function abortUnlessCommitted(transaction: string): TransactionStep<TransactionStatus> {
   return (envelope) => {
-    const note = envelope.marks?.note;
-    if (isHeldBy(envelope, transaction)) {
-      return { kind: "mark", marks: marksOf(undefined, note), output: { kind: "aborted" } };
+    const commitRecord = envelope.transactionState?.commitRecord;
+    if (isLockedBy(envelope, transaction)) {
+      return {
+        kind: "mark",
+        transactionState: transactionStateOf(undefined, commitRecord),
+        output: { kind: "aborted" },
+      };
     }
-    const isDecided = note?.transaction === transaction;
-    return { kind: "keep", output: isDecided ? { kind: "decided", note } : { kind: "over" } };
+    const isDecided = commitRecord?.transaction === transaction;
+    return { kind: "keep", output: isDecided ? { kind: "decided", commitRecord } : { kind: "over" } };
   };
 }
 
 /** Unlocks a secondary key and applies `write`, if any. Outputs false if the lock was already released. */
-export function finish(transaction: string, write: Write | undefined): Intervention<boolean> {
+export function unlockStep(transaction: string, write: Write | undefined): TransactionStep<boolean> {
   return (envelope) => {
-    if (!isHeldBy(envelope, transaction)) return { kind: "keep", output: false };
-    return { kind: "mark", marks: marksOf(undefined, envelope.marks?.note), write, output: true };
+    if (!isLockedBy(envelope, transaction)) return { kind: "keep", output: false };
+    return {
+      kind: "mark",
+      transactionState: transactionStateOf(undefined, envelope.transactionState?.commitRecord),
+      write,
+      output: true,
+    };
   };
 }
 
 /** Removes a transaction's commit record. All secondary keys must have been updated first. */
-export function dropNote(transaction: string): Intervention<undefined> {
-  return ({ marks }) => {
-    if (marks?.note?.transaction !== transaction) return { kind: "keep", output: undefined };
-    return { kind: "mark", marks: marksOf(marks.hold, undefined), output: undefined };
+export function removeCommitRecord(transaction: string): TransactionStep<undefined> {
+  return ({ transactionState }) => {
+    if (transactionState?.commitRecord?.transaction !== transaction) return { kind: "keep", output: undefined };
+    return { kind: "mark", transactionState: transactionStateOf(transactionState.lock, undefined), output: undefined };
   };
 }
 
-function isHeldBy({ marks }: Envelope, transaction: string): boolean {
-  return marks?.hold?.transaction === transaction;
+function isLockedBy({ transactionState }: Envelope, transaction: string): boolean {
+  return transactionState?.lock?.transaction === transaction;
 }

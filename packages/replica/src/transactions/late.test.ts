@@ -1,31 +1,33 @@
 import { expect, it } from "vitest";
 import { emptyEnvelope } from "../content/envelope.ts";
-import type { Intervention } from "../operations/operation.ts";
+import type { TransactionStep } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { withDeadline } from "./with-deadline.ts";
 import { Transactions } from "./transactions.ts";
 
 it("a transaction fails at its deadline even if the rounds that release its locks get no response", async () => {
   const clock = createManualClock();
-  const hold = { transaction: "other", home: "b", attempt: 0 };
-  const asked: string[] = [];
-  const intervene = async <Output>(key: string, intervention: Intervention<Output>, deadline: number) => {
-    asked.push(key);
+  const foreignLock = { transaction: "other", primaryKey: "b", attempt: 0 };
+  const requested: string[] = [];
+  const runStep = async <Output>(key: string, intervention: TransactionStep<Output>, deadline: number) => {
+    requested.push(key);
     // After the lock on the second key is rejected, no further step gets a response.
-    if (asked.length > 2) {
+    if (requested.length > 2) {
       await new Promise<void>((resolve) => void clock.after(deadline - clock.now(), resolve));
       throw new Error("no quorum");
     }
     const { output } = intervention(
-      key === "a" ? emptyEnvelope : { ...emptyEnvelope, marks: { hold, note: undefined } },
+      key === "a"
+        ? emptyEnvelope
+        : { ...emptyEnvelope, transactionState: { lock: foreignLock, commitRecord: undefined } },
       emptyEnvelope,
     );
     return { output, revision: undefined, version: 0 };
   };
   const transactions = new Transactions({
-    proposer: { intervene, cancel: () => {}, overload: () => undefined },
-    inForce: { configuration: undefined },
-    heldOf: () => undefined,
+    proposer: { runStep, cancel: () => {}, checkOverload: () => undefined },
+    currentConfiguration: { configuration: undefined },
+    cachedRegisterOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),
     read: () => Promise.resolve(undefined),
     isMember: () => true,
@@ -35,7 +37,7 @@ it("a transaction fails at its deadline even if the rounds that release its lock
     clock,
     random: { uint32: () => 0 },
     process: "p",
-    bounds: { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true },
+    bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
     frameBytesMax: 1_000_000,
   });
   let end: unknown;

@@ -19,9 +19,10 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const write = (keys: string, text: string) => n3.replica.transact(keys.split(""), writing(text), deadline());
   const contentsOf = (keys: string, isWanted?: (contents: Contents) => boolean) =>
     n3.replica.readWithoutLocks!(keys.split(""), deadline(), isWanted);
-  const read = (...args: Parameters<typeof contentsOf>) => contentsOf(...args).then((found) => found && textsIn(found));
+  const read = (...args: Parameters<typeof contentsOf>) =>
+    contentsOf(...args).then((found) => found && joinTexts(found));
   /** Runs a task once, while the next group is paused at a failpoint. */
-  const during = <Result>(failpoint: string, task: () => Promise<Result>) =>
+  const runAtFailpoint = <Result>(failpoint: string, task: () => Promise<Result>) =>
     new Promise<Result>((resolve) => {
       hooks.at = async (name) => {
         if (name !== failpoint) return;
@@ -31,7 +32,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
         await running;
       };
     });
-  return { cluster, n1, n3, deadline, write, contentsOf, read, during };
+  return { cluster, n1, n3, deadline, write, contentsOf, read, during: runAtFailpoint };
 }
 
 function writing(text: string): (contents: Contents) => Resolution<undefined> {
@@ -41,14 +42,14 @@ function writing(text: string): (contents: Contents) => Resolution<undefined> {
   });
 }
 
-function textsIn(contents: Contents): string {
+function joinTexts(contents: Contents): string {
   return [...contents.values()].map((current) => (current === undefined ? "-" : decodeText(current.payload))).join("");
 }
 
 describe("a read without locks", () => {
   it("runs no transaction step, and tolerates one absent key", async () => {
     const { read } = await start();
-    const steps = vi.spyOn(Proposer.prototype, "intervene");
+    const steps = vi.spyOn(Proposer.prototype, "runStep");
     expect(await Promise.all([read("abc"), read("abx"), read("axy")])).toEqual(["000", "00-", undefined]);
     expect(steps).not.toHaveBeenCalled();
   });
@@ -56,7 +57,7 @@ describe("a read without locks", () => {
   it("sends no message if isWanted rejects the local copies", async () => {
     const { read } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");
-    expect(await read("ab", (contents) => textsIn(contents) !== "00")).toBeUndefined();
+    expect(await read("ab", (contents) => joinTexts(contents) !== "00")).toBeUndefined();
     expect(reads).not.toHaveBeenCalled();
   });
 
@@ -75,14 +76,14 @@ describe("a read without locks", () => {
   });
 
   it("sees a write that overtook a group whose commit was already sent", async () => {
-    const { cluster, n1, write, contentsOf, during } = await start();
+    const { cluster, n1, write, contentsOf, during: runAtFailpoint } = await start();
     let reading: ReturnType<typeof contentsOf> | undefined;
-    const paused = during("txn-decided", async () => {
+    const paused = runAtFailpoint("txn-decided", async () => {
       await cluster.put(n1, "b", "2");
       reading = contentsOf("ab");
     });
     await Promise.all([write("ab", "1"), paused]);
-    expect(textsIn((await reading)!)).toBe("12");
+    expect(joinTexts((await reading)!)).toBe("12");
   });
 
   it("reads the old values behind the locks of a slow group, without aborting it", async () => {
@@ -97,8 +98,8 @@ describe("a read without locks", () => {
   });
 
   it("does not read the old values behind the locks of a group that has committed", async () => {
-    const { write, read, during } = await start();
-    const [found] = await Promise.all([during("txn-decided", () => read("b")), write("ab", "1")]);
+    const { write, read, during: runAtFailpoint } = await start();
+    const [found] = await Promise.all([runAtFailpoint("txn-decided", () => read("b")), write("ab", "1")]);
     expect(found).toBe("1");
   });
 
@@ -125,7 +126,7 @@ describe("a read-only transaction with prefersLatest", () => {
     const reading = (prefersLatest: boolean) =>
       n3.replica.transact(
         ["a", "b"],
-        (contents) => ({ writes: new Map(), output: textsIn(contents), prefersLatest }),
+        (contents) => ({ writes: new Map(), output: joinTexts(contents), prefersLatest }),
         deadline(),
       );
     const [latest, inOrder] = await Promise.all([reading(true), reading(false), write("ab", "1"), write("bc", "2")]);

@@ -3,13 +3,13 @@ import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
 import { decodeContent, revisionOf } from "../content/envelope.ts";
-import type { Hold } from "../content/marks.ts";
+import type { Lock } from "../content/marks.ts";
 import type { Draft } from "./draft.ts";
 import { evaluationMs } from "./evaluation.ts";
-import { copied } from "./member.ts";
+import { copyCurrent } from "./member.ts";
 
 /** The content of a key. The wrapper distinguishes an absent key from an unknown one. */
-export interface Found {
+export interface KeyContent {
   readonly current: Current | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface ReadableGroup {
   /** Resolves when the group has committed or failed. */
   readonly decided: Promise<void>;
   /** Returns the content that a key had when the group locked it, if the lock is confirmed. */
-  lockedAs(key: string): Found | undefined;
+  contentWhenLocked(key: string): KeyContent | undefined;
 }
 
 export interface LockFreeReaderOptions {
@@ -35,13 +35,13 @@ export interface LockFreeReaderOptions {
   readonly read: (
     key: string,
     deadline: number,
-    behind: (hold: Hold) => Promise<Found | undefined>,
+    readBehindLock: (lock: Lock) => Promise<KeyContent | undefined>,
   ) => Promise<Current | undefined>;
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Returns the group of this node that is using a key. */
   readonly groupOf: (key: string) => ReadableGroup | undefined;
   /** Returns the running group of this node with the given transaction id. */
-  readonly groupNamed: (transaction: string) => ReadableGroup | undefined;
+  readonly groupById: (transaction: string) => ReadableGroup | undefined;
   readonly phaseMs: () => number;
   readonly clock: Clock;
 }
@@ -78,16 +78,16 @@ export class LockFreeReader {
     const mayJoin = isWanted !== undefined && [...groups].every((group) => group.isOpen);
     if (mayJoin && !isWanted(await this.#estimate(keys))) return undefined;
     // The groups are about to overwrite the keys, so earlier values would be of little use.
-    if (groups.size > 0) await this.#decisions([...groups], deadline);
+    if (groups.size > 0) await this.#waitForDecisions([...groups], deadline);
     const draft = provers.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimate(keys))) return undefined;
-    const contents = draft === undefined ? await this.#collect(keys, deadline) : copiesOf(draft, keys);
+    const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copiesOf(draft, keys);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
 
   /** Called when a group of this node has committed these contents. */
   committed(draft: Draft, keys: Iterable<string>): void {
-    for (const key of keys) this.#remember(key, draft.currentOf(key));
+    for (const key of keys) this.#cacheRevision(key, draft.currentOf(key));
   }
 
   /**
@@ -95,7 +95,7 @@ export class LockFreeReader {
    * between. Cached revisions serve as the first result. An absent key may have existed in between, so only one can be
    * checked, by reading it between two reads of the others.
    */
-  async #collect(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
+  async #readUntilStable(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
     const remembered = keys.map((key) => this.#revisions.get(key));
     let before = await this.#readEach(keys, deadline);
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (remembered[index] ?? "");
@@ -113,7 +113,8 @@ export class LockFreeReader {
   }
 
   async #readEach(keys: readonly string[], deadline: number): Promise<Contents> {
-    const read = (key: string) => this.#options.read(key, deadline, (hold) => this.#behind(key, hold, deadline));
+    const read = (key: string) =>
+      this.#options.read(key, deadline, (lock) => this.#readBehindLock(key, lock, deadline));
     const found = await Promise.all(keys.map(read));
     return new Map(keys.map((key, index) => [key, found[index]]));
   }
@@ -122,16 +123,16 @@ export class LockFreeReader {
    * Returns the content of a key on which a read has just encountered a lock, if that lock belongs to a group of this
    * node.
    */
-  async #behind(key: string, { transaction }: Hold, deadline: number): Promise<Found | undefined> {
-    const group = this.#options.groupNamed(transaction);
+  async #readBehindLock(key: string, { transaction }: Lock, deadline: number): Promise<KeyContent | undefined> {
+    const group = this.#options.groupById(transaction);
     if (group === undefined) return undefined;
-    if (!group.isCommitSent) return group.lockedAs(key);
-    await this.#decisions([group], deadline);
+    if (!group.isCommitSent) return group.contentWhenLocked(key);
+    await this.#waitForDecisions([group], deadline);
     return group.committed?.has(key) === true ? { current: group.committed.currentOf(key) } : undefined;
   }
 
   /** Waits for the groups to decide, but not for one that is blocked or slow. */
-  async #decisions(groups: readonly ReadableGroup[], deadline: number): Promise<void> {
+  async #waitForDecisions(groups: readonly ReadableGroup[], deadline: number): Promise<void> {
     const { clock, phaseMs } = this.#options;
     const waitMs = Math.min(Math.max(evaluationMs, decisionPhases * phaseMs()), (deadline - clock.now()) / 2);
     const { promise, resolve } = Promise.withResolvers<unknown>();
@@ -146,23 +147,23 @@ export class LockFreeReader {
     const { groupOf, registerOf } = this.#options;
     const estimate = async (key: string): Promise<readonly [string, Current | undefined]> => {
       const draft = groupOf(key)?.committed;
-      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedIn(await registerOf(key))];
+      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedContentOf(await registerOf(key))];
     };
     return new Map(await Promise.all(keys.map(estimate)));
   }
 
-  #remember(key: string, current: Current | undefined): void {
+  #cacheRevision(key: string, current: Current | undefined): void {
     if (this.#revisions.size >= knownMax) this.#revisions.clear();
     if (current !== undefined) this.#revisions.set(key, current.revision);
   }
 }
 
 function copiesOf(draft: Draft, keys: readonly string[]): Contents {
-  return new Map([...draft.contentsOf(keys)].map(([key, current]) => [key, current && copied(current)]));
+  return new Map([...draft.contentsOf(keys)].map(([key, current]) => [key, current && copyCurrent(current)]));
 }
 
 /** Returns a register's content regardless of its lock. An undecodable value has none; a read reports the error. */
-function storedIn(register: Register | undefined): Current | undefined {
+function storedContentOf(register: Register | undefined): Current | undefined {
   if (register?.value === undefined) return undefined;
   try {
     const content = decodeContent(register.value);

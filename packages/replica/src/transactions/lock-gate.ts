@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
-import { type Intervention, TransactionUnready, type WaitingIntervention } from "../operations/operation.ts";
-import type { Holding } from "./interventions.ts";
+import { type TransactionStep, PendingTransactionStep, type WaitingTransactionStep } from "../operations/operation.ts";
+import type { LockResult } from "./interventions.ts";
 
 /**
  * Lets a transaction lock its secondary keys in the same round trip as its primary key (R23).
@@ -15,7 +15,7 @@ export class LockGate {
   readonly #waitMs: number;
   #state: "pending" | "open" | "closed" = "pending";
   #proposals = 0;
-  #unready: TransactionUnready | undefined;
+  #pending: PendingTransactionStep | undefined;
   #wake: (() => void) | undefined;
 
   /** A secondary lock blocks the other operations on its key while it waits, so the gate closes after `waitMs`. */
@@ -30,30 +30,30 @@ export class LockGate {
   }
 
   /** Called for each accept phase that carries the request for the primary lock. */
-  readonly proposed = (holding: Holding): void => {
+  readonly onProposed = (result: LockResult): void => {
     this.#proposals++;
-    this.#leavePending(holding.kind === "held" ? "open" : "closed");
+    this.#leavePending(result.kind === "held" ? "open" : "closed");
   };
 
   /** Drops the requests for secondary locks, unless the gate is open already. */
   readonly close = (): void => this.#leavePending("closed");
 
   /** Delays the request for a secondary lock until the gate opens. Its output is undefined if it was dropped. */
-  guard(lock: Intervention<Holding>): WaitingIntervention<Holding | undefined> {
+  guard(lock: TransactionStep<LockResult>): WaitingTransactionStep<LockResult | undefined> {
     return (envelope, position) => {
-      if (this.#state === "pending") return (this.#unready ??= this.#wait());
+      if (this.#state === "pending") return (this.#pending ??= this.#wait());
       return this.#state === "open" ? lock(envelope, position) : { kind: "keep", output: undefined };
     };
   }
 
-  #wait(): TransactionUnready {
+  #wait(): PendingTransactionStep {
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = this.#clock.after(this.#waitMs, this.close);
     this.#wake = () => {
       cancel();
       resolve();
     };
-    return new TransactionUnready(promise);
+    return new PendingTransactionStep(promise);
   }
 
   #leavePending(state: "open" | "closed"): void {

@@ -1,11 +1,11 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import { copyFor } from "../content/slab.ts";
+import { copyForCaller } from "../content/slab.ts";
 import { isSameInput } from "./one-key.ts";
 import type { OnKey } from "./settler.ts";
 
 /** How one run of a transform ended. */
-export type Verdict =
+export type TransformOutcome =
   | { readonly kind: "resolved"; readonly resolution: Resolution<unknown> }
   | { readonly kind: "threw"; readonly error: unknown };
 
@@ -13,10 +13,10 @@ export type Verdict =
  * What a transaction is waiting for. Only in the stage `committing` may its writes have been sent, so in every other
  * stage it can still be withdrawn.
  */
-export type Stage = "queued" | "locking" | "evaluating" | "committing" | "done";
+export type TransactionStage = "queued" | "locking" | "evaluating" | "committing" | "done";
 
 /** A call of `Replica.transact`. */
-export interface Request {
+export interface TransactionRequest {
   /** The transaction's keys, in sorted order. */
   readonly keys: readonly [string, ...string[]];
   readonly transform: Transform<unknown>;
@@ -28,10 +28,10 @@ export interface Request {
 }
 
 /** One run of a transform. */
-export class Run {
+export class TransformRun {
   readonly input: Contents;
   /** Undefined while the transform is running. */
-  verdict: Verdict | undefined;
+  verdict: TransformOutcome | undefined;
   /** Called when an asynchronous transform ends. */
   onEnd: (() => void) | undefined;
 
@@ -39,7 +39,7 @@ export class Run {
     this.input = input;
     // Each run gets its own copies, because a transform may modify a payload in place.
     const contents = new Map<string, Current | undefined>();
-    for (const [key, current] of input) contents.set(key, current && copied(current));
+    for (const [key, current] of input) contents.set(key, current && copyCurrent(current));
     const resolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
     const threw = (error: unknown) => this.#end({ kind: "threw", error });
     try {
@@ -51,22 +51,22 @@ export class Run {
     }
   }
 
-  #end(verdict: Verdict): void {
+  #end(verdict: TransformOutcome): void {
     this.verdict = verdict;
     this.onEnd?.();
   }
 }
 
 /** A transaction from its arrival until its result. It may belong to several groups before one of them commits it. */
-export class Member {
-  readonly keys: Request["keys"];
+export class PendingTransaction {
+  readonly keys: TransactionRequest["keys"];
   readonly deadline: number;
   readonly arrival: number;
   readonly onKey: OnKey;
-  readonly shouldYield: Request["shouldYield"];
-  stage: Stage = "queued";
+  readonly shouldYield: TransactionRequest["shouldYield"];
+  stage: TransactionStage = "queued";
   /** How often one of its keys was locked by another transaction. */
-  refusals = 0;
+  lockFailures = 0;
   /** How often another operation aborted its group. */
   aborts = 0;
   /** The size of the largest group that it may join. */
@@ -74,12 +74,16 @@ export class Member {
   /** How long its transform may keep other transactions waiting, if it is known to be slow. */
   allowanceMs = 0;
   /** A run that ended too late for its group. */
-  lateRun: Run | undefined;
-  readonly #request: Request;
-  readonly #onDone: (member: Member, stage: Stage) => void;
+  lateRun: TransformRun | undefined;
+  readonly #request: TransactionRequest;
+  readonly #onDone: (transaction: PendingTransaction, stage: TransactionStage) => void;
 
   /** `onDone` receives the stage in which the transaction ended. */
-  constructor(request: Request, arrival: number, onDone: (member: Member, stage: Stage) => void) {
+  constructor(
+    request: TransactionRequest,
+    arrival: number,
+    onDone: (transaction: PendingTransaction, stage: TransactionStage) => void,
+  ) {
     this.keys = request.keys;
     this.deadline = request.deadline;
     this.onKey = request.onKey;
@@ -94,11 +98,11 @@ export class Member {
   }
 
   /** Runs the transform, unless a late run had exactly this input (R15). */
-  run(input: Contents): Run {
+  run(input: Contents): TransformRun {
     const late = this.lateRun;
     this.lateRun = undefined;
     if (late !== undefined && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key)))) return late;
-    return new Run(this.#request.transform, input);
+    return new TransformRun(this.#request.transform, input);
   }
 
   /** Returns the output to the caller, unless the transaction has ended. */
@@ -121,6 +125,6 @@ export class Member {
 }
 
 /** Returns a copy whose payload the caller may modify. */
-export function copied({ payload, revision, version, tag }: Current): Current {
-  return { payload: copyFor(payload), revision, version, tag };
+export function copyCurrent({ payload, revision, version, tag }: Current): Current {
+  return { payload: copyForCaller(payload), revision, version, tag };
 }

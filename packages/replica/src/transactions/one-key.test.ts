@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Change, Current } from "../api/change.ts";
 import type { Transform } from "../api/transaction.ts";
-import { Unready } from "../api/unready.ts";
+import { PendingDecision } from "../api/unready.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { changeOf } from "./one-key.ts";
+import { transformToChange } from "./one-key.ts";
 
 const textOf = (current: Current | undefined): string => (current === undefined ? "" : decodeText(current.payload));
 
@@ -21,14 +21,14 @@ function appending(delay: () => Promise<void>): Transform<undefined> {
 describe("the cached decision of an asynchronous single-key transaction", () => {
   const seen: Current = { payload: encodeText("A"), revision: "1.5.p.0", version: 1, tag: "t" };
 
-  async function decidedOn(current: Current | undefined, transform = appending(() => Promise.resolve())) {
-    const change = changeOf("k", transform);
-    await (change(current) as Unready).ready;
+  async function changeDecidedOn(current: Current | undefined, transform = appending(() => Promise.resolve())) {
+    const change = transformToChange("k", transform);
+    await (change(current) as PendingDecision).ready;
     return change;
   }
 
   it("is reused for an equal input", async () => {
-    const change = await decidedOn(seen);
+    const change = await changeDecidedOn(seen);
     expect(change({ ...seen, payload: encodeText("A") })).toMatchObject({ kind: "write", payload: encodeText("A.") });
   });
 
@@ -40,12 +40,12 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
     ["revision", { ...seen, revision: "1.6.p.0" }],
     ["presence", undefined],
   ])("is computed again for an input that differs only in its %s", async (_, other) => {
-    const change = await decidedOn(seen);
-    expect(change(other)).toBeInstanceOf(Unready);
+    const change = await changeDecidedOn(seen);
+    expect(change(other)).toBeInstanceOf(PendingDecision);
   });
 
   it("is reused even if the transform modified the payload in place", async () => {
-    const change = await decidedOn({ ...seen, payload: Uint8Array.of(1) }, (contents) =>
+    const change = await changeDecidedOn({ ...seen, payload: Uint8Array.of(1) }, (contents) =>
       Promise.resolve({ writes: new Map([["k", contents.get("k")?.payload.fill(2)]]), output: undefined }),
     );
     expect(change({ ...seen, payload: Uint8Array.of(1) })).toMatchObject({ kind: "write", payload: Uint8Array.of(2) });
@@ -53,11 +53,11 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
 
   it("is computed by one run of the transform at a time", () => {
     let runs = 0;
-    const change = changeOf(
+    const change = transformToChange(
       "k",
       appending(() => new Promise(() => void runs++)),
     );
-    for (const input of [seen, seen, undefined]) expect(change(input)).toBeInstanceOf(Unready);
+    for (const input of [seen, seen, undefined]) expect(change(input)).toBeInstanceOf(PendingDecision);
     expect(runs).toBe(1);
   });
 });

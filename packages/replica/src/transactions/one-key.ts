@@ -1,6 +1,6 @@
 import type { Change, Current, Decision } from "../api/change.ts";
 import type { Resolution, Transform } from "../api/transaction.ts";
-import { Unready } from "../api/unready.ts";
+import { PendingDecision } from "../api/unready.ts";
 import { checkKeys } from "./resolution.ts";
 
 /** The result of a transform, or the error that it threw. */
@@ -15,22 +15,22 @@ export type Transformed<Output> =
  * does not identify that input: a round may rebuild its batch at the same ballot, for example after an operation timed
  * out, and then gives the same revision to a different value (R15).
  */
-export function changeOf<Output>(key: string, transform: Transform<Output>): Change<Transformed<Output>> {
+export function transformToChange<Output>(key: string, transform: Transform<Output>): Change<Transformed<Output>> {
   let last: { readonly input: Current | undefined; readonly decision: Decision<Transformed<Output>> } | undefined;
   /**
    * Only one run is active at a time, because concurrent runs on different inputs could keep discarding each other's
    * results.
    */
-  let running: Unready<Transformed<Output>> | undefined;
+  let running: PendingDecision<Transformed<Output>> | undefined;
   return (current) => {
-    if (current instanceof Unready) return current as Unready<Transformed<Output>>;
+    if (current instanceof PendingDecision) return current as PendingDecision<Transformed<Output>>;
     if (last !== undefined && isSameInput(last.input, current)) return last.decision;
     if (running !== undefined) return running;
     // Copy the input first, because the transform may modify the payload in place.
     const input = current && copyOfCurrent(current);
     const decision = decisionOf(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
-    running = new Unready(
+    running = new PendingDecision(
       decision.then((made) => {
         last = { input, decision: made };
         running = undefined;
@@ -57,7 +57,7 @@ function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /** Returns the transform's output, or throws the error that it threw. */
-export function transformed<Output>(made: Transformed<Output>): Output {
+export function unwrapTransformed<Output>(made: Transformed<Output>): Output {
   if (made.kind === "threw") throw made.error;
   return made.output;
 }
@@ -68,7 +68,7 @@ function decisionOf<Output>(
   current: Current | undefined,
 ): Decision<Transformed<Output>> | Promise<Decision<Transformed<Output>>> {
   const threw = (error: unknown) => ({ kind: "keep", output: { kind: "threw", error } }) as const;
-  const made = (resolution: Resolution<Output>): Decision<Transformed<Output>> => {
+  const toDecision = (resolution: Resolution<Output>): Decision<Transformed<Output>> => {
     checkKeys(resolution, [key]);
     const { writes, tags, output } = resolution;
     const done = { kind: "made", output } as const;
@@ -80,7 +80,7 @@ function decisionOf<Output>(
   };
   try {
     const resolution = transform(new Map([[key, current]]));
-    return resolution instanceof Promise ? resolution.then(made).catch(threw) : made(resolution);
+    return resolution instanceof Promise ? resolution.then(toDecision).catch(threw) : toDecision(resolution);
   } catch (error) {
     return threw(error);
   }

@@ -6,8 +6,8 @@ export interface Waiter {
 }
 
 /** The transactions that wait for one key, in arrival order, and the group that is using the key. */
-interface Line<Member, Group> {
-  readonly waiting: Member[];
+interface KeyWaiters<Transaction, Group> {
+  readonly waiting: Transaction[];
   group: Group | undefined;
 }
 
@@ -18,26 +18,26 @@ const candidatesMax = 512;
  * Assigns this node's transactions to groups. A key belongs to one group at a time, and a transaction never overtakes
  * an earlier one that waits for the same key, so none starves. Pure.
  */
-export class TransactionQueue<Member extends Waiter, Group> {
-  readonly #lines = new Map<string, Line<Member, Group>>();
+export class TransactionQueue<Transaction extends Waiter, Group> {
+  readonly #lines = new Map<string, KeyWaiters<Transaction, Group>>();
 
-  add(member: Member): void {
-    for (const key of member.keys) {
+  add(transaction: Transaction): void {
+    for (const key of transaction.keys) {
       const line = this.#lines.get(key);
       if (line === undefined) {
-        this.#lines.set(key, { waiting: [member], group: undefined });
+        this.#lines.set(key, { waiting: [transaction], group: undefined });
         continue;
       }
-      const before = line.waiting.findLastIndex(({ arrival }) => arrival < member.arrival);
-      line.waiting.splice(before + 1, 0, member);
+      const before = line.waiting.findLastIndex(({ arrival }) => arrival < transaction.arrival);
+      line.waiting.splice(before + 1, 0, transaction);
     }
   }
 
   /** Removes a transaction, if it is waiting. */
-  remove(member: Member): void {
-    for (const key of member.keys) {
+  remove(transaction: Transaction): void {
+    for (const key of transaction.keys) {
       const line = this.#lines.get(key);
-      const index = line?.waiting.indexOf(member) ?? -1;
+      const index = line?.waiting.indexOf(transaction) ?? -1;
       if (line === undefined || index < 0) return;
       line.waiting.splice(index, 1);
       if (line.waiting.length === 0 && line.group === undefined) this.#lines.delete(key);
@@ -45,15 +45,15 @@ export class TransactionQueue<Member extends Waiter, Group> {
   }
 
   /** Returns the first transaction that waits for a key, if all its keys are free and nothing is ahead of it. */
-  ready(key: string): Member | undefined {
+  nextReady(key: string): Transaction | undefined {
     const first = this.#lines.get(key)?.waiting[0];
     return first !== undefined && this.#isNext(first, undefined) ? first : undefined;
   }
 
   /** Moves a transaction out of the queue, and assigns its keys to a group. */
-  assign(member: Member, group: Group): void {
-    for (const key of member.keys) {
-      const line = this.#lines.get(key) as Line<Member, Group>;
+  assign(transaction: Transaction, group: Group): void {
+    for (const key of transaction.keys) {
+      const line = this.#lines.get(key) as KeyWaiters<Transaction, Group>;
       line.waiting.shift();
       line.group = group;
     }
@@ -63,16 +63,16 @@ export class TransactionQueue<Member extends Waiter, Group> {
    * Offers a group the transactions that conflict with its `keys`, directly or through each other, in arrival order.
    * Each one for which `admit` returns true is assigned to the group.
    */
-  gather(group: Group, keys: Iterable<string>, admit: (member: Member) => boolean): void {
-    for (const member of this.#conflicting(keys).toSorted((a, b) => a.arrival - b.arrival)) {
-      if (this.#isNext(member, group) && admit(member)) this.assign(member, group);
+  offerConflicting(group: Group, keys: Iterable<string>, admit: (transaction: Transaction) => boolean): void {
+    for (const transaction of this.#findConflicting(keys).toSorted((a, b) => a.arrival - b.arrival)) {
+      if (this.#isNext(transaction, group) && admit(transaction)) this.assign(transaction, group);
     }
   }
 
   /** Frees the keys of a group that has ended. */
   release(keys: Iterable<string>): void {
     for (const key of keys) {
-      const line = this.#lines.get(key) as Line<Member, Group>;
+      const line = this.#lines.get(key) as KeyWaiters<Transaction, Group>;
       line.group = undefined;
       if (line.waiting.length === 0) this.#lines.delete(key);
     }
@@ -89,7 +89,7 @@ export class TransactionQueue<Member extends Waiter, Group> {
   }
 
   /** Returns the transactions that wait for a key. */
-  waitingFor(key: string): readonly Member[] {
+  waitingFor(key: string): readonly Transaction[] {
     return this.#lines.get(key)?.waiting ?? [];
   }
 
@@ -99,23 +99,23 @@ export class TransactionQueue<Member extends Waiter, Group> {
     return false;
   }
 
-  #isNext(member: Member, group: Group | undefined): boolean {
-    return member.keys.every((key) => {
+  #isNext(transaction: Transaction, group: Group | undefined): boolean {
+    return transaction.keys.every((key) => {
       const line = this.#lines.get(key);
-      return line?.waiting[0] === member && (line.group === undefined || line.group === group);
+      return line?.waiting[0] === transaction && (line.group === undefined || line.group === group);
     });
   }
 
-  #conflicting(keys: Iterable<string>): Member[] {
-    const found = new Set<Member>();
+  #findConflicting(keys: Iterable<string>): Transaction[] {
+    const found = new Set<Transaction>();
     // The iteration also visits the keys that are added during it.
     const reached = new Set(keys);
     for (const key of reached) {
-      for (const member of this.#lines.get(key)?.waiting ?? []) {
-        if (found.has(member)) continue;
+      for (const transaction of this.#lines.get(key)?.waiting ?? []) {
+        if (found.has(transaction)) continue;
         if (found.size === candidatesMax) return [...found];
-        found.add(member);
-        for (const other of member.keys) reached.add(other);
+        found.add(transaction);
+        for (const other of transaction.keys) reached.add(other);
       }
     }
     return [...found];

@@ -1,10 +1,10 @@
 import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
-import type { Marks } from "../content/marks.ts";
-import { type Settler, marksIn } from "./settler.ts";
+import type { TransactionState } from "../content/marks.ts";
+import { type LockResolver, storedTransactionState } from "./settler.ts";
 
 export interface TransactionRecoveryOptions {
-  readonly settler: Pick<Settler, "end" | "complete">;
+  readonly lockResolver: Pick<LockResolver, "resolveLock" | "resolveCommitRecord">;
   /** Returns a key's register from the local store. */
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Whether the local store is a member. A removed store keeps its stale locks forever. */
@@ -17,18 +17,18 @@ export interface TransactionRecoveryOptions {
  * The age at which a lock or commit record is considered abandoned, and the random delay that each node adds. It is
  * generous because these block nothing, and a slow transaction would otherwise be aborted on every attempt.
  */
-const oldMs = 5_000;
-const spreadMs = 1_000;
+const abandonedAfterMs = 5_000;
+const jitterMs = 1_000;
 
 /** The interval between checks, and the maximum number of registers that are resolved concurrently. */
-const lookMs = 250;
-const atOnce = 64;
+const checkIntervalMs = 250;
+const concurrencyMax = 64;
 
 /** The maximum number of registers tracked. Others are resolved when an operation encounters them. */
-const knownMax = 65_536;
+const trackedMax = 65_536;
 
 /** A tracked register: its oldest unfinished transaction, and when to check it. */
-interface Marked {
+interface TrackedRegister {
   readonly transaction: string;
   readonly dueAtMs: number;
 }
@@ -39,7 +39,7 @@ interface Marked {
  */
 export class TransactionRecovery {
   readonly #options: TransactionRecoveryOptions;
-  readonly #marked = new Map<string, Marked>();
+  readonly #tracked = new Map<string, TrackedRegister>();
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
@@ -49,21 +49,22 @@ export class TransactionRecovery {
 
   /** The number of registers in the local store that have a lock or a commit record. */
   get size(): number {
-    return this.#marked.size;
+    return this.#tracked.size;
   }
 
   /** Called when a register is written to or found in the local store. */
-  has(key: string, register: Register | undefined): void {
-    const marks = marksIn(register);
-    if (marks === undefined) {
-      if (this.#marked.size > 0) this.#marked.delete(key);
+  track(key: string, register: Register | undefined): void {
+    const state = storedTransactionState(register);
+    if (state === undefined) {
+      if (this.#tracked.size > 0) this.#tracked.delete(key);
       return;
     }
-    const known = this.#marked.get(key);
+    const known = this.#tracked.get(key);
     // Compare ids: one transaction can replace another within a round, so a busy key may never be unlocked.
-    if (known?.transaction === firstIn(marks) || (known === undefined && this.#marked.size >= knownMax)) return;
-    this.#wait(key, firstIn(marks));
-    this.#lookLater();
+    if (known?.transaction === oldestTransactionOf(state) || (known === undefined && this.#tracked.size >= trackedMax))
+      return;
+    this.#scheduleResolution(key, oldestTransactionOf(state));
+    this.#scheduleCheck();
   }
 
   stop(): void {
@@ -72,44 +73,44 @@ export class TransactionRecovery {
   }
 
   /** Schedules a register for resolution. The random delay makes it likely that only one node does the work. */
-  #wait(key: string, transaction: string): void {
+  #scheduleResolution(key: string, transaction: string): void {
     const { clock, random } = this.#options;
-    const dueAtMs = clock.now() + oldMs + (random.uint32() / 2 ** 32) * spreadMs;
-    this.#marked.set(key, { transaction, dueAtMs });
+    const dueAtMs = clock.now() + abandonedAfterMs + (random.uint32() / 2 ** 32) * jitterMs;
+    this.#tracked.set(key, { transaction, dueAtMs });
   }
 
-  #lookLater(): void {
-    if (this.#cancel !== undefined || this.#isStopped || this.#marked.size === 0) return;
-    this.#cancel = this.#options.clock.after(lookMs, () => {
-      void this.#look().finally(() => {
+  #scheduleCheck(): void {
+    if (this.#cancel !== undefined || this.#isStopped || this.#tracked.size === 0) return;
+    this.#cancel = this.#options.clock.after(checkIntervalMs, () => {
+      void this.#resolveDue().finally(() => {
         this.#cancel = undefined;
-        this.#lookLater();
+        this.#scheduleCheck();
       });
     });
   }
 
-  async #look(): Promise<void> {
+  async #resolveDue(): Promise<void> {
     if (!this.#options.isMember()) return;
     const nowMs = this.#options.clock.now();
     const due: string[] = [];
-    for (const [key, { dueAtMs }] of this.#marked) {
-      if (dueAtMs <= nowMs && due.length < atOnce) due.push(key);
+    for (const [key, { dueAtMs }] of this.#tracked) {
+      if (dueAtMs <= nowMs && due.length < concurrencyMax) due.push(key);
     }
-    await Promise.all(due.map((key) => this.#settle(key).catch(() => undefined)));
+    await Promise.all(due.map((key) => this.#resolveRegister(key).catch(() => undefined)));
   }
 
-  async #settle(key: string): Promise<void> {
-    const { settler, registerOf } = this.#options;
-    const marks = marksIn(await registerOf(key));
-    if (marks === undefined) return void this.#marked.delete(key);
+  async #resolveRegister(key: string): Promise<void> {
+    const { lockResolver, registerOf } = this.#options;
+    const state = storedTransactionState(await registerOf(key));
+    if (state === undefined) return void this.#tracked.delete(key);
     // Check again later, whatever the result of this attempt.
-    this.#wait(key, firstIn(marks));
-    if (marks.note !== undefined) await settler.complete(key, marks.note);
-    else if (marks.hold !== undefined) await settler.end(key, marks.hold);
+    this.#scheduleResolution(key, oldestTransactionOf(state));
+    if (state.commitRecord !== undefined) await lockResolver.resolveCommitRecord(key, state.commitRecord);
+    else if (state.lock !== undefined) await lockResolver.resolveLock(key, state.lock);
   }
 }
 
 /** Returns the id of a register's oldest transaction. A commit record is older than a lock on the same register. */
-function firstIn({ note, hold }: Marks): string {
-  return (note ?? hold)?.transaction ?? "";
+function oldestTransactionOf({ commitRecord, lock }: TransactionState): string {
+  return (commitRecord ?? lock)?.transaction ?? "";
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import { checked } from "./resolution.ts";
+import { validateResolution } from "./resolution.ts";
 
 const mebibyte = 1024 * 1024;
 const frameBytesMax = 4 * mebibyte;
@@ -8,10 +8,10 @@ const payloadBytesMax = 2 * mebibyte;
 
 describe("the size limit of a transaction's writes", () => {
   it("counts keys and tags by their length in UTF-8", () => {
-    const bounds = { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true };
+    const bounds = { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true };
     const check = (key: string, tag: string) => () => {
       const resolution = { writes: new Map([[key, new Uint8Array(100)]]), tags: new Map([[key, tag]]), output: 0 };
-      checked(resolution, ["a", key], { bounds, frameBytesMax: 256 * 1024 + 324 });
+      validateResolution(resolution, ["a", key], { bounds, frameBytesMax: 256 * 1024 + 324 });
     };
     expect(check("k".repeat(30), "t".repeat(30))).not.toThrow();
     expect(check("k", "€".repeat(20))).toThrow("at most 224 bytes, got 225");
@@ -27,9 +27,9 @@ describe("the size limit of a transaction's writes", () => {
     const sizes = Array.from({ length: 16 }, (_, index) => (index * mebibyte) / 8);
     const allowed = sizes.filter((size) => {
       const writes = new Map([[written, new Uint8Array(size)]]);
-      const bounds = { payloadBytesMax, hasRoom: () => true, mayTag: () => true };
+      const bounds = { payloadBytesMax, hasSpace: () => true, mayTag: () => true };
       try {
-        return checked({ writes, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes;
+        return validateResolution({ writes, output: undefined }, keys, { bounds, frameBytesMax }).writes === writes;
       } catch {
         return false;
       }
@@ -37,18 +37,18 @@ describe("the size limit of a transaction's writes", () => {
     expect(allowed.length).toBeGreaterThan(2);
     const most = Number.MAX_SAFE_INTEGER;
     const assigned = { ballot: { epoch: most, counter: most, proposer: "p" as never }, index: most, version: most };
-    const rest = keys.slice(1).map((key) => ({
+    const secondaryUpdates = keys.slice(1).map((key) => ({
       key,
       write: { payload: key === written ? new Uint8Array(allowed.at(-1) ?? 0) : undefined, assigned },
     }));
-    const marks = { hold: undefined, note: { transaction: "t", rest } };
-    const home = encodeEnvelope({
+    const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates: rest } };
+    const primary = encodeEnvelope({
       ...emptyEnvelope,
       ballot: { epoch: 1, counter: 1, proposer: "p" as never },
       version: 1,
       payload: new Uint8Array(payloadBytesMax),
-      marks,
+      transactionState,
     });
-    expect(home.length).toBeLessThan(frameBytesMax - 16 * 1024);
+    expect(primary.length).toBeLessThan(frameBytesMax - 16 * 1024);
   });
 });

@@ -29,7 +29,7 @@ export function writesBytesMax({ bounds, frameBytesMax }: ResolutionBounds, keys
  * Returns the resolution of a transaction whose keys are given in sorted order. Throws if it is invalid or exceeds a
  * limit. Each value has the same limit as in a change, and the commit record must fit into a frame.
  */
-export function checked<Output>(
+export function validateResolution<Output>(
   resolution: Resolution<Output>,
   keys: readonly string[],
   { bounds, frameBytesMax }: ResolutionBounds,
@@ -56,7 +56,7 @@ export function checked<Output>(
     throw tooLarge("the total size of a transaction's keys and writes", recordBytes, recordBytesMax);
   }
   const isGrowing = resolution.freesSpace !== true && [...writes.values()].some((payload) => payload !== undefined);
-  if (!isGrowing || bounds.hasRoom()) return resolution;
+  if (!isGrowing || bounds.hasSpace()) return resolution;
   const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
   throw new OperationError("NOSPACE", "not-applied", detail);
 }

@@ -5,7 +5,7 @@ import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 /** Writes keys with a tag, and outputs their previous tags. */
-const tagged =
+const writeTagged =
   (keys: readonly string[], tag: string | undefined) => (contents: ReadonlyMap<string, Current | undefined>) => ({
     writes: new Map(keys.map((key) => [key, encodeText("value")])),
     tags: tag === undefined ? undefined : new Map(keys.map((key) => [key, tag])),
@@ -19,13 +19,17 @@ it("a tag is stored with its payload, visible on every node, and replaced by the
   const soon = () => cluster.now() + 10_000;
   for (const keys of [["a", "b", "c"], ["alone"]]) {
     const none = keys.map(() => undefined);
-    await expect(n1.replica.transact(keys, tagged(keys, "first"), soon())).resolves.toEqual(none);
-    await expect(n2.replica.transact(keys, tagged(keys, "second"), soon())).resolves.toEqual(keys.map(() => "first"));
-    await expect(n3.replica.transact(keys, tagged(keys, undefined), soon())).resolves.toEqual(keys.map(() => "second"));
-    await expect(n1.replica.transact(keys, tagged(keys, "third"), soon())).resolves.toEqual(none);
+    await expect(n1.replica.transact(keys, writeTagged(keys, "first"), soon())).resolves.toEqual(none);
+    await expect(n2.replica.transact(keys, writeTagged(keys, "second"), soon())).resolves.toEqual(
+      keys.map(() => "first"),
+    );
+    await expect(n3.replica.transact(keys, writeTagged(keys, undefined), soon())).resolves.toEqual(
+      keys.map(() => "second"),
+    );
+    await expect(n1.replica.transact(keys, writeTagged(keys, "third"), soon())).resolves.toEqual(none);
     await cluster.put(n2, keys[0] ?? "", "plain");
-    await expect(n1.replica.transact(keys.slice(0, 1), tagged([], "x"), soon())).resolves.toEqual([]);
-    await expect(n3.replica.transact(keys.slice(0, 1), tagged(keys.slice(0, 1), "x"), soon())).resolves.toEqual([
+    await expect(n1.replica.transact(keys.slice(0, 1), writeTagged([], "x"), soon())).resolves.toEqual([]);
+    await expect(n3.replica.transact(keys.slice(0, 1), writeTagged(keys.slice(0, 1), "x"), soon())).resolves.toEqual([
       undefined,
     ]);
   }
@@ -36,11 +40,12 @@ it("transact reports the new revision and version of the primary key", async () 
   onTestFinished(() => cluster.close());
   const [n1, n2] = cluster.nodes as [TestNode, TestNode];
   for (const keys of [["b", "a"], ["alone"]]) {
-    const told: unknown[] = [];
-    const onHome = (home: { readonly revision: string | undefined; readonly version: number }) => void told.push(home);
-    await n1.replica.transact(keys, tagged(keys, "tag"), cluster.now() + 10_000, onHome);
-    const home = await n2.replica.read(keys.toSorted()[0] as string, cluster.now() + 10_000);
-    expect(told).toEqual([expect.objectContaining({ revision: home?.revision, version: 1 })]);
+    const reported: unknown[] = [];
+    const onPrimary = (primary: { readonly revision: string | undefined; readonly version: number }) =>
+      void reported.push(primary);
+    await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, onPrimary);
+    const primary = await n2.replica.read(keys.toSorted()[0] as string, cluster.now() + 10_000);
+    expect(reported).toEqual([expect.objectContaining({ revision: primary?.revision, version: 1 })]);
   }
 });
 
@@ -48,37 +53,39 @@ it("transact reports the revision that it wrote for each key, even if the key wa
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 4);
   onTestFinished(() => cluster.close());
   const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-  const told = new Map<string, string | undefined>();
-  const onKey = (key: string, became: { readonly revision: string | undefined } | undefined): void => {
-    told.set(key, became?.revision);
+  const reported = new Map<string, string | undefined>();
+  const onKey = (key: string, result: { readonly revision: string | undefined } | undefined): void => {
+    reported.set(key, result?.revision);
   };
   const keys = ["a", "b"];
-  await n1.replica.transact(keys, tagged(keys, "tag"), cluster.now() + 10_000, undefined, onKey);
+  await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, undefined, onKey);
   await cluster.remove(n2, "b");
   await cluster.put(n2, "b", "another one");
-  await cluster.until("all keys are reported", () => told.size === 2);
+  await cluster.until("all keys are reported", () => reported.size === 2);
   const [a, b] = await Promise.all(keys.map((key) => n2.replica.read(key, cluster.now() + 10_000)));
-  expect(told.get("a")).toBe(a?.revision);
-  expect([b?.version, told.get("b") === undefined, told.get("b") === b?.revision]).toEqual([1, false, false]);
+  expect(reported.get("a")).toBe(a?.revision);
+  expect([b?.version, reported.get("b") === undefined, reported.get("b") === b?.revision]).toEqual([1, false, false]);
 });
 
 it("a write subscription receives each store's unlocked values of the selected keys, also after a restart", async () => {
-  const heard: (readonly [string, string | undefined])[] = [];
+  const notifications: (readonly [string, string | undefined])[] = [];
   const stored = (key: string, current: Current | undefined) =>
-    void heard.push([key, current && decodeText(current.payload)]);
+    void notifications.push([key, current && decodeText(current.payload)]);
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 3, { attention: { prefix: "heed/", stored } });
   onTestFinished(() => cluster.close());
   const [n1] = cluster.nodes as [TestNode];
   await cluster.put(n1, "heed/a", "1");
   await cluster.put(n1, "other", "2");
-  await n1.replica.transact(["heed/a", "heed/b"], tagged(["heed/a", "heed/b"], undefined), cluster.now() + 10_000);
-  await cluster.until("all stores have them", () => heard.filter(([, value]) => value === "value").length >= 6);
-  expect(heard.filter(([, value]) => value === "1")).toHaveLength(3);
-  expect(new Set(heard.map(([key]) => key))).toEqual(new Set(["heed/a", "heed/b"]));
+  await n1.replica.transact(["heed/a", "heed/b"], writeTagged(["heed/a", "heed/b"], undefined), cluster.now() + 10_000);
+  await cluster.until("all stores have them", () => notifications.filter(([, value]) => value === "value").length >= 6);
+  expect(notifications.filter(([, value]) => value === "1")).toHaveLength(3);
+  expect(new Set(notifications.map(([key]) => key))).toEqual(new Set(["heed/a", "heed/b"]));
   const [one] = cluster.nodes as [TestNode];
   one.crash();
-  heard.length = 0;
+  notifications.length = 0;
   await one.restart();
-  await cluster.until("the restarted store is scanned", () => heard.length >= 2);
-  expect(new Set(heard.map(([key, value]) => `${key} ${value}`))).toEqual(new Set(["heed/a value", "heed/b value"]));
+  await cluster.until("the restarted store is scanned", () => notifications.length >= 2);
+  expect(new Set(notifications.map(([key, value]) => `${key} ${value}`))).toEqual(
+    new Set(["heed/a value", "heed/b value"]),
+  );
 });

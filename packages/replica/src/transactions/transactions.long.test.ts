@@ -27,7 +27,7 @@ function transfer(from: string, to: string): Transform<number> {
 }
 
 /** Reads the sum of the accounts atomically. */
-async function total(cluster: VirtualCluster, node: TestNode, keys: readonly string[]): Promise<number> {
+async function readTotal(cluster: VirtualCluster, node: TestNode, keys: readonly string[]): Promise<number> {
   return await node.replica.transact(
     keys,
     (contents) => {
@@ -46,11 +46,11 @@ describe("a transaction", () => {
     await expect(n2.replica.transact(["b", "a"], transfer("a", "b"), cluster.now() + 5_000)).resolves.toBe(5);
     await expect(cluster.get(n3, "a")).resolves.toBe("4");
     await expect(cluster.get(n1, "b")).resolves.toBe("1");
-    const refusal = new Error("not enough");
-    const refuse = () => {
-      throw refusal;
+    const rejection = new Error("not enough");
+    const fail = () => {
+      throw rejection;
     };
-    await expect(n1.replica.transact(["a", "b"], refuse, cluster.now() + 5_000)).rejects.toBe(refusal);
+    await expect(n1.replica.transact(["a", "b"], fail, cluster.now() + 5_000)).rejects.toBe(rejection);
     await expect(cluster.get(n2, "a")).resolves.toBe("4");
     await expect(cluster.put(n3, "a", "free")).resolves.toMatchObject({ version: 3 });
   });
@@ -90,14 +90,14 @@ describe("a transaction", () => {
           string,
           string,
         ];
-        if (from === to) totals.push(await total(cluster, node, accounts));
+        if (from === to) totals.push(await readTotal(cluster, node, accounts));
         else
           await node.replica.transact([from, to], transfer(from, to), cluster.now() + 20_000).then(() => transfers++);
       }
     });
     await Promise.all(clients);
     expect(transfers).toBeGreaterThan(50);
-    expect(new Set([...totals, await total(cluster, cluster.node("n2"), accounts)])).toEqual(new Set([400]));
+    expect(new Set([...totals, await readTotal(cluster, cluster.node("n2"), accounts)])).toEqual(new Set([400]));
   });
 
   it.each(transactionFailpoints)(
@@ -152,11 +152,11 @@ describe("a transaction", () => {
   it("completes before a drain of its node ends", async () => {
     const cluster = await start(9);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-    const workOut: Transform<string> = async () => {
+    const slowTransform: Transform<string> = async () => {
       await cluster.pause(60);
       return { writes: new Map([["b", encodeText("made")]]), output: "done" };
     };
-    const done = n1.replica.transact(["a", "b"], workOut, cluster.now() + 5_000);
+    const done = n1.replica.transact(["a", "b"], slowTransform, cluster.now() + 5_000);
     await cluster.pause(20);
     const changed = cluster.put(n1, "b", "later");
     await cluster.pause(20);
@@ -170,11 +170,11 @@ describe("a transaction", () => {
   it("counts the changes that it blocks towards the limit of pending operations", async () => {
     const cluster = await start(12, { limits: { pendingOperationsMax: 10 } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-    const workOut: Transform<void> = async () => {
+    const slowTransform: Transform<void> = async () => {
       await cluster.pause(60);
       return { writes: new Map(), output: undefined };
     };
-    const done = n1.replica.transact(["a", "b"], workOut, cluster.now() + 5_000);
+    const done = n1.replica.transact(["a", "b"], slowTransform, cluster.now() + 5_000);
     await cluster.pause(20);
     const refused: unknown[] = [];
     const changes = Array.from({ length: 15 }, async (_, each) => {
@@ -191,11 +191,11 @@ describe("a transaction", () => {
   it("does not delay the shutdown of a node whose write it blocks", async () => {
     const cluster = await start(10);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
-    const workOut: Transform<void> = async () => {
+    const slowTransform: Transform<void> = async () => {
       await cluster.pause(90);
       return { writes: new Map(), output: undefined };
     };
-    const done = n1.replica.transact(["a", "b"], workOut, cluster.now() + 5_000);
+    const done = n1.replica.transact(["a", "b"], slowTransform, cluster.now() + 5_000);
     await cluster.pause(20);
     const stopped = cluster.put(n2, "b", "never").catch((error: unknown) => error);
     await cluster.pause(20);
@@ -210,12 +210,12 @@ describe("a transaction", () => {
     const cluster = await start(7);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     let runs = 0;
-    const workOut: Transform<string> = async () => {
+    const slowTransform: Transform<string> = async () => {
       runs++;
       await cluster.pause(4_000);
       return { writes: new Map([["b", encodeText("made")]]), output: "done" };
     };
-    await expect(n1.replica.transact(["a", "b"], workOut, cluster.now() + 10_000)).resolves.toBe("done");
+    await expect(n1.replica.transact(["a", "b"], slowTransform, cluster.now() + 10_000)).resolves.toBe("done");
     await expect(cluster.get(n2, "b")).resolves.toBe("made");
     expect(runs).toBe(1);
   });

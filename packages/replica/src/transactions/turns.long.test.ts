@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Clock, Link, Transport } from "../api/ports.ts";
+import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 import type { Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import { type TestNode, seededRandom } from "../test-support/cluster.test-support.ts";
@@ -11,8 +11,10 @@ console.info(`hot key tests: SEED=${seed}`);
 const keys = ["a", "b", "c", "d"];
 
 /** Delays every frame by 1 ms, so that a round takes 2 ms. */
-function delayed(transport: Transport, clock: Clock): Transport {
-  const slow = (link: Link): Link => ({ send: (frame) => void clock.after(1, () => link.send(frame)) });
+function withLatency(transport: Transport, clock: Clock): Transport {
+  const slow = (link: PeerConnection): PeerConnection => ({
+    send: (frame) => void clock.after(1, () => link.send(frame)),
+  });
   return {
     connect: (to) => slow(transport.connect(to)),
     listen: (receive) => transport.listen((frame, from) => receive(frame, slow(from))),
@@ -26,7 +28,7 @@ const increment: Transform<void> = (contents) => {
 };
 
 async function start(runMs: number) {
-  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { transport: delayed });
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { transport: withLatency });
   onTestFinished(() => cluster.close());
   const random = seededRandom(seed);
   const endMs = cluster.now() + runMs;

@@ -1,11 +1,11 @@
 import type { Register } from "@quorate/synod";
-import type { Holding } from "./interventions.ts";
-import { type Settler, type SettlerOptions, marksIn } from "./settler.ts";
+import type { LockResult } from "./interventions.ts";
+import { type LockResolver, type LockResolverOptions, storedTransactionState } from "./settler.ts";
 
-export interface TurnsOptions extends Pick<SettlerOptions, "heldOf" | "phaseMs" | "clock"> {
-  readonly settler: Pick<Settler, "released" | "unnoted">;
+export interface TurnsOptions extends Pick<LockResolverOptions, "cachedRegisterOf" | "phaseMs" | "clock"> {
+  readonly lockResolver: Pick<LockResolver, "waitForUnlock" | "waitForCommitRecordRemoval">;
   /** Called for each transaction of another node that this node encounters on a key. */
-  readonly onRival: (key: string) => void;
+  readonly onForeignTransaction: (key: string) => void;
   /** Whether the transactions that use a key are of a kind that other nodes forward when they conflict. */
   readonly isRouted: (key: string) => boolean;
   /** This process's proposer id, which is also the prefix of its transaction ids. */
@@ -13,7 +13,7 @@ export interface TurnsOptions extends Pick<SettlerOptions, "heldOf" | "phaseMs" 
 }
 
 /** The lock or commit record that prevents locking a key. */
-export type Blocker = Exclude<Holding, { readonly kind: "held" }>;
+export type Blocker = Exclude<LockResult, { readonly kind: "held" }>;
 
 /** What other nodes have recently done to a key that this node locks. */
 interface Contention {
@@ -62,27 +62,29 @@ export class Turns {
   }
 
   /** Called when the local store has written a key that one of this node's groups uses. */
-  written(key: string, register: Register): void {
+  onWritten(key: string, register: Register): void {
     if (register.promised.proposer === this.#options.process) return;
-    this.#saw(key, marksIn(register)?.hold?.transaction);
+    this.#recordForeignRound(key, storedTransactionState(register)?.lock?.transaction);
   }
 
   /** Called when a change of this node has to wait for a lock. */
-  blocked(key: string, transaction: string): void {
-    if (this.#isForeign(transaction)) this.#saw(key, transaction);
+  onBlocked(key: string, transaction: string): void {
+    if (this.#isForeign(transaction)) this.#recordForeignRound(key, transaction);
   }
 
   /** Called when this node has locked a key. */
-  locked(key: string): void {
+  onLocked(key: string): void {
     const contention = this.#contended.get(key);
     if (contention !== undefined) contention.passes = 0;
   }
 
   /** Returns the transaction of another process that blocks a key, according to the local store. */
-  blockerOf(key: string, isHome: boolean): Blocker | undefined {
-    const { hold, note } = marksIn(this.#options.heldOf(key)) ?? {};
-    if (hold !== undefined) return this.#isForeign(hold.transaction) ? { kind: "refused", hold } : undefined;
-    return isHome && note !== undefined && this.#isForeign(note.transaction) ? { kind: "noted", note } : undefined;
+  blockerOf(key: string, isPrimary: boolean): Blocker | undefined {
+    const { lock, commitRecord } = storedTransactionState(this.#options.cachedRegisterOf(key)) ?? {};
+    if (lock !== undefined) return this.#isForeign(lock.transaction) ? { kind: "refused", lock } : undefined;
+    return isPrimary && commitRecord !== undefined && this.#isForeign(commitRecord.transaction)
+      ? { kind: "noted", commitRecord }
+      : undefined;
   }
 
   /**
@@ -90,33 +92,33 @@ export class Turns {
    * it now. `keys` are all the keys that it is about to lock. The promise rejects if the key is still locked at the
    * deadline.
    */
-  wait(key: string, isHome: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
+  wait(key: string, isPrimary: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
     const delayMs = this.#delayMs(keys);
-    const isFree = delayMs === 0 && this.blockerOf(key, isHome) === undefined && !this.#isBeingTaken(key);
-    return isFree ? undefined : this.#wait(key, isHome, delayMs, deadline);
+    const isFree = delayMs === 0 && this.blockerOf(key, isPrimary) === undefined && !this.#isBeingTaken(key);
+    return isFree ? undefined : this.#wait(key, isPrimary, delayMs, deadline);
   }
 
   /** Resolves when a blocking transaction may have ended, and aborts it if it takes too long. */
-  ended(key: string, blocker: Blocker, deadline: number): Promise<void> {
-    const { settler } = this.#options;
-    this.#saw(key, transactionOf(blocker));
-    if (blocker.kind === "refused") return settler.released(key, blocker.hold, deadline);
-    return settler.unnoted(key, blocker.note, deadline);
+  waitForBlocker(key: string, blocker: Blocker, deadline: number): Promise<void> {
+    const { lockResolver } = this.#options;
+    this.#recordForeignRound(key, transactionOf(blocker));
+    if (blocker.kind === "refused") return lockResolver.waitForUnlock(key, blocker.lock, deadline);
+    return lockResolver.waitForCommitRecordRemoval(key, blocker.commitRecord, deadline);
   }
 
-  async #wait(key: string, isHome: boolean, firstDelayMs: number, deadline: number): Promise<void> {
-    const met = new Set<string>();
+  async #wait(key: string, isPrimary: boolean, firstDelayMs: number, deadline: number): Promise<void> {
+    const seen = new Set<string>();
     for (let delayMs = firstDelayMs; ; delayMs = this.#delayMs([key])) {
-      if (delayMs > 0 && this.blockerOf(key, isHome) === undefined) await this.#sleep(delayMs);
-      if (this.#isBeingTaken(key) && this.blockerOf(key, isHome) === undefined) await this.#sleep(this.#slotMs());
-      const blocker = this.blockerOf(key, isHome);
+      if (delayMs > 0 && this.blockerOf(key, isPrimary) === undefined) await this.#sleep(delayMs);
+      if (this.#isBeingTaken(key) && this.blockerOf(key, isPrimary) === undefined) await this.#sleep(this.#slotMs());
+      const blocker = this.blockerOf(key, isPrimary);
       if (blocker === undefined) return;
       // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale. A
       // round on the key fixes both.
       const obstacle = `${blocker.kind} ${processOf(transactionOf(blocker))}`;
-      if (met.has(obstacle)) return;
-      met.add(obstacle);
-      await this.ended(key, blocker, deadline);
+      if (seen.has(obstacle)) return;
+      seen.add(obstacle);
+      await this.waitForBlocker(key, blocker, deadline);
     }
   }
 
@@ -142,7 +144,7 @@ export class Turns {
 
   /** Whether the local store shows another node between the prepare and the accept of a round. */
   #isBeingTaken(key: string): boolean {
-    const register = this.#options.heldOf(key);
+    const register = this.#options.cachedRegisterOf(key);
     const proposer = register?.promised.proposer;
     return (
       register?.value !== undefined && proposer !== this.#options.process && proposer !== register.accepted.proposer
@@ -150,7 +152,7 @@ export class Turns {
   }
 
   /** Records that another node has run a round on a key, which `transaction` has locked. */
-  #saw(key: string, transaction: string | undefined): void {
+  #recordForeignRound(key: string, transaction: string | undefined): void {
     const nowMs = this.#options.clock.now();
     let contention = this.#contended.get(key);
     if (contention === undefined) {
@@ -163,7 +165,7 @@ export class Turns {
     if (!this.#isForeign(transaction)) return;
     contention.rival = { transaction, seenAtMs: nowMs };
     contention.passes++;
-    this.#options.onRival(key);
+    this.#options.onForeignTransaction(key);
   }
 
   #isForeign(transaction: string): boolean {
@@ -180,7 +182,7 @@ export class Turns {
 }
 
 function transactionOf(blocker: Blocker): string {
-  return (blocker.kind === "refused" ? blocker.hold : blocker.note).transaction;
+  return (blocker.kind === "refused" ? blocker.lock : blocker.commitRecord).transaction;
 }
 
 /** Returns the process that coordinates a transaction. */

@@ -9,7 +9,7 @@ const writing = (keys: readonly string[]) => ({
 });
 
 /** Leaves a commit record for a and b on n1 alone, and lets the majority abort its transaction. n1 stays isolated. */
-async function abortedByTheMajority(seed: number) {
+async function setUpMinorityCommit(seed: number) {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed);
   onTestFinished(() => cluster.close());
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
@@ -33,14 +33,14 @@ async function abortedByTheMajority(seed: number) {
 
 describe.each([1, 2, 3, 4])("a commit record that only a minority accepted (seed %i)", (seed) => {
   it("is not applied by background recovery", async () => {
-    const { cluster, startMs, healAndRead } = await abortedByTheMajority(seed);
+    const { cluster, startMs, healAndRead } = await setUpMinorityCommit(seed);
     // Recovery starts 5 to 6 s after a node has stored a lock or commit record.
     await cluster.pause(startMs + 5_400 - cluster.now());
     expect(await healAndRead()).toEqual(["old", "old"]);
   });
 
   it("is not applied by a transaction that waits for the primary key", async () => {
-    const { cluster, n1, healAndRead } = await abortedByTheMajority(seed);
+    const { cluster, n1, healAndRead } = await setUpMinorityCommit(seed);
     n1.crash();
     await cluster.pause(50);
     await n1.restart();

@@ -5,11 +5,11 @@ export function withDeadline<Result>(
   clock: Clock,
   deadline: number,
   task: Promise<Result>,
-  late: () => Error,
+  timeoutError: () => Error,
 ): Promise<Result> {
   if (deadline === Number.POSITIVE_INFINITY) return task;
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(Math.max(0, deadline - clock.now()), () => reject(late()));
+    const cancel = clock.after(Math.max(0, deadline - clock.now()), () => reject(timeoutError()));
     task.finally(cancel).then(resolve, reject);
   });
 }

@@ -10,15 +10,15 @@ describe("a transaction that yields to the coordinator", () => {
     const pending = new Map<string, (error: unknown) => void>();
     const transactions = new Transactions({
       proposer: {
-        intervene: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
+        runStep: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
         cancel(key) {
           pending.get(key)?.(noQuorum());
           pending.delete(key);
         },
-        overload: () => undefined,
+        checkOverload: () => undefined,
       },
-      inForce: { configuration: undefined },
-      heldOf: () => undefined,
+      currentConfiguration: { configuration: undefined },
+      cachedRegisterOf: () => undefined,
       registerOf: () => Promise.resolve(undefined),
       read: () => Promise.resolve(undefined),
       isMember: () => true,
@@ -28,7 +28,7 @@ describe("a transaction that yields to the coordinator", () => {
       clock,
       random: { uint32: () => 0 },
       process: "p",
-      bounds: { payloadBytesMax: 100, hasRoom: () => true, mayTag: () => true },
+      bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
       frameBytesMax: 1_000_000,
     });
     const transform = () => ({ writes: new Map(), output: undefined });
@@ -36,7 +36,7 @@ describe("a transaction that yields to the coordinator", () => {
       .run(["a", "b"], transform, 1_000, undefined, () => true)
       .catch((error: unknown) => error);
     await clock.advance(10);
-    transactions.lostBallot("b");
+    transactions.onLostBallot("b");
     await clock.advance(10);
     expect(await outcome).toMatchObject({ outcome: "not-applied" });
     expect([...pending.keys()]).toEqual([]);

@@ -1,4 +1,4 @@
-import { type Change, Unready } from "@quorate/replica";
+import { type Change, PendingDecision } from "@quorate/replica";
 import { agreedTime } from "../base/agreed-time.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOf } from "../failures/content.ts";
@@ -142,7 +142,7 @@ function fireChange(
   const consume = consumeWork(alarmRemoval(alarm), change, (output) => output.kind === "applied" || isDropped(output));
   return (current) => {
     const decision = consume(current);
-    if (decision instanceof Unready) return decision as Unready<never>;
+    if (decision instanceof PendingDecision) return decision as PendingDecision<never>;
     const { output } = decision;
     const ran = output.kind === "ended" || output.kind === "failed" ? undefined : output;
     const tag = decision.kind === "keep" ? current?.tag : decision.kind === "write" ? decision.tag : undefined;
@@ -152,10 +152,10 @@ function fireChange(
 
 function inBatch(change: Change<Firing>, batch: Batch, index: number): Change<Firing> {
   return (current) => {
-    if (current instanceof Unready) return change(current);
+    if (current instanceof PendingDecision) return change(current);
     if (index > batch.failedIndex) return { kind: "keep", output: { isHeld: true, left: alarmsInOrder(current?.tag) } };
     const decision = change(current);
-    if (decision.kind === "keep" && !(decision instanceof Unready) && decision.output.cause !== undefined) {
+    if (decision.kind === "keep" && !(decision instanceof PendingDecision) && decision.output.cause !== undefined) {
       batch.failedIndex = index;
     }
     return decision;

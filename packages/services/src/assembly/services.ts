@@ -1,5 +1,5 @@
 import { levelOf, memberWith } from "@quorate/membership";
-import type { Attention, Clock, Commands, Random, RelayHandler, Replica } from "@quorate/replica";
+import type { WriteSubscription, Clock, Commands, Random, PeerChannelHandler, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
 import { fireAlarm } from "../alarms/fire.ts";
@@ -118,8 +118,8 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   /** Must be passed to `openReplica`: they execute forwarded commands and transactions, and follow the local store. */
   readonly replicaOptions: {
     readonly commands: Commands;
-    readonly attention: Attention;
-    readonly onRelay: RelayHandler;
+    readonly attention: WriteSubscription;
+    readonly onRelay: PeerChannelHandler;
   };
   /** Attaches the replica and starts lease expiry, alarms and the health check, which refreshes the user index. */
   readonly start: (replica: Replica) => void;
@@ -296,7 +296,7 @@ export function commandsOf(machines: Machines, host?: TransitionHost): Commands 
 /** Dispatches a request from another member to the service that handles it. */
 function serveRelayed(
   services: Services,
-  ...[request, origin, deadline]: Parameters<RelayHandler>
+  ...[request, origin, deadline]: Parameters<PeerChannelHandler>
 ): Promise<Uint8Array> {
   if (isAnnouncement(request)) return serveAnnouncement(withCaller(services, system), request);
   if (isDeliveryRequest(request)) return services.messages.serve(request);
@@ -320,7 +320,7 @@ function attentionOf(
   >,
   locks: LockFollowers,
   log: Logger,
-): Attention {
+): WriteSubscription {
   return {
     prefix: timePrefix,
     key: accessRegister,

@@ -1,4 +1,4 @@
-import { compareKeys, firstPlace } from "@quorate/replica";
+import { compareKeys, findFirstIndex } from "@quorate/replica";
 
 // The permissions of a user, and whether they allow a request (R27). Pure, and shared by all interfaces.
 
@@ -70,8 +70,8 @@ export class Rights {
     const spans = this.#spans[right];
     const around = lastUpTo(spans, prefix);
     if (around?.isPrefix === true && covers(around, prefix)) return [{ on: prefix, isPrefix: true }];
-    const first = firstPlace(spans.length, (place) => compareKeys(onAt(spans, place), prefix) >= 0);
-    const count = firstPlace(spans.length - first, (place) => !onAt(spans, first + place).startsWith(prefix));
+    const first = findFirstIndex(spans.length, (place) => compareKeys(onAt(spans, place), prefix) >= 0);
+    const count = findFirstIndex(spans.length - first, (place) => !onAt(spans, first + place).startsWith(prefix));
     return spans.slice(first, first + count);
   }
 }
@@ -117,7 +117,7 @@ function onAt(spans: readonly Span[], place: number): string {
 
 /** Returns the only span that can cover `name`. Spans do not overlap, so an earlier one ends before this one starts. */
 function lastUpTo(spans: readonly Span[], name: string): Span | undefined {
-  return spans[firstPlace(spans.length, (place) => compareKeys(onAt(spans, place), name) > 0) - 1];
+  return spans[findFirstIndex(spans.length, (place) => compareKeys(onAt(spans, place), name) > 0) - 1];
 }
 
 function covers({ on, isPrefix }: Span, register: string): boolean {

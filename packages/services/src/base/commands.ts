@@ -1,4 +1,4 @@
-import { type Change, Unready } from "@quorate/replica";
+import { type Change, PendingDecision } from "@quorate/replica";
 
 /**
  * The first byte of a command, which a node forwards to have another node make a change. 4 and 5 are retired: they were
@@ -33,7 +33,7 @@ export function withEncodedOutput<Output>(
 ): Change<Uint8Array> {
   return (current) => {
     const decision = change(current);
-    if (decision instanceof Unready) return decision as Unready<never>;
+    if (decision instanceof PendingDecision) return decision as PendingDecision<never>;
     return { ...decision, output: encode(decision.output) };
   };
 }

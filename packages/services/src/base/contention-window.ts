@@ -1,9 +1,9 @@
-import type { Relay } from "@quorate/replica";
+import type { PeerChannel } from "@quorate/replica";
 
 const windowMsMin = 1_000;
 const windowPhases = 50;
 
 /** How long contention on a register is remembered. It must span several transactions, however slow the network is. */
-export function contentionWindowMs(relay: Pick<Relay, "phaseMs"> | undefined): number {
+export function contentionWindowMs(relay: Pick<PeerChannel, "phaseMs"> | undefined): number {
   return Math.max(windowMsMin, windowPhases * (relay?.phaseMs ?? 0));
 }

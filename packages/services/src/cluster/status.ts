@@ -1,5 +1,5 @@
 import { type Configuration, type Progress, levelOf, votersOf } from "@quorate/membership";
-import { type CollectionStatus, type MemberStanding, OperationError } from "@quorate/replica";
+import { type CollectionStatus, type MemberReplicationLag, OperationError } from "@quorate/replica";
 import type { NodeRole } from "../directory/local-role.ts";
 import { type ClusterContext, currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
@@ -77,7 +77,7 @@ export interface StandingShown {
   readonly comparedMs: number | null;
 }
 
-function standingOf({ node, store, isBehind, missing, comparedMs, answers }: MemberStanding): StandingShown {
+function standingOf({ node, store, isBehind, missing, comparedMs, answers }: MemberReplicationLag): StandingShown {
   const state = !answers ? "unheard" : isBehind ? "catching up" : "whole";
   return { name: node, storeId: store, state, missing, comparedMs: comparedMs ?? null };
 }

@@ -1,4 +1,4 @@
-import { type Change, Unready } from "@quorate/replica";
+import { type Change, PendingDecision } from "@quorate/replica";
 import { type PendingEffect, parseTag, retagged } from "../transitions/tag.ts";
 import { instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
@@ -32,7 +32,7 @@ export async function updateEffects(
   const change: Change<{ readonly updated: readonly PendingEffect[]; readonly tag: string | undefined }> = (
     current,
   ) => {
-    if (current instanceof Unready) return current as Unready<never>;
+    if (current instanceof PendingDecision) return current as PendingDecision<never>;
     const tag = parseTag(current?.tag);
     const updated = update(tag.effects ?? []);
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };

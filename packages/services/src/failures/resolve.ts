@@ -1,4 +1,4 @@
-import { type Change, type Contents, type Current, type Resolution, Unready } from "@quorate/replica";
+import { type Change, type Contents, type Current, type Resolution, PendingDecision } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
 import { machinePermission } from "../auth/required-permissions.ts";
 import { agreedTime } from "../base/agreed-time.ts";
@@ -24,7 +24,7 @@ import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
 export async function discardFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
   const { register, nonce } = checkedId(failureId);
   const change: Change<boolean> = (current) => {
-    if (current instanceof Unready) return current as Unready<boolean>;
+    if (current instanceof PendingDecision) return current as PendingDecision<boolean>;
     return failureIn(current, nonce) === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
   };
   return (await node.replica().change(register, change, deadline)).output;

@@ -1,5 +1,5 @@
 import { type Expected, compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
-import { type Applied, type Change, type Current, copyBriefly } from "@quorate/replica";
+import { type Applied, type Change, type Current, copyShortLived } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
@@ -146,7 +146,7 @@ export function checkText(what: string, text: string, bytesMax: number): void {
 export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
   // Values arrive as views of a received frame. Without a copy, one value would keep the whole frame in memory.
-  return copyBriefly(value);
+  return copyShortLived(value);
 }
 
 /** Throws VALUE_TOO_LARGE above the limit. */

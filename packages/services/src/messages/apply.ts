@@ -1,4 +1,11 @@
-import { type Change, type Contents, type Current, type Decision, type Resolution, Unready } from "@quorate/replica";
+import {
+  type Change,
+  type Contents,
+  type Current,
+  type Decision,
+  type Resolution,
+  PendingDecision,
+} from "@quorate/replica";
 import type { DueBy } from "../alarms/catch-up.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { retryMsOf } from "../transitions/retry-delays.ts";
@@ -152,7 +159,7 @@ async function receive(
       continue;
     }
     let decision = change(draft.current);
-    while (decision instanceof Unready) {
+    while (decision instanceof PendingDecision) {
       evaluateAhead(items.slice(index + 1).filter(isOpen), wasFull ? { from: draft.current } : decision);
       if (!(await waitFor(decision.ready))) return postpone(index, decision.ready);
       hasWaited = true;
@@ -185,12 +192,12 @@ function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decis
  * Sends the later transitions to the runner in the same batch. Normally each runs on the result of the previous one. A
  * full receiver discards most results, so each then runs `from` the same state.
  */
-function evaluateAhead(items: readonly Item[], start: Unready | { readonly from: Current | undefined }): void {
+function evaluateAhead(items: readonly Item[], start: PendingDecision | { readonly from: Current | undefined }): void {
   let before = start;
   for (const { change } of items) {
-    if (before instanceof Unready) {
+    if (before instanceof PendingDecision) {
       const decision = change(before);
-      if (!(decision instanceof Unready)) return;
+      if (!(decision instanceof PendingDecision)) return;
       before = decision;
     } else {
       change(before.from);

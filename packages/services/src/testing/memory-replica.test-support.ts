@@ -1,7 +1,7 @@
 import type { NodeId } from "@quorate/membership";
 import {
   type Applied,
-  type Attention,
+  type WriteSubscription,
   type Change,
   type Clock,
   type Command,
@@ -25,7 +25,7 @@ const address = "http://127.0.0.1:4049";
  */
 const clock: Clock = { ...realClock, defer: (task) => queueMicrotask(() => process.nextTick(task)) };
 
-function openOn(disk: MemoryDisk, stored: Attention["stored"]): Promise<Replica> {
+function openOn(disk: MemoryDisk, stored: WriteSubscription["stored"]): Promise<Replica> {
   return openReplica({
     node: "n1" as NodeId,
     address,
@@ -61,7 +61,7 @@ export class MemoryReplica implements Replica {
   failure: Error | undefined;
   /** The deadline of each read and write so far. */
   readonly deadlines: number[] = [];
-  attention: Attention | undefined;
+  attention: WriteSubscription | undefined;
   readonly #registers = new Map<string, Current>();
   readonly #opening: Promise<Replica>;
   #opened: Replica | undefined;

@@ -4,7 +4,7 @@ import {
   type Kept,
   type NodeId,
   type ReconfigureRequest,
-  type Room,
+  type FreeSpace,
   defaultReplicaLimits,
   foundCluster,
   openReplica,
@@ -31,7 +31,7 @@ const stepMs = 10;
 export interface Host {
   readonly disk: MemoryDisk;
   ageLog: string;
-  room: Room;
+  room: FreeSpace;
   wallErrorMs: number;
 }
 

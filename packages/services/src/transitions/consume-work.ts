@@ -1,4 +1,4 @@
-import { type Change, Unready } from "@quorate/replica";
+import { type Change, PendingDecision } from "@quorate/replica";
 import {
   type NamedAlarm,
   type PendingEffect,
@@ -54,18 +54,20 @@ export function consumeWork<Output>(
   isFinished: (output: Output) => boolean,
 ): Change<Output | Ended> {
   return (current) => {
-    if (current instanceof Unready) return change(current);
+    if (current instanceof PendingDecision) return change(current);
     const remaining = remove(parseTag(current?.tag));
     if (current === undefined || remaining === undefined) return { kind: "keep", output: { kind: "ended" } };
     const removal = retagged(current, remaining);
     const { payload, revision, version } = current;
     const decision = change({ payload, revision, version, tag: removal.tag });
-    if (decision instanceof Unready || decision.kind !== "keep" || !isFinished(decision.output)) return decision;
+    if (decision instanceof PendingDecision || decision.kind !== "keep" || !isFinished(decision.output))
+      return decision;
     return { ...removal, output: decision.output };
   };
 }
 
 /** Stands in for a transition that is absent or cannot run. It writes nothing. */
 export function withoutTransition<const Output>(output: Output): Change<Output> {
-  return (current) => (current instanceof Unready ? (current as Unready<Output>) : { kind: "keep", output });
+  return (current) =>
+    current instanceof PendingDecision ? (current as PendingDecision<Output>) : { kind: "keep", output };
 }

@@ -1,4 +1,4 @@
-import { type Change, type Current, Unready } from "@quorate/replica";
+import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { Ran } from "./transition-result.ts";
 import { alarmsIn, type NamedAlarm } from "./tag.ts";
 
@@ -27,7 +27,7 @@ export function dueAlarmOf(current: Current | undefined, dueBy: number | undefin
 /** The transition, unless an alarm is due at `dueBy`. The check is part of the change, so it costs no read. */
 export function unlessAlarmDue(change: Change<Ran>, dueBy: number | undefined): Change<Ran | AlarmDue> {
   return (current) => {
-    const alarm = current instanceof Unready ? undefined : dueAlarmOf(current, dueBy);
+    const alarm = current instanceof PendingDecision ? undefined : dueAlarmOf(current, dueBy);
     return alarm === undefined ? change(current) : { kind: "keep", output: { kind: "alarm-due", alarm } };
   };
 }

@@ -1,4 +1,4 @@
-import { type Change, type Current, Unready } from "@quorate/replica";
+import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { type Run, remoteChange } from "./evaluation.ts";
 
@@ -18,8 +18,8 @@ describe("a transition that a runner evaluates", () => {
       ["5", "6"],
     ] as const) {
       const unready = change(holding(state));
-      expect(unready).toBeInstanceOf(Unready);
-      await (unready as Unready).ready;
+      expect(unready).toBeInstanceOf(PendingDecision);
+      await (unready as PendingDecision).ready;
       expect(change(holding(state))).toMatchObject({ kind: "write", payload: Buffer.from(next) });
     }
   });
@@ -28,12 +28,12 @@ describe("a transition that a runner evaluates", () => {
     const [first, second, third] = [0, 1, 2].map(() =>
       remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]),
     ) as [Change<unknown>, Change<unknown>, Change<unknown>];
-    const made = first(holding("1")) as Unready;
+    const made = first(holding("1")) as PendingDecision;
     await made.ready;
     for (const follower of [second, third]) {
       const unready = follower(made);
-      expect(unready).toBeInstanceOf(Unready);
-      await (unready as Unready).ready;
+      expect(unready).toBeInstanceOf(PendingDecision);
+      await (unready as PendingDecision).ready;
       expect(follower(holding("2"))).toMatchObject({ kind: "write", payload: Buffer.from("3") });
     }
   });

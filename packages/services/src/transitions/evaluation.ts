@@ -1,4 +1,4 @@
-import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
+import { type Change, type Current, type Decision, PendingDecision } from "@quorate/replica";
 import { type Writer, commit, payloadOf } from "./commit.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
@@ -58,7 +58,7 @@ class Remote implements Writer {
   }
 
   decide(current: Current | undefined): Decision<Ran> {
-    if (current instanceof Unready) return this.#after(current);
+    if (current instanceof PendingDecision) return this.#after(current);
     const { version } = this.machine;
     const content = { payload: withState(current)?.payload, version: versionIn(current?.tag) };
     if (content.version > version) return { kind: "keep", output: outdated(content.version, version) };
@@ -78,8 +78,8 @@ class Remote implements Writer {
   }
 
   /** Evaluates this transition speculatively on the result of the previous one. */
-  #after(before: Unready): Unready<Ran> {
-    if (!(before instanceof Ahead)) return new Unready(Promise.resolve());
+  #after(before: PendingDecision): PendingDecision<Ran> {
+    if (!(before instanceof Ahead)) return new PendingDecision(Promise.resolve());
     if (this.#ahead === undefined || this.#ahead.before !== before)
       this.#ahead = before.evaluation.follow(before, this);
     return this.#ahead;
@@ -87,7 +87,7 @@ class Remote implements Writer {
 }
 
 /** A placeholder for the state that a transition in an evaluation will produce. */
-class Ahead extends Unready<Ran> {
+class Ahead extends PendingDecision<Ran> {
   readonly evaluation: Evaluation;
   readonly remote: Remote;
   /** Cleared when the evaluation ends, so that the chain of predecessors can be garbage collected. */

@@ -1,4 +1,4 @@
-import { type Change, Unready } from "@quorate/replica";
+import { type Change, PendingDecision } from "@quorate/replica";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
@@ -126,7 +126,7 @@ export function rolloutLeftMs(node: MachineContext, at: number): number {
 function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
   return (current) => {
     const decision = change(current);
-    if (decision instanceof Unready || decision.kind !== "write" || decision.payload.length <= bytesMax)
+    if (decision instanceof PendingDecision || decision.kind !== "write" || decision.payload.length <= bytesMax)
       return decision;
     const message = `the state must be at most ${bytesMax} bytes, got ${decision.payload.length}`;
     return { kind: "keep", output: { kind: "rejected", message, isMistake: true } };

@@ -1,4 +1,4 @@
-import { type Change, type Decision, Unready } from "@quorate/replica";
+import { type Change, type Decision, PendingDecision } from "@quorate/replica";
 import type { BaseContext } from "../base/context.ts";
 
 /**
@@ -14,7 +14,7 @@ export async function preview<Output>(
   const current = await replica().read(register, deadline);
   for (;;) {
     const decision = change(current);
-    if (!(decision instanceof Unready)) return decision;
+    if (!(decision instanceof PendingDecision)) return decision;
     await decision.ready;
   }
 }

@@ -1,10 +1,10 @@
-import type { Relay } from "@quorate/replica";
+import type { PeerChannel } from "@quorate/replica";
 import { contentionWindowMs } from "../base/contention-window.ts";
 
 // Tracks which registers the transactions of several nodes compete for. These are hints only. Pure.
 
 /** What the replica knows about contention. */
-type Observations = Pick<Relay, "isContended" | "phaseMs">;
+type Observations = Pick<PeerChannel, "isContended" | "phaseMs">;
 
 /** The number of registers that are tracked. The least recently updated ones are evicted. */
 const registersMax = 4_096;

@@ -1,6 +1,6 @@
 import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
-import { type Current, type Decision, Unready } from "@quorate/replica";
+import { type Current, type Decision, PendingDecision } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
 import { deleted, parseTag, withState } from "../transitions/tag.ts";
@@ -299,7 +299,7 @@ async function decided(
 ): Promise<Decision<Ran>> {
   for (;;) {
     const decision = change(current);
-    if (!(decision instanceof Unready)) return decision;
+    if (!(decision instanceof PendingDecision)) return decision;
     await decision.ready;
   }
 }

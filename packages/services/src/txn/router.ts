@@ -1,5 +1,5 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import type { Relay } from "@quorate/replica";
+import type { PeerChannel } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
 import { phaseMsOf } from "../base/deadline.ts";
@@ -135,7 +135,7 @@ export class Router {
     slot: Slot | undefined,
     deadline: number,
   ): Promise<Answer | undefined> {
-    const relay = node.replica().relay as Relay;
+    const relay = node.replica().relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
     // Without a conflict, shared registers must not become hot, or they would be forwarded even to a slow coordinator.

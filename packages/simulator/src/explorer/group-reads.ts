@@ -113,14 +113,14 @@ function emitReadSteps(scope: GroupReadScope, state: GroupReadState, reader: Rea
   }
   const unread = keys.filter((key) => !(key in reader.after));
   for (const key of unread) {
-    const { marks, payload = new Uint8Array() } = groups.registers[key]?.envelope ?? {};
+    const { transactionState, payload = new Uint8Array() } = groups.registers[key]?.envelope ?? {};
     const found = (text: string) => ({ after: { ...reader.after, [key]: text }, met: reader.met.replace(key, "") });
     if (reader.met.includes(key)) {
       const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedValueOf(groups, key);
       const text = isCommitted && scope.flaw !== "reads behind a sent commit" ? draft[key] : locked;
       if (text !== undefined) emitReader(found(text), `the group supplies ${key}`);
-    } else if (marks?.hold === undefined) emitReader(found(textOf(payload)), `the read finds ${key}`);
-    else if (marks.hold.transaction === localCoordinatorOf(groups).name)
+    } else if (transactionState?.lock === undefined) emitReader(found(textOf(payload)), `the read finds ${key}`);
+    else if (transactionState.lock.transaction === localCoordinatorOf(groups).name)
       emitReader({ met: reader.met + key }, `the read meets a lock on ${key}`);
   }
   if (unread.length > 0) return;

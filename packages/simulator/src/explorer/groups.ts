@@ -1,5 +1,14 @@
-import type { Envelope, Finish, Intervention, Locked } from "@quorate/replica/steps";
-import { Draft, applyChain, decide, dropNote, emptyEnvelope, end, finish, holdFor } from "@quorate/replica/steps";
+import type { Envelope, SecondaryUpdate, TransactionStep, Locked } from "@quorate/replica/steps";
+import {
+  Draft,
+  applyOperations,
+  commitStep,
+  removeCommitRecord,
+  emptyEnvelope,
+  abortUnlessCommitted,
+  unlockStep,
+  lockStep,
+} from "@quorate/replica/steps";
 import { type ProposerId, compareBallots } from "@quorate/synod";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
@@ -28,7 +37,7 @@ interface Coordinator {
   /** The transactions that it is committing, and their results. */
   readonly members: string;
   readonly reports: readonly Report[];
-  readonly updates: readonly Finish[];
+  readonly updates: readonly SecondaryUpdate[];
 }
 
 /** A state of the group commit model. */
@@ -36,7 +45,7 @@ export interface GroupState {
   readonly registers: Readonly<Record<string, Register>>;
   readonly coordinators: readonly Coordinator[];
   /** A blocked operation that has read a group's outcome and is about to unlock a key. */
-  readonly settler: (Finish & { readonly group: string }) | undefined;
+  readonly settler: (SecondaryUpdate & { readonly group: string }) | undefined;
   /** The outcome that was reported for each transaction and plain write, by its letter. */
   readonly told: Readonly<Record<string, "applied" | "not-applied">>;
   readonly reports: readonly Report[];
@@ -68,7 +77,7 @@ export function groupSystem(scope: GroupScope): System<GroupState> {
     expand: (state, emit) => new GroupTransitions(scope, state, emit).emitAll(),
     key: keyOf,
     invariant: (state) => findOutcomeViolation(scope, state) ?? findRevisionViolation(state),
-    isGoal: (state) => Object.values(state.registers).every(({ envelope }) => envelope.marks === undefined),
+    isGoal: (state) => Object.values(state.registers).every(({ envelope }) => envelope.transactionState === undefined),
   };
 }
 
@@ -119,7 +128,7 @@ class GroupTransitions {
   #emitLock(group: Coordinator, key: string, primaryKey: string, others: string): void {
     const { output, registers } = this.#applyStep(
       key,
-      holdFor({ transaction: group.name, home: primaryKey, attempt: 0 }, key === primaryKey),
+      lockStep({ transaction: group.name, primaryKey, attempt: 0 }, key === primaryKey),
     );
     const isLocked = output.kind === "held";
     // The group waits for its primary key.
@@ -160,7 +169,7 @@ class GroupTransitions {
     if (this.#scope.mayWithdrawLate === true) {
       this.#emitStep(`${members[0]} times out`, { told: this.#withOutcomes(members.slice(0, 1), "not-applied") });
     }
-    const { output, registers } = this.#applyStep(primaryKey, decide(group.name, first?.write, rest));
+    const { output, registers } = this.#applyStep(primaryKey, commitStep(group.name, first?.write, rest));
     const next = { ...group, ...idle, updates: rest };
     if (output === "lost") {
       const told = this.#withOutcomes(members, "not-applied");
@@ -174,27 +183,30 @@ class GroupTransitions {
   #emitUnlocks(group: Coordinator, primaryKey: string): void {
     for (const update of group.updates) {
       const write = group.step === "finish" ? update.write : undefined;
-      const { registers } = this.#applyStep(update.key, finish(group.name, write));
+      const { registers } = this.#applyStep(update.key, unlockStep(group.name, write));
       const updates = group.updates.filter((other) => other !== update);
       this.#emitStep(`${group.name} unlocks ${update.key}`, { registers }, { ...group, updates });
     }
     if (group.updates.length > 0) return;
-    const { registers } = this.#applyStep(primaryKey, dropNote(group.name));
+    const { registers } = this.#applyStep(primaryKey, removeCommitRecord(group.name));
     this.#emitStep(`${group.name} ends`, { registers }, { ...group, step: "over" });
   }
 
   #emitLockResolutions(): void {
     const { settler } = this.#state;
     if (settler !== undefined) {
-      const { registers } = this.#applyStep(settler.key, finish(settler.group, settler.write));
+      const { registers } = this.#applyStep(settler.key, unlockStep(settler.group, settler.write));
       return this.#emitStep(`a blocked operation unlocks ${settler.key}`, { registers, settler: undefined });
     }
     for (const [key, { envelope }] of Object.entries(this.#state.registers)) {
-      const lock = envelope.marks?.hold;
+      const lock = envelope.transactionState?.lock;
       if (lock === undefined) continue;
-      const { output: status, registers } = this.#applyStep(lock.home, end(lock.transaction));
-      const write = status.kind === "decided" ? status.note.rest.find((each) => each.key === key)?.write : undefined;
-      const next = key === lock.home ? undefined : { key, write, group: lock.transaction };
+      const { output: status, registers } = this.#applyStep(lock.primaryKey, abortUnlessCommitted(lock.transaction));
+      const write =
+        status.kind === "decided"
+          ? status.commitRecord.secondaryUpdates.find((each) => each.key === key)?.write
+          : undefined;
+      const next = key === lock.primaryKey ? undefined : { key, write, group: lock.transaction };
       this.#emitStep(`an operation blocked on ${key} finds ${lock.transaction} ${status.kind}`, {
         registers,
         settler: next,
@@ -204,15 +216,15 @@ class GroupTransitions {
 
   #emitPlainWrites(): void {
     for (const [key, letter] of this.#scope.writes) {
-      const { marks, payload } = this.#registerAt(key).envelope;
-      if (letter in this.#state.told || marks?.hold !== undefined) continue;
+      const { transactionState, payload } = this.#registerAt(key).envelope;
+      if (letter in this.#state.told || transactionState?.lock !== undefined) continue;
       const text = payloadText(payload) + letter;
       const write = { payload: bytesOf(text) };
       const {
         registers,
         revision = "",
         version,
-      } = this.#applyStep(key, () => ({ kind: "mark", marks, write, output: 0 }));
+      } = this.#applyStep(key, () => ({ kind: "mark", transactionState, write, output: 0 }));
       const reports = [...this.#state.reports, { key, text, revision, version }];
       this.#emitStep(`${letter} is written to ${key}`, {
         registers,
@@ -223,17 +235,17 @@ class GroupTransitions {
   }
 
   /** Runs one production step in a round of its own. */
-  #applyStep<Output>(key: string, transactionStep: Intervention<Output>) {
+  #applyStep<Output>(key: string, transactionStep: TransactionStep<Output>) {
     const before = this.#registerAt(key);
     const rounds = before.rounds + 1;
     const ballot = { epoch: 1, counter: rounds, proposer };
     const operation = {
       change: () => ({ kind: "keep", output: undefined }) as const,
-      intervention: transactionStep,
+      transactionStep,
       doubt: undefined,
     };
     const input = { envelope: before.envelope, floor: ballot, ballot, origin: proposer, lastNumber: 0 };
-    const { envelope, changed, steps } = applyChain([operation], input);
+    const { envelope, changed, steps } = applyOperations([operation], input);
     const [step] = steps;
     if (step?.kind !== "answer") throw new Error("an operation that is not in doubt must have a result");
     const after = changed ? { rounds, envelope: { ...envelope, entries: [] } } : before;
@@ -272,11 +284,12 @@ function appendToKeys(draft: Draft, keys: readonly string[], letter: string): re
 
 /** Returns the value that a read of the key would return. */
 export function visibleValue({ registers }: GroupState, key: string): string {
-  const { payload, marks } = registers[key]?.envelope ?? {};
-  const commitRecord = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
+  const { payload, transactionState } = registers[key]?.envelope ?? {};
+  const commitRecord =
+    transactionState?.lock && registers[transactionState.lock.primaryKey]?.envelope.transactionState?.commitRecord;
   const update =
-    commitRecord?.transaction === marks?.hold?.transaction
-      ? commitRecord?.rest.find((one) => one.key === key)
+    commitRecord?.transaction === transactionState?.lock?.transaction
+      ? commitRecord?.secondaryUpdates.find((one) => one.key === key)
       : undefined;
   return payloadText(update?.write?.payload ?? payload);
 }

@@ -1,5 +1,12 @@
-import type { Envelope, Finish, Hold, Intervention, Marks } from "@quorate/replica/steps";
-import { decide, dropNote, emptyEnvelope, end, finish, holdFor } from "@quorate/replica/steps";
+import type { Envelope, SecondaryUpdate, Lock, TransactionStep, TransactionState } from "@quorate/replica/steps";
+import {
+  commitStep,
+  removeCommitRecord,
+  emptyEnvelope,
+  abortUnlessCommitted,
+  unlockStep,
+  lockStep,
+} from "@quorate/replica/steps";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
 
@@ -7,7 +14,7 @@ import type { Emit, System } from "./system.ts";
 interface Register {
   /** One letter for each operation that changed it. */
   readonly text: string;
-  readonly marks: Marks | undefined;
+  readonly marks: TransactionState | undefined;
 }
 
 /** One operation on a register. It takes effect at any time after it was sent, once or never. */
@@ -32,7 +39,7 @@ interface Coordinator {
 interface LockResolution {
   readonly key: string;
   readonly transaction: string;
-  readonly finish: Finish | undefined;
+  readonly finish: SecondaryUpdate | undefined;
 }
 
 export interface TransactionModelState {
@@ -140,8 +147,8 @@ class TransactionTransitions {
     const seenWithout = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
     switch (kind) {
       case "hold": {
-        const lock: Hold = { transaction: name, home: primaryKey, attempt: 0 };
-        const { register, output } = applyStep(this.#registerAt(key), holdFor(lock, key === primaryKey));
+        const lock: Lock = { transaction: name, primaryKey, attempt: 0 };
+        const { register, output } = applyStep(this.#registerAt(key), lockStep(lock, key === primaryKey));
         const isLocked = output.kind === "held" && sent.isPreempted !== true;
         const text = isLocked && output.current !== undefined ? textOf(output.current.payload) : "";
         const after = isLocked
@@ -152,7 +159,7 @@ class TransactionTransitions {
       case "decide": {
         const secondaryUpdates = others.map((other) => appendUpdateFor(other, seen, name));
         const write = appendUpdateFor(primaryKey, seen, name).write;
-        const { register, output } = applyStep(this.#registerAt(key), decide(name, write, secondaryUpdates));
+        const { register, output } = applyStep(this.#registerAt(key), commitStep(name, write, secondaryUpdates));
         const told = output === "decided" ? "applied" : "not-applied";
         return this.#emitStep(label, {
           register: [key, register],
@@ -160,12 +167,12 @@ class TransactionTransitions {
         });
       }
       case "finish": {
-        const { register } = applyStep(this.#registerAt(key), finish(name, appendUpdateFor(key, seen, name).write));
+        const { register } = applyStep(this.#registerAt(key), unlockStep(name, appendUpdateFor(key, seen, name).write));
         const after = isAlive ? { ...before, seen: seenWithout(key) } : before;
         return this.#emitStep(label, { register: [key, register], coordinator: after });
       }
       case "drop": {
-        const { register } = applyStep(this.#registerAt(key), dropNote(name));
+        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(name));
         const after = isAlive ? { ...before, seen: seenWithout(primaryKey) } : before;
         return this.#emitStep(label, { register: [key, register], coordinator: after });
       }
@@ -177,23 +184,30 @@ class TransactionTransitions {
     const { settler, registers } = this.#state;
     if (settler !== undefined) {
       const { key, transaction, finish: found } = settler;
-      const { register } = applyStep(this.#registerAt(key), finish(transaction, found?.write));
+      const { register } = applyStep(this.#registerAt(key), unlockStep(transaction, found?.write));
       this.#emitStep(`${key} is freed of ${transaction}`, { register: [key, register], settler: undefined });
       return this.#emitStep("whoever met a hold dies", { settler: undefined });
     }
     for (const [key, { marks }] of Object.entries(registers)) {
-      if (marks?.note !== undefined && marks.note.rest.every((one) => !isLockedBy(registers[one.key], marks.note))) {
-        const { register } = applyStep(this.#registerAt(key), dropNote(marks.note.transaction));
-        this.#emitStep(`the note of ${marks.note.transaction} goes`, { register: [key, register] });
+      if (
+        marks?.commitRecord !== undefined &&
+        marks.commitRecord.secondaryUpdates.every((one) => !isLockedBy(registers[one.key], marks.commitRecord))
+      ) {
+        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(marks.commitRecord.transaction));
+        this.#emitStep(`the note of ${marks.commitRecord.transaction} goes`, { register: [key, register] });
       }
-      const lock = marks?.hold;
+      const lock = marks?.lock;
       if (lock === undefined) continue;
-      const { register, output: status } = applyStep(this.#registerAt(lock.home), end(lock.transaction));
+      const { register, output: status } = applyStep(
+        this.#registerAt(lock.primaryKey),
+        abortUnlessCommitted(lock.transaction),
+      );
       const met = `somebody meets the hold of ${lock.transaction} on ${key}, and its home says ${status.kind}`;
-      const found = status.kind === "decided" ? status.note.rest.find((one) => one.key === key) : undefined;
-      const next = key === lock.home ? undefined : { key, transaction: lock.transaction, finish: found };
+      const found =
+        status.kind === "decided" ? status.commitRecord.secondaryUpdates.find((one) => one.key === key) : undefined;
+      const next = key === lock.primaryKey ? undefined : { key, transaction: lock.transaction, finish: found };
       this.#emitStep(met, {
-        register: [lock.home, register],
+        register: [lock.primaryKey, register],
         settler: next,
         coordinator: this.#preemptCoordinator(lock),
       });
@@ -201,7 +215,7 @@ class TransactionTransitions {
   }
 
   /** Returns the coordinator of a lock after a lookup on its primary key, or undefined if it is unaffected. */
-  #preemptCoordinator({ transaction, home: primaryKey }: Hold): Coordinator | undefined {
+  #preemptCoordinator({ transaction, primaryKey }: Lock): Coordinator | undefined {
     const coordinator = this.#state.coordinators.find(({ name }) => name === transaction);
     if (this.#scope.isLookupPreempting !== true || coordinator?.isAlive !== true) return undefined;
     const sent = coordinator.sent.map(
@@ -215,7 +229,7 @@ class TransactionTransitions {
     for (const [key, letter] of this.#scope.writes) {
       const register = this.#registerAt(key);
       const name = `${key}${letter}`;
-      if (this.#state.written.includes(name) || register.marks?.hold !== undefined) continue;
+      if (this.#state.written.includes(name) || register.marks?.lock !== undefined) continue;
       const written = [...this.#state.written, name];
       this.#emitStep(`${letter} is written to ${key}`, {
         register: [key, { ...register, text: register.text + letter }],
@@ -259,35 +273,38 @@ function isLockedBy(
   register: Register | undefined,
   commitRecord: { readonly transaction: string } | undefined,
 ): boolean {
-  return register?.marks?.hold?.transaction === commitRecord?.transaction;
+  return register?.marks?.lock?.transaction === commitRecord?.transaction;
 }
 
 /** Returns a transaction's write to a key, which appends its letter to the value that it read. */
-function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, letter: string): Finish {
+function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, letter: string): SecondaryUpdate {
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
 }
 
 /** Applies a production step function to a register. */
 function applyStep<Output>(
   register: Register,
-  step: Intervention<Output>,
+  step: TransactionStep<Output>,
 ): { readonly register: Register; readonly output: Output } {
-  const { text, marks } = register;
+  const { text, marks: transactionState } = register;
   const content: Envelope = { ...emptyEnvelope, version: 1, payload: bytesOf(text) };
-  const done = step(marks === undefined ? content : { ...content, marks }, content);
+  const done = step(transactionState === undefined ? content : { ...content, transactionState }, content);
   if (done.kind === "keep") return { register, output: done.output };
   const payload = done.write?.payload;
-  return { register: { text: payload === undefined ? text : textOf(payload), marks: done.marks }, output: done.output };
+  return {
+    register: { text: payload === undefined ? text : textOf(payload), marks: done.transactionState },
+    output: done.output,
+  };
 }
 
 /** The value that a read of the key would return. */
 function visibleValue({ registers }: TransactionModelState, key: string): string {
   const { text = "", marks } = registers[key] ?? {};
-  const { hold: lock } = marks ?? {};
-  const commitRecord = lock && registers[lock.home]?.marks?.note;
+  const { lock } = marks ?? {};
+  const commitRecord = lock && registers[lock.primaryKey]?.marks?.commitRecord;
   const write =
     commitRecord?.transaction === lock?.transaction
-      ? commitRecord?.rest.find((one) => one.key === key)?.write
+      ? commitRecord?.secondaryUpdates.find((one) => one.key === key)?.write
       : undefined;
   return write?.payload === undefined ? text : textOf(write.payload);
 }

@@ -7,8 +7,8 @@ import { InvariantHarness, ballot, historyTo, binaryRegister } from "./observati
 const valueWith = (fields: Partial<Envelope>) =>
   encodeEnvelope({ ...emptyEnvelope, ballot: ballot(3, 1), version: 1, payload: Uint8Array.of(1), ...fields });
 const stamp = { transaction: "t", previous: { ballot: ballot(3, 1), index: 0 } };
-const note = { transaction: "t", rest: [{ key: "y", write: { payload: Uint8Array.of(1) } }] };
-const committed = valueWith({ stamp, marks: { hold: undefined, note } });
+const commitRecord = { transaction: "t", secondaryUpdates: [{ key: "y", write: { payload: Uint8Array.of(1) } }] };
+const committed = valueWith({ stamp, transactionState: { lock: undefined, commitRecord } });
 
 /** Three voters. Each of `votes` accepts the commit record on x, and then a proposes the transaction's write to y. */
 function problemsAfter(votes: Readonly<Record<string, Ballot>>): readonly string[] {

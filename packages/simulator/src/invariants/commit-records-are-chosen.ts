@@ -1,5 +1,5 @@
 import { isReserved } from "@quorate/replica";
-import { decodeEnvelope, hasMarks } from "@quorate/replica/steps";
+import { decodeEnvelope, hasTransactionState } from "@quorate/replica/steps";
 import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum } from "./layout.ts";
@@ -40,10 +40,11 @@ export function commitRecordsAreChosen(): Invariant {
   };
   const checkVote = (vote: Vote, observer: ClusterObserver): string | undefined => {
     const { key, value } = vote;
-    if (value === undefined || isReserved(key) || (unchosen.size === 0 && !hasMarks(value))) return undefined;
-    const { marks, stamp } = decodeEnvelope(value);
-    if (marks?.note !== undefined && !chosen.has(marks.note.transaction))
-      countVote(vote, marks.note.transaction, observer);
+    if (value === undefined || isReserved(key) || (unchosen.size === 0 && !hasTransactionState(value)))
+      return undefined;
+    const { transactionState, stamp } = decodeEnvelope(value);
+    if (transactionState?.commitRecord !== undefined && !chosen.has(transactionState.commitRecord.transaction))
+      countVote(vote, transactionState.commitRecord.transaction, observer);
     const record = stamp && unchosen.get(stamp.transaction);
     if (record === undefined || record.primaryKey === key) return undefined;
     return `transaction ${stamp?.transaction} writes ${key}, but its commit record on ${record.primaryKey} is not chosen`;

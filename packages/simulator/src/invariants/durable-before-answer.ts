@@ -1,4 +1,4 @@
-import type { AnswerBody, Copies, Frame, QuestionBody, Reply } from "@quorate/replica";
+import type { ResponseBody, Copies, Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
 import { type StoreView, type ClusterObserver, configurationKey, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
@@ -30,8 +30,8 @@ export function durableBeforeResponse(): Invariant {
 
 function findUnsyncedState(
   store: StoreView,
-  request: QuestionBody,
-  response: Reply["body"],
+  request: RequestBody,
+  response: PeerResponse["body"],
   observer: ClusterObserver,
 ): string | undefined {
   const key = "key" in request ? request.key : configurationKey;
@@ -89,8 +89,8 @@ function findUnsyncedCopy(
 
 function findUnsyncedMembershipState(
   store: StoreView,
-  request: QuestionBody,
-  response: AnswerBody,
+  request: RequestBody,
+  response: ResponseBody,
 ): string | undefined {
   const adopted = store.configuration?.epoch ?? 0;
   switch (response.kind) {

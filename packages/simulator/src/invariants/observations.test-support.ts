@@ -9,7 +9,7 @@ import {
   formed,
   leaveJoint,
 } from "@quorate/membership";
-import type { AnswerBody, Frame, Message, QuestionBody, Register } from "@quorate/replica";
+import type { ResponseBody, Frame, Message, RequestBody, Register } from "@quorate/replica";
 import { type Envelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type StoreId, zeroBallot } from "@quorate/synod";
 import { Disk, type DurableBatch } from "../world/disk.ts";
@@ -133,7 +133,7 @@ export class InvariantHarness {
   /** Sends a request from a node, or a response to the request that the node `asker` sent. */
   send(
     node: string,
-    message: { readonly question: QuestionBody } | { readonly answer: AnswerBody },
+    message: { readonly question: RequestBody } | { readonly answer: ResponseBody },
     more: Partial<Frame> = {},
     isOlder: boolean = false,
   ): void {
@@ -152,7 +152,7 @@ export class InvariantHarness {
   deliverRequest(node: string, { epoch }: { readonly epoch: number }): void {
     const store = this.observer.storeOn(this.disk(node));
     const from = { node: "asker", store: "store-asker" as StoreId, process: "process-asker" as ProposerId };
-    const body: QuestionBody = { kind: "read", key: "k" };
+    const body: RequestBody = { kind: "read", key: "k" };
     const frame = frameOf(from, { epoch, messages: [{ kind: "question", attempt: 1, body }] });
     if (store !== undefined) this.#invariant.onArrived?.(frame, store);
   }

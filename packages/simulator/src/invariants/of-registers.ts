@@ -1,7 +1,7 @@
-import type { AnswerBody, Message, Reply } from "@quorate/replica";
+import type { ResponseBody, Message, PeerResponse } from "@quorate/replica";
 
 /** Responses that reveal no register state. New kinds are subject to the rules unless listed here. */
-const exemptKinds: ReadonlySet<Message["body"]["kind"]> = new Set<AnswerBody["kind"]>([
+const exemptKinds: ReadonlySet<Message["body"]["kind"]> = new Set<ResponseBody["kind"]>([
   "installed",
   "announced",
   "adopted",
@@ -17,6 +17,6 @@ const exemptKinds: ReadonlySet<Message["body"]["kind"]> = new Set<AnswerBody["ki
 ]);
 
 /** Whether a message is a response that a store may send only as a member, in its adopted epoch. */
-export function isRegisterResponse(message: Message): message is Reply {
+export function isRegisterResponse(message: Message): message is PeerResponse {
   return message.kind === "answer" && !exemptKinds.has(message.body.kind);
 }

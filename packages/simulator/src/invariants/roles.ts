@@ -1,5 +1,5 @@
 import type { Configuration, Member } from "@quorate/membership";
-import type { QuestionBody } from "@quorate/replica";
+import type { RequestBody } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { listsOf, survivorOf, voterStores } from "./layout.ts";
@@ -7,7 +7,7 @@ import { isRegisterResponse } from "./of-registers.ts";
 import { configurationKey } from "./witness.ts";
 
 /** The requests without a key that carry user data or ask for it. */
-const bulkKinds: ReadonlySet<QuestionBody["kind"]> = new Set<QuestionBody["kind"]>([
+const bulkKinds: ReadonlySet<RequestBody["kind"]> = new Set<RequestBody["kind"]>([
   "list",
   "scan",
   "fill",
@@ -137,12 +137,12 @@ function findNonVoter(configuration: Configuration, store: StoreId | ""): Member
   return member?.role === undefined ? undefined : member;
 }
 
-function isMisdirected(body: QuestionBody, { role }: Member): boolean {
+function isMisdirected(body: RequestBody, { role }: Member): boolean {
   const isRead = body.kind === "read" || (body.kind === "forward" && body.operations.every(({ command }) => !command));
   return isAboutData(body) && !(isRead && role === "suspended");
 }
 
-function isAboutData(body: QuestionBody): boolean {
+function isAboutData(body: RequestBody): boolean {
   // Autopilot sends its surveys, which start with this byte, to all members.
   if (body.kind === "relay" && body.request[0] === 0x80) return false;
   return "key" in body ? body.key !== configurationKey : bulkKinds.has(body.kind);

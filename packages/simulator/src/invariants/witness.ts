@@ -1,6 +1,6 @@
 import { decodeConfiguration, isTombstone } from "@quorate/replica/steps";
 import { type Configuration, type Link, memberWith, unchangedSince } from "@quorate/membership";
-import type { Frame, QuestionBody } from "@quorate/replica";
+import type { Frame, RequestBody } from "@quorate/replica";
 import {
   type Ballot,
   type Register,
@@ -81,7 +81,7 @@ export class ClusterObserver {
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
   /** The requests of each process, by attempt. */
-  readonly #requests = new Map<string, (QuestionBody | undefined)[]>();
+  readonly #requests = new Map<string, (RequestBody | undefined)[]>();
 
   /** The newest configuration that any store has adopted. */
   get latest(): Configuration | undefined {
@@ -141,7 +141,7 @@ export class ClusterObserver {
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
       const requests = this.#requests.get(from.process);
       if (requests === undefined) {
-        const first: QuestionBody[] = [];
+        const first: RequestBody[] = [];
         first[message.attempt] = message.body;
         this.#requests.set(from.process, first);
       } else {
@@ -151,7 +151,7 @@ export class ClusterObserver {
   }
 
   /** Returns the request that a response belongs to. */
-  questionOf(process: string, attempt: number): QuestionBody | undefined {
+  questionOf(process: string, attempt: number): RequestBody | undefined {
     return this.#requests.get(process)?.[attempt];
   }
 

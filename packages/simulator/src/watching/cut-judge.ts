@@ -1,6 +1,6 @@
 import type { Operation } from "@quorate/linearizability";
-import { type Envelope, type Finish, decodeEnvelope } from "@quorate/replica/steps";
-import type { CutEntry } from "@quorate/replica";
+import { type Envelope, type SecondaryUpdate, decodeEnvelope } from "@quorate/replica/steps";
+import type { BackupSnapshotEntry } from "@quorate/replica";
 import { isZeroBallot } from "@quorate/synod";
 import { compareRevisions } from "../invariants/revisions-grow.ts";
 import { textOf } from "../text.ts";
@@ -29,7 +29,7 @@ export interface SnapshotValue {
  * not (R23).
  */
 export function resolveSnapshot(
-  entries: readonly CutEntry[],
+  entries: readonly BackupSnapshotEntry[],
   wasCollected: (key: string) => boolean,
 ): ReadonlyMap<string, SnapshotValue> {
   const envelopes = new Map(entries.map(({ key, content }) => [key, decodeEnvelope(content)]));
@@ -48,10 +48,15 @@ export function resolveSnapshot(
   return contents;
 }
 
-function committedUpdateOf(key: string, { marks }: Envelope, all: ReadonlyMap<string, Envelope>): Finish | undefined {
-  const commitRecord = marks?.hold && all.get(marks.hold.home)?.marks?.note;
-  return commitRecord?.transaction === marks?.hold?.transaction
-    ? commitRecord?.rest.find((each) => each.key === key)
+function committedUpdateOf(
+  key: string,
+  { transactionState }: Envelope,
+  all: ReadonlyMap<string, Envelope>,
+): SecondaryUpdate | undefined {
+  const commitRecord =
+    transactionState?.lock && all.get(transactionState.lock.primaryKey)?.transactionState?.commitRecord;
+  return commitRecord?.transaction === transactionState?.lock?.transaction
+    ? commitRecord?.secondaryUpdates.find((each) => each.key === key)
     : undefined;
 }
 

@@ -7,7 +7,7 @@ import {
   storesIn,
   suspendedIn,
 } from "@quorate/membership";
-import type { Frame, QuestionBody, Reply } from "@quorate/replica";
+import type { Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Situation } from "./sometimes.ts";
@@ -24,7 +24,7 @@ export class CoverageTracker {
   readonly #addressed = new WeakMap<Frame, string>();
   /** The ballots for which a prepare was sent. */
   readonly #prepared = new Set<string>();
-  #lastRequest: QuestionBody | undefined;
+  #lastRequest: RequestBody | undefined;
   /** The keys whose register was garbage-collected. */
   readonly #collected = new Set<string>();
 
@@ -152,7 +152,7 @@ export class CoverageTracker {
     }
   }
 
-  #onRequest(body: QuestionBody, epochOfFrame: number): void {
+  #onRequest(body: RequestBody, epochOfFrame: number): void {
     if (body.kind === "fill" && body.copies.ballots.some(({ epoch }) => epoch === epochOfFrame)) {
       this.reach("a copy of the joint epoch was offered");
     }
@@ -175,7 +175,7 @@ export class CoverageTracker {
     return stores;
   }
 
-  #onResponse(frame: Frame, { process, attempt, body }: Reply, request: QuestionBody): void {
+  #onResponse(frame: Frame, { process, attempt, body }: PeerResponse, request: RequestBody): void {
     switch (body.kind) {
       case "accepted": {
         const stores = this.#storesThatResponded(process, attempt);

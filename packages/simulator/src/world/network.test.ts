@@ -1,4 +1,4 @@
-import type { Frame, Link, Transport } from "@quorate/replica";
+import type { Frame, PeerConnection, Transport } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { Network } from "./network.ts";
 import { type Faults, noFaults } from "../plan.ts";
@@ -15,7 +15,7 @@ interface Peer {
   readonly owner: Owner;
   readonly transport: Transport;
   readonly received: number[];
-  readonly waysBack: Link[];
+  readonly waysBack: PeerConnection[];
 }
 
 function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
@@ -38,7 +38,7 @@ function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
   const join = (name: string): Peer => {
     const owner = new Owner(name);
     const transport = network.connect(name, name, owner);
-    const [received, waysBack]: [number[], Link[]] = [[], []];
+    const [received, waysBack]: [number[], PeerConnection[]] = [[], []];
     transport.listen((frame, from) => {
       received.push(frame.durable);
       waysBack.push(from);

@@ -1,7 +1,7 @@
 import {
   type Frame,
   type FrameReceiver,
-  type Link,
+  type PeerConnection,
   type Transport,
   isFrameReadableBy,
   peerProtocol,
@@ -18,8 +18,8 @@ export class Endpoint {
   /** The highest peer protocol version that it supports. */
   readonly protocol: number;
   receive: FrameReceiver | undefined;
-  readonly links: Map<string, Link> = new Map();
-  readonly waysBack: Map<Endpoint, Link> = new Map();
+  readonly links: Map<string, PeerConnection> = new Map();
+  readonly waysBack: Map<Endpoint, PeerConnection> = new Map();
   readonly #directions = new Map<string, string>();
   /** The current broadcast: its turn, the addresses that it must not reach, and how many more frames it may send. */
   turn = -1;
@@ -112,7 +112,7 @@ export class Network {
       connect: (to) => {
         const known = endpoint.links.get(to);
         if (known !== undefined) return known;
-        const link: Link = {
+        const link: PeerConnection = {
           send: (frame) => this.#send(frame, endpoint, to, undefined),
           get protocol() {
             return negotiatedProtocol(endpoint, endpoints.get(to));
@@ -244,7 +244,10 @@ export class Network {
     if (!this.#options.onArrival(frame, to)) return;
     const known = to.waysBack.get(from);
     const protocol = negotiatedProtocol(to, from);
-    const replyLink: Link = known ?? { send: (response) => this.#send(response, to, from.address, from), protocol };
+    const replyLink: PeerConnection = known ?? {
+      send: (response) => this.#send(response, to, from.address, from),
+      protocol,
+    };
     if (known === undefined) to.waysBack.set(from, replyLink);
     to.receive?.(frame, replyLink);
   }

@@ -3,7 +3,7 @@ import { fstatSync, readdirSync, statSync, statfsSync, truncateSync } from "node
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Room } from "@quorate/replica";
+import type { FreeSpace } from "@quorate/replica";
 
 const mebibyte = 1024 * 1024;
 
@@ -81,7 +81,7 @@ export class Reserve {
   #noneSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;
   #givenBackAtMs: number = Number.NEGATIVE_INFINITY;
-  #room: Exclude<Room, "none"> = "ample";
+  #room: Exclude<FreeSpace, "none"> = "ample";
   /** Whether there is less free space than a batch needs. */
   #isBare = false;
   /** Whether space ran out and no batch has been written since. LevelDB may have failed in the meantime. */
@@ -104,7 +104,7 @@ export class Reserve {
     this.look();
   }
 
-  get room(): Room {
+  get room(): FreeSpace {
     const isKnown = this.#isShut || this.#room === "ample";
     if (!isKnown && performance.now() - this.#measuredAtMs > freshMs) this.#measure();
     return this.#isShut ? "none" : this.#room;

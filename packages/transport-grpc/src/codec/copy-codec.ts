@@ -1,5 +1,5 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type Copies, type ProposerId, type ScanPage, copyBriefly, isBallot } from "@quorate/replica";
+import { type Ballot, type Copies, type ProposerId, type ScanPage, copyShortLived, isBallot } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import type { ProcessTable, Processes } from "./process-table.ts";
 
@@ -114,7 +114,7 @@ export function readColumns(reader: WireReader, processes: Processes): Columns {
       columns.ballots.push(ballotOf(epochs[row], counters[row], reader.varint(), processes));
     } else if (field === 5) {
       // Copy, because a view would retain the whole frame for the lifetime of the value.
-      columns.values.push(copyBriefly(reader.bytes()));
+      columns.values.push(copyShortLived(reader.bytes()));
     } else reader.skip();
   }
   reader.leave(outer);

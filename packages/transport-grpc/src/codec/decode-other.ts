@@ -3,15 +3,15 @@ import type { WireReader } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
 import { checkedConfiguration, isBallot } from "@quorate/replica";
 import type {
-  AnswerBody,
+  ResponseBody,
   Ballot,
   Configuration,
   ConfigurationLink,
   Member,
   ProbeAnswer,
   Progress,
-  QuestionBody,
-  Refusal,
+  RequestBody,
+  Rejection,
   StoreId,
 } from "@quorate/replica";
 import { type Processes, processAt } from "./process-table.ts";
@@ -21,7 +21,7 @@ import { there } from "./round-codec.ts";
 const others = new WireWriter();
 
 /** Decodes infrequent messages with the generated codec, which accepts only whole frames. */
-export function readOtherBody(reader: WireReader, processes: Processes): QuestionBody | AnswerBody {
+export function readOtherBody(reader: WireReader, processes: Processes): RequestBody | ResponseBody {
   const whole = reader.whole();
   others.begin(11);
   others.fields(whole);
@@ -34,7 +34,7 @@ export function readOtherBody(reader: WireReader, processes: Processes): Questio
 type NodeId = Member["node"];
 type Phase = Progress["phase"];
 
-function questionFrom(message: wire.PeerMessageReceived, processes: Processes): QuestionBody | undefined {
+function questionFrom(message: wire.PeerMessageReceived, processes: Processes): RequestBody | undefined {
   switch (message.body) {
     case "collect": {
       const { key, ballot } = there(message.collect, "collect");
@@ -76,7 +76,7 @@ function questionFrom(message: wire.PeerMessageReceived, processes: Processes): 
   }
 }
 
-function answerFrom(message: wire.PeerMessageReceived, processes: Processes): AnswerBody {
+function answerFrom(message: wire.PeerMessageReceived, processes: Processes): ResponseBody {
   switch (message.body) {
     case "page": {
       const { keys, last, total } = there(message.page, "page");
@@ -111,7 +111,7 @@ function answerFrom(message: wire.PeerMessageReceived, processes: Processes): An
   }
 }
 
-function scanFrom({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): QuestionBody {
+function scanFrom({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): RequestBody {
   return {
     kind: "scan",
     after,
@@ -172,7 +172,7 @@ function probeAnswerFrom({ node, store, stage, cluster, version, level, witness 
   }
 }
 
-function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, processes: Processes): Refusal {
+function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, processes: Processes): Rejection {
   switch (why) {
     case "STALE":
       return { kind: "refused", why: "stale", links: links.map((link) => linkFrom(link, processes)) };

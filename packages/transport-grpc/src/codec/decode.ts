@@ -1,12 +1,12 @@
 import { DecodeError, WireReader } from "@quorate/protos/contract";
 import {
-  type AnswerBody,
+  type ResponseBody,
   type Frame,
   type Message,
   type ProposerId,
-  type QuestionBody,
+  type RequestBody,
   type StoreId,
-  isQuestionBody,
+  isRequestBody,
 } from "@quorate/replica";
 import { codecAt } from "./codecs.ts";
 import { count, readOtherBody } from "./decode-other.ts";
@@ -77,7 +77,7 @@ function readSighting(reader: WireReader): { readonly position: number; readonly
 function readMessages(reader: WireReader, processes: Processes, messages: Message[], unread: number[]): void {
   let [attempt, position] = [0, 0];
   let isKnown = true;
-  let bodies: readonly (QuestionBody | AnswerBody)[] | undefined;
+  let bodies: readonly (RequestBody | ResponseBody)[] | undefined;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) attempt = reader.double();
@@ -103,7 +103,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
   count(attempt + bodies.length, "attempt");
   for (const body of bodies) {
     messages.push(
-      isQuestionBody(body) ? { kind: "question", attempt, body } : { kind: "answer", attempt, process, body },
+      isRequestBody(body) ? { kind: "question", attempt, body } : { kind: "answer", attempt, process, body },
     );
     attempt++;
   }
@@ -113,7 +113,7 @@ function readBodies(
   field: number,
   reader: WireReader,
   processes: Processes,
-): readonly (QuestionBody | AnswerBody)[] | undefined {
+): readonly (RequestBody | ResponseBody)[] | undefined {
   const run = readRun(field, reader, processes);
   if (run !== undefined) return run;
   const codec = codecAt(field);

@@ -1,7 +1,7 @@
 import { WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
 import type {
-  AnswerBody,
+  ResponseBody,
   Ballot,
   Configuration,
   ConfigurationLink,
@@ -9,8 +9,8 @@ import type {
   Member,
   Message,
   ProbeAnswer,
-  QuestionBody,
-  Refusal,
+  RequestBody,
+  Rejection,
 } from "@quorate/replica";
 import { type CodedBody, codecOf } from "./codecs.ts";
 import { ProcessTable } from "./process-table.ts";
@@ -101,8 +101,8 @@ function messageOf(message: Message, processes: ProcessTable): wire.PeerMessage 
     : { attempt, process: processes.position(message.process), ...answerOf(message.body as OtherAnswer, processes) };
 }
 
-type OtherQuestion = Exclude<QuestionBody, RunBody | CodedBody>;
-type OtherAnswer = Exclude<AnswerBody, RunBody | CodedBody>;
+type OtherQuestion = Exclude<RequestBody, RunBody | CodedBody>;
+type OtherAnswer = Exclude<ResponseBody, RunBody | CodedBody>;
 
 function questionOf(body: OtherQuestion, processes: ProcessTable): wire.PeerMessage {
   switch (body.kind) {
@@ -202,7 +202,7 @@ const reasons = {
   "unknown-message": "UNKNOWN_MESSAGE",
 } as const;
 
-function refusedOf(refusal: Refusal, processes: ProcessTable): wire.Refused {
+function refusedOf(refusal: Rejection, processes: ProcessTable): wire.Refused {
   if (refusal.why === "stale") return { why: "STALE", links: refusal.links.map((link) => linkOf(link, processes)) };
   if (refusal.why === "behind") return { why: "BEHIND", epoch: count(refusal.epoch) };
   return { why: reasons[refusal.why], detail: refusal.detail };

@@ -1,5 +1,5 @@
 import { DecodeError, type WireReader } from "@quorate/protos/contract";
-import type { AnswerBody } from "@quorate/replica";
+import type { ResponseBody } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { type Columns, copiesBytes, readColumns, writeColumns } from "./copy-codec.ts";
 import type { Processes } from "./process-table.ts";
@@ -20,7 +20,7 @@ export const followCodecs: BodyCodecs<"told"> = {
   },
 };
 
-function readTold(reader: WireReader, processes: Processes): Extract<AnswerBody, { readonly kind: "told" }> {
+function readTold(reader: WireReader, processes: Processes): Extract<ResponseBody, { readonly kind: "told" }> {
   let columns: Columns = { keys: [], ballots: [], values: [] };
   let [number, after, upTo] = [0, 0, 0];
   const outer = reader.enter();

@@ -1,5 +1,5 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import type { ForwardBody, ForwardReply, ForwardedAnswer, ForwardedOperation, ForwardedOutput } from "@quorate/replica";
+import type { ForwardBody, ForwardReply, ForwardedResult, ForwardedOperation, ForwardedOutput } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import type { Processes } from "./process-table.ts";
 import { retained } from "./retained.ts";
@@ -77,7 +77,7 @@ function readOperation(reader: WireReader): ForwardedOperation {
 
 function readAttempted(reader: WireReader, processes: Processes): Reply<"attempted"> {
   let ballot: ForwardBody["birth"] | undefined;
-  const answers: ForwardedAnswer[] = [];
+  const answers: ForwardedResult[] = [];
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) ballot = readBallot(reader, processes);
@@ -101,7 +101,7 @@ function readChosen(reader: WireReader, processes: Processes): Reply<"chosen"> {
   return { kind: "chosen", ballot: there(ballot, "ballot"), alone };
 }
 
-function writeAnswer(writer: WireWriter, { output, revision, version, tag }: ForwardedAnswer): void {
+function writeAnswer(writer: WireWriter, { output, revision, version, tag }: ForwardedResult): void {
   const size = (output.kind === "output" ? (output.output?.length ?? 0) : 16) + 3 * (tag?.length ?? 0);
   writer.begin(2, 24 + size + (revision?.length ?? 0));
   if (output.kind === "too-large") writer.double(2, counted(output.bytes));
@@ -113,7 +113,7 @@ function writeAnswer(writer: WireWriter, { output, revision, version, tag }: For
   writer.end();
 }
 
-function readAnswer(reader: WireReader): ForwardedAnswer {
+function readAnswer(reader: WireReader): ForwardedResult {
   const outputs: ForwardedOutput[] = [];
   let revision: string | undefined;
   let version = 0;

@@ -1,5 +1,5 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import type { QuestionBody, Standing } from "@quorate/replica";
+import type { RequestBody, ReplicationLag } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { copiesBytes, readCopies, readKeys, readPage, writeColumns, writeKeys, writePage } from "./copy-codec.ts";
 import type { Processes } from "./process-table.ts";
@@ -46,9 +46,9 @@ export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" |
   },
 };
 
-const unknown: Standing = { isBehind: false, missing: 0, comparedMs: undefined };
+const unknown: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };
 
-function readCompare(reader: WireReader): Extract<QuestionBody, { readonly kind: "compare" }> {
+function readCompare(reader: WireReader): Extract<RequestBody, { readonly kind: "compare" }> {
   let after: string | undefined;
   let end: string | undefined;
   let digest = 0;
@@ -79,7 +79,7 @@ function readAnswer(reader: WireReader, processes: Processes) {
   return { page, standing };
 }
 
-function writeStanding(writer: WireWriter, field: number, { isBehind, missing, comparedMs }: Standing): void {
+function writeStanding(writer: WireWriter, field: number, { isBehind, missing, comparedMs }: ReplicationLag): void {
   writer.begin(field);
   writer.bool(1, isBehind);
   writer.varint(2, missing);
@@ -87,7 +87,7 @@ function writeStanding(writer: WireWriter, field: number, { isBehind, missing, c
   writer.end();
 }
 
-function readStanding(reader: WireReader): Standing {
+function readStanding(reader: WireReader): ReplicationLag {
   let isBehind = false;
   let missing = 0;
   let comparedMs: number | undefined;

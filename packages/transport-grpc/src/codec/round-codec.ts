@@ -1,5 +1,5 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type Message, copyBriefly, isBallot } from "@quorate/replica";
+import { type Ballot, type Message, copyShortLived, isBallot } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import { retained } from "./retained.ts";
@@ -66,7 +66,7 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) accepted = readBallot(reader, processes);
-    else if (field === 2) value = retained(reader.bytes(), copyBriefly);
+    else if (field === 2) value = retained(reader.bytes(), copyShortLived);
     else if (field === 3) floor = readBallot(reader, processes);
     else reader.skip();
   }

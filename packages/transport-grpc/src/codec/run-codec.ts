@@ -1,10 +1,10 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import {
-  type AnswerBody,
+  type ResponseBody,
   type Ballot,
   type Message,
-  type QuestionBody,
-  copyBriefly,
+  type RequestBody,
+  copyShortLived,
   copyOf,
   isBallot,
 } from "@quorate/replica";
@@ -16,7 +16,7 @@ import { checkedBallot, isNobodys } from "./round-codec.ts";
  * The messages that make up nearly all traffic. A node starts rounds for many keys with consecutive attempt numbers, so
  * a run of such messages is encoded as one `PeerMessage` with a column for each field that varies.
  */
-export type RunBody = Extract<QuestionBody | AnswerBody, { readonly kind: keyof typeof bodyFields }>;
+export type RunBody = Extract<RequestBody | ResponseBody, { readonly kind: keyof typeof bodyFields }>;
 type BodyOf<Kind extends RunBody["kind"]> = Extract<RunBody, { readonly kind: Kind }>;
 
 /** The field numbers of `PeerMessage`. */
@@ -35,7 +35,7 @@ const rowBytes = 16;
 const alike: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "observed", "confirmed"]);
 
 /** Whether a body is encoded as a run, even if it is alone. */
-export function isRunBody(body: QuestionBody | AnswerBody): body is RunBody {
+export function isRunBody(body: RequestBody | ResponseBody): body is RunBody {
   return Object.hasOwn(bodyFields, body.kind);
 }
 
@@ -236,7 +236,7 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
     if (field === 1) epochs.push(reader.varint());
     else if (field === 2) counters.push(reader.varint());
     else if (field === 3) positions.push(reader.varint());
-    else if (field === 4) values.push(retained(reader.bytes(), copyBriefly));
+    else if (field === 4) values.push(retained(reader.bytes(), copyShortLived));
     else reader.skip();
   }
   reader.leave(outer);

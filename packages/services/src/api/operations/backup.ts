@@ -1,5 +1,5 @@
 import type { BackupPart } from "@quorate/protos/codecs";
-import { type CutEntry, Settling } from "@quorate/replica";
+import { type BackupSnapshotEntry, Settling } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
 import { allow } from "../../auth/context.ts";
 import { withoutPeerKeys } from "../../auth/peer-keys.ts";
@@ -44,7 +44,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
   },
 };
 
-function entriesOf(page: readonly CutEntry[], settling: Settling): NonNullable<BackupPart["entries"]> {
+function entriesOf(page: readonly BackupSnapshotEntry[], settling: Settling): NonNullable<BackupPart["entries"]> {
   return page.flatMap(({ key, content }) => {
     const kept = settling.settle(key, content);
     if (kept === undefined) return [];

@@ -100,7 +100,7 @@ export class AgentMoves {
     number: number,
     { columns, highest }: { readonly columns: readonly StoreState[]; readonly highest: View["highest"] },
   ): readonly AgentMove[] {
-    const histories = new Map(columns.map(({ durable }) => [durable.state.chain.length, durable.state.chain]));
+    const histories = new Map(columns.map(({ durable }) => [durable.state.history.length, durable.state.history]));
     const view: View = {
       core: this.#core,
       stores: this.#stores,

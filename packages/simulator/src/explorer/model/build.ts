@@ -1,5 +1,5 @@
 import { type Chain, type ConfigurationId, type Stable, roleIn, rolesLevel } from "@quorate/membership";
-import { type Change, type Current, applyChain, encodeEnvelope } from "@quorate/replica/steps";
+import { type Change, type Current, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
 import type { StoreState } from "./column.ts";
@@ -51,7 +51,7 @@ export function buildInitialCluster(
   if (configuration === undefined) throw new Error("a model starts in a cluster");
   const ballot = initialBallot("0", 1);
   const input = { envelope: undefined, floor: zeroBallot, ballot, origin: ballot.proposer, lastNumber: 0 };
-  const { envelope } = applyChain(operation ? [{ change: operation.change, doubt: undefined }] : [], input);
+  const { envelope } = applyOperations(operation ? [{ change: operation.change, doubt: undefined }] : [], input);
   const value = encodeEnvelope(envelope);
   const data: Register | undefined = operation && { promised: ballot, accepted: ballot, value };
   const columns = kinds.flatMap((names, kind) =>

@@ -101,7 +101,7 @@ export class StoreTransitions {
     if (id === undefined) {
       const { answers, durable } = this.column(number);
       const given = answers.filter(({ question }) => isRequesters(question)).map(keyOfSentResponse);
-      id = this.#observableStates.intern(`${keyOfHistory(durable.state.chain)}|${given.toSorted().join(";")}`);
+      id = this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
       this.#observableStateIds.set(index, id);
     }
     return id;

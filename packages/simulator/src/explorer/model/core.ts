@@ -1,5 +1,5 @@
 import { dataQuorum, registerQuorum, stepChange } from "@quorate/membership";
-import { type ChainInput, type Pending, applyChain } from "@quorate/replica/steps";
+import { type OperationsInput, type QueuedOperation, applyOperations } from "@quorate/replica/steps";
 import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorate/synod";
 import { stepStore } from "./store.ts";
 
@@ -20,9 +20,9 @@ export interface Core {
   readonly collectQuorum: typeof unanimityOf;
   /** Applies non-transactional changes. Transaction steps are checked in separate scopes. */
   readonly applyChain: (
-    operations: readonly Omit<Pending, "intervention">[],
-    input: ChainInput,
-  ) => ReturnType<typeof applyChain>;
+    operations: readonly Omit<QueuedOperation, "transactionStep">[],
+    input: OperationsInput,
+  ) => ReturnType<typeof applyOperations>;
   readonly stepChange: typeof stepChange;
 }
 
@@ -36,6 +36,6 @@ export const shippedCore: Core = {
   dataQuorum,
   registerQuorum,
   collectQuorum: unanimityOf,
-  applyChain,
+  applyChain: applyOperations,
   stepChange,
 };

@@ -1,5 +1,5 @@
 import type { Chain } from "@quorate/membership";
-import { type Change, type Doubt, type Envelope, decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import { type Change, type InDoubtState, type Envelope, decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import {
   type AgentStep,
@@ -67,7 +67,7 @@ export interface Proposer extends RequestState {
   readonly phase: Phase;
   readonly cached: Cached | undefined;
   /** The current operation's attempts whose outcome is unknown (R17). */
-  readonly doubt: Doubt;
+  readonly doubt: InDoubtState;
   /** The index of the current operation, or of the next one if the proposer is idle. */
   readonly operation: number;
   readonly lastNumber: number;
@@ -87,7 +87,7 @@ export function keyOfProposer(agent: Proposer): string {
   const promise = cached && `${cached.configuration} ${ballotLabel(cached.ballot)} ${ballotLabel(cached.ground)}`;
   const doubted =
     doubt &&
-    `${doubt.number} ${ballotLabel(doubt.birth)} ${doubt.attempts.map((each) => ballotLabel(each.ballot)).join()}`;
+    `${doubt.number} ${ballotLabel(doubt.lowerBound)} ${doubt.attempts.map((each) => ballotLabel(each.ballot)).join()}`;
   const { incarnation, operation, lastNumber, chain, sent, open } = agent;
   const numbers = [incarnation, operation, lastNumber, drawn.epoch, drawn.counter].join();
   return `${numbers}|${keyOfHistory(chain)}|${asked}${stale}|${promise}|${doubted}|${sent.join()}|${open.join()}`;

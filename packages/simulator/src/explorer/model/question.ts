@@ -1,5 +1,5 @@
 import type { Configuration, Link } from "@quorate/membership";
-import type { AnswerBody, ControlBody, FencedBody } from "@quorate/replica/steps";
+import type { ResponseBody, ControlBody, FencedBody } from "@quorate/replica/steps";
 import type { Ballot, Register } from "@quorate/synod";
 import { describeConfiguration, ballotLabel, keyOfBytes } from "./text.ts";
 
@@ -10,8 +10,8 @@ export type ModelRequestBody = FencedBody | ControlBody;
 
 /** A model store's response. A page includes its records, for catch-up by copying. */
 export type ModelResponse =
-  | Exclude<AnswerBody, { readonly kind: "page" }>
-  | (Extract<AnswerBody, { readonly kind: "page" }> & { readonly record: Register | undefined });
+  | Exclude<ResponseBody, { readonly kind: "page" }>
+  | (Extract<ResponseBody, { readonly kind: "page" }> & { readonly record: Register | undefined });
 
 /** Metadata about the round behind an accept on the data register, kept only to check invariants. */
 export interface Round {

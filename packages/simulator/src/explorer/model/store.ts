@@ -1,12 +1,12 @@
 import { type Chain, type Member, memberWith } from "@quorate/membership";
 import type { Observer } from "@quorate/replica";
 import {
-  type AnswerBody,
+  type ResponseBody,
   Ballots,
   type DurableState,
   Fence,
   RegisterCache,
-  Transaction,
+  PendingBatch,
   adopt,
   configurationKey,
   vote,
@@ -37,13 +37,13 @@ export function createStore({ store }: Member, chain: Chain, data: Register | un
   const isMember = last !== undefined && memberWith(last.configuration, store) !== undefined;
   const identity = { store, cluster: isMember ? cluster : undefined, forming: undefined, reservation: undefined };
   const blank: Store = {
-    state: { identity, chain: [], seen: new Map(), floor: zeroBallot, level: 1 },
+    state: { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 },
     data: undefined,
     configuration: undefined,
   };
   if (!isMember) return blank;
   const transaction = transactionOn(blank);
-  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, links: chain });
+  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, entries: chain });
   return { ...applyTransaction(transaction, { ...blank, state }), data };
 }
 
@@ -81,7 +81,7 @@ export function stepFenced(
       return { store: applyTransaction(transaction, store), answer: successfulResponse(answer) };
     }
     case "adopt": {
-      const { state, answer } = adopt(transaction, strictObservers(), store.state, { cluster, links: body.links });
+      const { state, answer } = adopt(transaction, strictObservers(), store.state, { cluster, entries: body.links });
       const after = applyTransaction(transaction, { ...store, state });
       return { store: after, answer: successfulResponse(answer) };
     }
@@ -107,24 +107,24 @@ export function dropPromiseOf(store: Store): Store {
 /** Returns a key that identifies a store's state. Its identity is given by its position instead. */
 export function keyOfStore({ state, data, configuration }: Store): string {
   const registers = `${keyOfRegister(data)}|${keyOfRegister(configuration)}`;
-  return `${keyOfHistory(state.chain)}|${registers}|${ballotLabel(state.floor)}`;
+  return `${keyOfHistory(state.history)}|${registers}|${ballotLabel(state.floor)}`;
 }
 
 /** Drops rejections, which are equivalent to no response, and pages, which `pageOf` builds instead. */
-function successfulResponse(answer: AnswerBody): ModelResponse | undefined {
+function successfulResponse(answer: ResponseBody): ModelResponse | undefined {
   if (answer.kind === "filled" && answer.refused.length > 0) return undefined;
   return answer.kind === "refused" || answer.kind === "page" ? undefined : answer;
 }
 
-function transactionOn({ state, data, configuration }: Store): Transaction {
+function transactionOn({ state, data, configuration }: Store): PendingBatch {
   const registers = new Map([
     [dataKey, data],
     [configurationKey, configuration],
   ]);
-  return new Transaction(new RegisterCache(0), registers, state.floor);
+  return new PendingBatch(new RegisterCache(0), registers, state.floor);
 }
 
-function applyTransaction(transaction: Transaction, store: Store): Store {
+function applyTransaction(transaction: PendingBatch, store: Store): Store {
   const { floor } = transaction;
   const state = floor === store.state.floor ? store.state : { ...store.state, floor };
   return { state, data: transaction.get(dataKey), configuration: transaction.get(configurationKey) };
