@@ -1,83 +1,95 @@
 import { describe, expect, it } from "vitest";
-import { extendChain, follows, isAbort, linksFrom } from "./chain.ts";
+import { extendConfigurationHistory, isValidSuccessor, isAbort, entriesFrom } from "./chain.ts";
 import {
   type Configuration,
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   abortJoint,
   enterJoint,
   leaveJoint,
   withLevel,
 } from "./configuration.ts";
-import { ballot, members, stable } from "./coordinator/world.test-support.ts";
+import { ballot, members, stableEntry } from "./coordinator/world.test-support.ts";
 
 const id = (name: string): ConfigurationId => name as ConfigurationId;
-const first = stable("1 2 3");
-const joint: Link = {
+const first = stableEntry("1 2 3");
+const joint: ConfigurationEntry = {
   configuration: enterJoint(first.configuration, members("2 3 4"), id("j8")),
   ballot: ballot(7, 5),
 };
-const committed: Link = { configuration: leaveJoint(joint.configuration, id("s9")), ballot: ballot(8, 2) };
-const aborted: Link = { configuration: abortJoint(joint.configuration, id("a9")), ballot: ballot(8, 2) };
-const chain = [first, joint, committed];
+const committed: ConfigurationEntry = {
+  configuration: leaveJoint(joint.configuration, id("s9")),
+  ballot: ballot(8, 2),
+};
+const aborted: ConfigurationEntry = { configuration: abortJoint(joint.configuration, id("a9")), ballot: ballot(8, 2) };
+const history = [first, joint, committed];
 
 describe("configuration history (R3)", () => {
   it("appends one entry or several entries in one call", () => {
-    expect(extendChain([first], [joint])).toEqual({ kind: "extended", chain: [first, joint] });
-    expect(extendChain([first], [joint, committed])).toEqual({ kind: "extended", chain });
-    expect(extendChain([first], [first, joint, committed])).toEqual({ kind: "extended", chain });
+    expect(extendConfigurationHistory([first], [joint])).toEqual({ kind: "extended", chain: [first, joint] });
+    expect(extendConfigurationHistory([first], [joint, committed])).toEqual({ kind: "extended", chain: history });
+    expect(extendConfigurationHistory([first], [first, joint, committed])).toEqual({
+      kind: "extended",
+      chain: history,
+    });
   });
 
   it("is unchanged by entries that it already has, even if they carry a later ballot", () => {
-    expect(extendChain(chain, [first, joint])).toEqual({ kind: "unchanged" });
-    expect(extendChain(chain, [])).toEqual({ kind: "unchanged" });
-    expect(extendChain(chain, [{ ...joint, ballot: ballot(8, 1) }])).toEqual({ kind: "unchanged" });
+    expect(extendConfigurationHistory(history, [first, joint])).toEqual({ kind: "unchanged" });
+    expect(extendConfigurationHistory(history, [])).toEqual({ kind: "unchanged" });
+    expect(extendConfigurationHistory(history, [{ ...joint, ballot: ballot(8, 1) }])).toEqual({ kind: "unchanged" });
   });
 
   it("ignores entries older than those it retains", () => {
-    expect(extendChain([committed], [first, joint])).toEqual({ kind: "unchanged" });
+    expect(extendConfigurationHistory([committed], [first, joint])).toEqual({ kind: "unchanged" });
   });
 
   it("reports a gap if an earlier entry is missing", () => {
-    expect(extendChain([first], [committed])).toEqual({ kind: "gap" });
-    expect(extendChain([], [first])).toEqual({ kind: "gap" });
+    expect(extendConfigurationHistory([first], [committed])).toEqual({ kind: "gap" });
+    expect(extendConfigurationHistory([], [first])).toEqual({ kind: "gap" });
   });
 
   it("reports a fork if one epoch has two different configurations", () => {
-    expect(extendChain(chain, [aborted])).toEqual({ kind: "forked", epoch: 9 });
+    expect(extendConfigurationHistory(history, [aborted])).toEqual({ kind: "forked", epoch: 9 });
     expect(
-      extendChain([first, joint], [{ ...joint, configuration: { ...joint.configuration, id: id("other") } }]),
+      extendConfigurationHistory(
+        [first, joint],
+        [{ ...joint, configuration: { ...joint.configuration, id: id("other") } }],
+      ),
     ).toEqual({ kind: "forked", epoch: 8 });
   });
 
   it("rejects all entries, without reporting a fork, if one is not a valid successor", () => {
     const orphan = { ...committed, configuration: { ...committed.configuration, parent: id("other") } };
-    expect(extendChain([first, joint], [orphan])).toEqual({ kind: "unfit", epoch: 9 });
-    expect(extendChain([first], [joint, orphan])).toEqual({ kind: "unfit", epoch: 9 });
+    expect(extendConfigurationHistory([first, joint], [orphan])).toEqual({ kind: "unfit", epoch: 9 });
+    expect(extendConfigurationHistory([first], [joint, orphan])).toEqual({ kind: "unfit", epoch: 9 });
   });
 
   it("allows a successor with the same members only from format level 2, and never a lower level (R26)", () => {
     const again = { ...first.configuration, epoch: 8, id: id("s8"), parent: first.configuration.id };
-    expect(follows(first.configuration, again)).toBe(false);
+    expect(isValidSuccessor(first.configuration, again)).toBe(false);
     const raised = withLevel(first.configuration, 2, id("s8"));
-    expect(follows(first.configuration, raised)).toBe(true);
-    expect(follows(raised, withLevel(raised, 2, id("s9")))).toBe(true);
-    expect(follows(raised, withLevel(raised, 1, id("s9")))).toBe(false);
+    expect(isValidSuccessor(first.configuration, raised)).toBe(true);
+    expect(isValidSuccessor(raised, withLevel(raised, 2, id("s9")))).toBe(true);
+    expect(isValidSuccessor(raised, withLevel(raised, 1, id("s9")))).toBe(false);
     const other = enterJoint(raised, members("1 2"), id("j9"));
-    expect(follows(raised, other)).toBe(true);
+    expect(isValidSuccessor(raised, other)).toBe(true);
     const { level: _, ...lower } = other;
-    expect(follows(raised, lower)).toBe(false);
+    expect(isValidSuccessor(raised, lower)).toBe(false);
   });
 
   it("rejects a successor whose ballot is not higher than its parent's", () => {
-    expect(extendChain([first], [{ ...joint, ballot: first.ballot }])).toEqual({ kind: "unfit", epoch: 8 });
+    expect(extendConfigurationHistory([first], [{ ...joint, ballot: first.ballot }])).toEqual({
+      kind: "unfit",
+      epoch: 8,
+    });
   });
 
   it("returns entries starting at the requester's epoch, up to the limit", () => {
-    expect(linksFrom(chain, 8, 10)).toEqual([joint, committed]);
-    expect(linksFrom(chain, 7, 2)).toEqual([first, joint]);
-    expect(linksFrom(chain, 0, 10)).toEqual(chain);
-    expect(linksFrom(chain, 10, 10)).toEqual([]);
+    expect(entriesFrom(history, 8, 10)).toEqual([joint, committed]);
+    expect(entriesFrom(history, 7, 2)).toEqual([first, joint]);
+    expect(entriesFrom(history, 0, 10)).toEqual(history);
+    expect(entriesFrom(history, 10, 10)).toEqual([]);
   });
 });
 
@@ -101,7 +113,7 @@ describe("successor validation", () => {
     [
       "rejects a joint configuration whose old members differ from its parent's",
       from,
-      { ...enterJoint(stable("1 2").configuration, members("4"), id("x")) },
+      { ...enterJoint(stableEntry("1 2").configuration, members("4"), id("x")) },
       false,
     ],
     [
@@ -120,7 +132,7 @@ describe("successor validation", () => {
   ];
 
   it.each(cases)("%s", (_, parent, child, legal) => {
-    expect(follows(parent, child)).toBe(legal);
+    expect(isValidSuccessor(parent, child)).toBe(legal);
   });
 
   it("classifies a successor as an abort only if it restores the old members", () => {

@@ -1,9 +1,9 @@
 import { type StoreId, compareBallots } from "@quorate/synod";
 import {
   type Configuration,
-  type Link,
-  configurationProblem,
-  joinedIn,
+  type ConfigurationEntry,
+  validateConfiguration,
+  joinEpochOf,
   levelOf,
   lineageAfter,
   sameMembers,
@@ -13,15 +13,15 @@ import { sameMembersLevel, truncationLevel } from "./level.ts";
 import { canFailOver, votersIn } from "./roles.ts";
 
 /** The most recent chosen configurations that a node has adopted, oldest first, with consecutive epochs (R3). */
-export type Chain = readonly Link[];
+export type ConfigurationHistory = readonly ConfigurationEntry[];
 
 /** The default number of configurations that a store retains in its history (T4). */
-export const defaultRetainedLinks = 256;
+export const defaultRetainedEntries = 256;
 
 /** The result of {@link extendHistory}. */
-export type ChainStep =
+export type HistoryUpdate =
   /** The entries were appended. After a jump, the history starts with the entry that was jumped to. */
-  | { readonly kind: "extended"; readonly chain: Chain }
+  | { readonly kind: "extended"; readonly chain: ConfigurationHistory }
   /** None of the entries is newer than the history. */
   | { readonly kind: "unchanged" }
   /** The entries do not connect to the history. The caller must request earlier ones. */
@@ -36,10 +36,13 @@ export type ChainStep =
  * From {@link truncationLevel} on, an entry beyond a gap replaces the history, which is called a jump (T3). A different
  * configuration at a retained epoch is `forked`; an entry that does not follow the last one is `unfit`.
  */
-export function extendChain(chain: Chain, links: readonly Link[]): ChainStep {
-  let extended = [...chain];
-  for (const link of links) {
-    const { configuration } = link;
+export function extendConfigurationHistory(
+  history: ConfigurationHistory,
+  entries: readonly ConfigurationEntry[],
+): HistoryUpdate {
+  let extended = [...history];
+  for (const entry of entries) {
+    const { configuration } = entry;
     const { epoch } = configuration;
     const last = extended.at(-1);
     if (last === undefined) return { kind: "gap" };
@@ -49,32 +52,34 @@ export function extendChain(chain: Chain, links: readonly Link[]): ChainStep {
       if (known !== undefined && known.configuration.id !== configuration.id) return { kind: "forked", epoch };
       continue;
     }
-    if (ahead > 1 && !allowsJump(link)) return { kind: "gap" };
-    const fits =
-      ahead === 1 ? follows(last.configuration, configuration) : mayFollow(last.configuration, configuration);
-    if (!fits) return { kind: "unfit", epoch };
-    if (compareBallots(link.ballot, last.ballot) <= 0) return { kind: "unfit", epoch };
+    if (ahead > 1 && !allowsJump(entry)) return { kind: "gap" };
+    const isValid =
+      ahead === 1
+        ? isValidSuccessor(last.configuration, configuration)
+        : isValidDescendant(last.configuration, configuration);
+    if (!isValid) return { kind: "unfit", epoch };
+    if (compareBallots(entry.ballot, last.ballot) <= 0) return { kind: "unfit", epoch };
     if (ahead > 1) extended = [];
-    extended.push(link);
+    extended.push(entry);
   }
-  return extended.at(-1) === chain.at(-1) ? { kind: "unchanged" } : { kind: "extended", chain: extended };
+  return extended.at(-1) === history.at(-1) ? { kind: "unchanged" } : { kind: "extended", chain: extended };
 }
 
-function allowsJump({ configuration }: Link): boolean {
+function allowsJump({ configuration }: ConfigurationEntry): boolean {
   return levelOf(configuration) >= truncationLevel;
 }
 
 /** Performs those checks of `isValidSuccessor` that do not need the intermediate configurations. */
-function mayFollow(ancestor: Configuration, descendant: Configuration): boolean {
-  return configurationProblem(descendant) === undefined && levelOf(descendant) >= levelOf(ancestor);
+function isValidDescendant(ancestor: Configuration, descendant: Configuration): boolean {
+  return validateConfiguration(descendant) === undefined && levelOf(descendant) >= levelOf(ancestor);
 }
 
 /**
  * Returns the last `retained` entries (T4), or the entire history if a member may run a release that cannot jump (T5).
  */
-export function truncateChain(chain: Chain, retained: number): Chain {
-  const last = chain.at(-1);
-  return last !== undefined && allowsJump(last) ? chain.slice(-retained) : chain;
+export function truncateHistory(history: ConfigurationHistory, retained: number): ConfigurationHistory {
+  const last = history.at(-1);
+  return last !== undefined && allowsJump(last) ? history.slice(-retained) : history;
 }
 
 /**
@@ -82,19 +87,23 @@ export function truncateChain(chain: Chain, retained: number): Chain {
  * store may hold keys that were deleted and garbage-collected in its absence (T3).
  */
 export function rejoinedAfter(configuration: Configuration, store: StoreId, epoch: number): boolean {
-  return (joinedIn(configuration, store) ?? 0) > epoch;
+  return (joinEpochOf(configuration, store) ?? 0) > epoch;
 }
 
 /**
  * Returns at most `limit` entries for a node at `epoch`, starting with that epoch's entry so that the node can verify
  * that they connect. If the successor of `epoch` is no longer retained, returns only the last entry, for a jump (T3).
  */
-export function linksFrom(chain: Chain, epoch: number, limit: number): readonly Link[] {
-  const [first, last] = [chain[0], chain.at(-1)];
+export function entriesFrom(
+  history: ConfigurationHistory,
+  epoch: number,
+  limit: number,
+): readonly ConfigurationEntry[] {
+  const [first, last] = [history[0], history.at(-1)];
   if (first === undefined || last === undefined) return [];
   if (epoch > 0 && epoch + 1 < first.configuration.epoch && allowsJump(last)) return [last];
   const start = Math.max(0, epoch - first.configuration.epoch);
-  return chain.slice(start, start + limit);
+  return history.slice(start, start + limit);
 }
 
 /**
@@ -102,9 +111,9 @@ export function linksFrom(chain: Chain, epoch: number, limit: number): readonly 
  * commit or abort, at an unchanged format level; stable to stable with the same members, at the same or a higher
  * format level that permits it (R26); and a failover (W3).
  */
-export function follows(parent: Configuration, child: Configuration): boolean {
+export function isValidSuccessor(parent: Configuration, child: Configuration): boolean {
   if (child.epoch !== parent.epoch + 1 || child.parent !== parent.id) return false;
-  if (configurationProblem(child) !== undefined || !inherits(parent, child)) return false;
+  if (validateConfiguration(child) !== undefined || !inheritsLineage(parent, child)) return false;
   if (isFailover(parent, child)) return true;
   const level = levelOf(child);
   if (parent.kind === "stable" && child.kind === "stable") {
@@ -117,7 +126,7 @@ export function follows(parent: Configuration, child: Configuration): boolean {
 }
 
 /** Whether the lineage of `child` is the one that follows from `parent` (T1). */
-function inherits(parent: Configuration, child: Configuration): boolean {
+function inheritsLineage(parent: Configuration, child: Configuration): boolean {
   const { since, joined = [] } = lineageAfter(parent, child, child.since);
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);
 }

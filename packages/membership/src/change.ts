@@ -1,5 +1,5 @@
 import type { Ballot, StoreId } from "@quorate/synod";
-import type { Configuration, ConfigurationId, Link, Member, NodeId } from "./configuration.ts";
+import type { Configuration, ConfigurationId, ConfigurationEntry, Member, NodeId } from "./configuration.ts";
 import type { Role } from "./roles.ts";
 
 /** A requested member. Its store id is discovered by probing the address. */
@@ -93,7 +93,7 @@ export interface ChangeLimits {
 }
 
 /** A node's description of itself, in reply to a probe (R10). */
-export interface ProbeAnswer {
+export interface ProbeResponse {
   /** The node's name. */
   readonly node: NodeId;
   /** The id of the node's store. */
@@ -154,7 +154,7 @@ export interface ScanPage {
 }
 
 /** The reason why a membership change was rejected. */
-export interface Refusal {
+export interface ChangeRejection {
   /** The stable reason code. */
   readonly reason:
     | "MEMBER_UNREACHABLE"
@@ -173,10 +173,10 @@ export interface Refusal {
 
 /** The final result of a membership change. */
 export type ChangeResult =
-  | { readonly kind: "done"; readonly link: Link }
-  | { readonly kind: "refused"; readonly refusal: Refusal }
+  | { readonly kind: "done"; readonly link: ConfigurationEntry }
+  | { readonly kind: "refused"; readonly refusal: ChangeRejection }
   /** The change was aborted. `link` is the resulting stable configuration, which has the old members. */
-  | { readonly kind: "aborted"; readonly link: Link; readonly detail: string }
+  | { readonly kind: "aborted"; readonly link: ConfigurationEntry; readonly detail: string }
   /**
    * The joint configuration may or may not have been chosen. If it was, another member finishes or aborts the change.
    */
@@ -202,12 +202,12 @@ export type Effect =
    */
   | { readonly kind: "decide"; readonly from: ConfigurationId; readonly to: Configuration }
   /** Write the chosen configuration to a store's register, without adopting it (R10). Event: `installed`. */
-  | { readonly kind: "install"; readonly link: Link; readonly member: Member }
+  | { readonly kind: "install"; readonly link: ConfigurationEntry; readonly member: Member }
   /**
    * Ask a store to adopt the chosen configuration (R3). Event: `adopted`. The host's own store is included, and comes
    * last if it is leaving the cluster.
    */
-  | { readonly kind: "adopt"; readonly link: Link; readonly member: Member }
+  | { readonly kind: "adopt"; readonly link: ConfigurationEntry; readonly member: Member }
   /** List one page of keys after `after`, from a store at exactly this epoch (R5). Event: `paged`. */
   | { readonly kind: "list"; readonly epoch: number; readonly member: Member; readonly after: string | undefined }
   /**
@@ -257,7 +257,7 @@ export type ChangeEvent =
   | { readonly kind: "tick" }
   /** `reason` completes the sentence "the change was aborted". Default: "on request". */
   | { readonly kind: "abort"; readonly reason?: string | undefined }
-  | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeAnswer }
+  | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeResponse }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
   /** A store answered a heartbeat. `phase` is that heartbeat's phase, and defaults to the latest one. */
   | { readonly kind: "reached"; readonly store: StoreId; readonly phase?: Phase; readonly isFull?: boolean }
@@ -265,7 +265,7 @@ export type ChangeEvent =
    * The chosen value of the configuration register, whichever coordinator proposed it. The host also sends this when it
    * adopts a configuration during the change.
    */
-  | { readonly kind: "decided"; readonly link: Link }
+  | { readonly kind: "decided"; readonly link: ConfigurationEntry }
   | { readonly kind: "undecided"; readonly detail: string }
   | { readonly kind: "installed"; readonly store: StoreId }
   /** A store adopted `epoch`, which may be later than the one requested. */

@@ -1,15 +1,15 @@
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { awaitedForCommit } from "./commit-rule.ts";
+import { membersBlockingCommit } from "./commit-rule.ts";
 import { member, members } from "./coordinator/world.test-support.ts";
 
 /**
  * Returns the stores that block the commit if only `responding` have responded. By default, the others have timed out.
  */
-function awaited(old: string, target: string, answering: string, isOver = true): string {
-  const answered = new Set<StoreId>(members(answering).map(({ store }) => store));
+function blockingStores(old: string, target: string, responding: string, hasTimedOut = true): string {
+  const responded = new Set<StoreId>(members(responding).map(({ store }) => store));
   const sets = { old: members(old), new: members(target) };
-  return awaitedForCommit(sets, { answered, isOver })
+  return membersBlockingCommit(sets, { responded, hasTimedOut })
     .map(({ store }) => store)
     .join(" ");
 }
@@ -30,8 +30,8 @@ describe("commit rule (R31): allowed commits", () => {
       "1 2 3 4 5",
       "1 2 3 4 6",
     ],
-  ])("commits when %s", (_, old, target, answering) => {
-    expect(awaited(old, target, answering)).toBe("");
+  ])("commits when %s", (_, old, target, responding) => {
+    expect(blockingStores(old, target, responding)).toBe("");
   });
 });
 
@@ -41,11 +41,11 @@ describe("commit rule (R31): blocked commits", () => {
     ["one of two joining members does not respond", "1 2 3", "1 2 3 4 5", "1 2 3 4", "s5"],
     ["a healthy member is removed while a remaining member is down", "1 2 3 4", "1 2 4", "1 2 3", "s4"],
     ["the new set has no responsive majority", "1 2 3", "1 2", "1 3", "s2"],
-  ])("does not commit when %s", (_, old, target, answering, whom) => {
-    expect(awaited(old, target, answering)).toBe(whom);
+  ])("does not commit when %s", (_, old, target, responding, expected) => {
+    expect(blockingStores(old, target, responding)).toBe(expected);
   });
 
   it("does not commit until it is known whether a leaving member is dead", () => {
-    expect(awaited("1 2 3 4 5", "1 2 3 4", "1 2 3", false)).toBe(member("4").store);
+    expect(blockingStores("1 2 3 4 5", "1 2 3 4", "1 2 3", false)).toBe(member("4").store);
   });
 });

@@ -2,16 +2,16 @@ import { type StoreId, majority } from "@quorate/synod";
 import { type Joint, type Member, storesIn } from "./configuration.ts";
 
 /** The old and new members of a change. */
-export type Sets = Pick<Joint, "old" | "new">;
+export type MemberSets = Pick<Joint, "old" | "new">;
 
 /** The stores that answered the last heartbeat, and whether its timeout has expired. */
-export interface RollCall {
-  readonly answered: ReadonlySet<StoreId>;
-  readonly isOver: boolean;
+export interface HeartbeatResponses {
+  readonly responded: ReadonlySet<StoreId>;
+  readonly hasTimedOut: boolean;
 }
 
 /** Returns the members that a change adds, whose stores start out empty, and a suspended voter that it restores (R31). */
-export function newcomersIn({ old, new: members }: Sets): readonly Member[] {
+export function joiningMembersOf({ old, new: members }: MemberSets): readonly Member[] {
   const present = new Set(storesIn(old.filter(({ role }) => role !== "suspended")));
   return members.filter(({ store }) => !present.has(store));
 }
@@ -20,9 +20,9 @@ export function newcomersIn({ old, new: members }: Sets): readonly Member[] {
  * Returns the members that must still respond before a caught-up change may commit (R31): the unresponsive joining
  * members or, if there are none, the result of `missingForFaultTolerance`.
  */
-export function awaitedForCommit(sets: Sets, call: RollCall): readonly Member[] {
-  const silent = newcomersIn(sets).filter(({ store }) => !call.answered.has(store));
-  return silent.length > 0 ? silent : missedIn(sets, call);
+export function membersBlockingCommit(sets: MemberSets, responses: HeartbeatResponses): readonly Member[] {
+  const unresponsive = joiningMembersOf(sets).filter(({ store }) => !responses.responded.has(store));
+  return unresponsive.length > 0 ? unresponsive : missingForFaultTolerance(sets, responses);
 }
 
 /**
@@ -30,12 +30,15 @@ export function awaitedForCommit(sets: Sets, call: RollCall): readonly Member[] 
  * then cost the quorum (R31). Replacing or removing failed members, or adding members while some are down, leaves the
  * cluster no worse off and is allowed.
  */
-export function missedIn(sets: Sets, { answered, isOver }: RollCall): readonly Member[] {
-  const silent = sets.new.filter(({ store }) => !answered.has(store));
-  const spare = sets.new.length - silent.length - majority(sets.new.length);
-  if (silent.length === 0 || spare > 0) return [];
+export function missingForFaultTolerance(
+  sets: MemberSets,
+  { responded, hasTimedOut }: HeartbeatResponses,
+): readonly Member[] {
+  const unresponsive = sets.new.filter(({ store }) => !responded.has(store));
+  const spare = sets.new.length - unresponsive.length - majority(sets.new.length);
+  if (unresponsive.length === 0 || spare > 0) return [];
   const staying = new Set(storesIn(sets.new));
   // Until the timeout expires, a leaving member that has not answered may still be healthy.
-  const leaving = sets.old.filter(({ store }) => !staying.has(store) && (answered.has(store) || !isOver));
-  return spare < 0 || leaving.length > newcomersIn(sets).length ? silent : [];
+  const leaving = sets.old.filter(({ store }) => !staying.has(store) && (responded.has(store) || !hasTimedOut));
+  return spare < 0 || leaving.length > joiningMembersOf(sets).length ? unresponsive : [];
 }

@@ -21,7 +21,7 @@ export interface Member {
 }
 
 /** The fields shared by stable and joint configurations. */
-interface Common {
+interface ConfigurationBase {
   /** The configuration's sequence number. It starts at 1 and increases by one with each configuration. */
   readonly epoch: number;
   /** The configuration's random id. */
@@ -42,10 +42,10 @@ interface Common {
 /**
  * The membership epochs that a configuration carries, so that its predecessors can be deleted from the history (T1).
  */
-export type Lineage = Pick<Common, "since" | "joined">;
+export type Lineage = Pick<ConfigurationBase, "since" | "joined">;
 
 /** A configuration with one set of members. A data quorum is a majority of its voters. */
-export interface Stable extends Common {
+export interface Stable extends ConfigurationBase {
   readonly kind: "stable";
   /** The members, in all roles. */
   readonly members: readonly Member[];
@@ -59,7 +59,7 @@ export interface Stable extends Common {
 /**
  * The transitional configuration of a membership change. A data quorum is a majority of both the old and the new voters.
  */
-export interface Joint extends Common {
+export interface Joint extends ConfigurationBase {
   readonly kind: "joint";
   /** The members before the change. */
   readonly old: readonly Member[];
@@ -71,7 +71,7 @@ export interface Joint extends Common {
 export type Configuration = Stable | Joint;
 
 /** An entry of the {@link ConfigurationHistory}: a chosen configuration and the ballot at which it was chosen (R3). */
-export interface Link {
+export interface ConfigurationEntry {
   /** The chosen configuration. */
   readonly configuration: Configuration;
   /** The ballot at which it was chosen in the configuration register. */

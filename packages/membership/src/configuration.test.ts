@@ -4,32 +4,37 @@ import {
   type Configuration,
   type ConfigurationId,
   abortJoint,
-  checked,
-  configurationProblem,
+  assertValidConfiguration,
+  validateConfiguration,
   dataQuorum,
   enterJoint,
-  formed,
+  initialConfiguration,
   leaveJoint,
-  memberWith,
+  findMember,
   membersOf,
-  membersProblem,
+  validateMembers,
   registerQuorum,
   sameMembers,
   storesIn,
 } from "./configuration.ts";
 import { newestLevel } from "./level.ts";
-import { member, members, stable } from "./coordinator/world.test-support.ts";
+import { member, members, stableEntry } from "./coordinator/world.test-support.ts";
 
 const id = (name: string): ConfigurationId => name as ConfigurationId;
-const base = stable("1 2 3").configuration;
+const base = stableEntry("1 2 3").configuration;
 const joint = enterJoint(base, members("3 4 5"), id("j"));
 const stores = (names: string): readonly ReturnType<typeof member>["store"][] => storesIn(members(names));
 
 describe("initial configuration", () => {
   it("has one member, epoch 1, no parent, and by default the newest format level", () => {
     const first = { kind: "stable", epoch: 1, id: "first", parent: undefined, members: [member("1")] };
-    expect(formed(member("1"), id("first"))).toEqual({ ...first, level: newestLevel, since: 1, joined: [1] });
-    expect(formed(member("1"), id("first"), 1)).toEqual(first);
+    expect(initialConfiguration(member("1"), id("first"))).toEqual({
+      ...first,
+      level: newestLevel,
+      since: 1,
+      joined: [1],
+    });
+    expect(initialConfiguration(member("1"), id("first"), 1)).toEqual(first);
   });
 });
 
@@ -98,8 +103,8 @@ describe("member lists", () => {
   it("list a member of both joint sets once, with its new address", () => {
     const moved = enterJoint(base, members("3@http://elsewhere 4"), id("m"));
     expect(membersOf(moved)).toEqual([...members("1 2"), member("3@http://elsewhere"), member("4")]);
-    expect(memberWith(moved, member("3").store)?.address).toBe("http://elsewhere");
-    expect(memberWith(moved, member("9").store)).toBeUndefined();
+    expect(findMember(moved, member("3").store)?.address).toBe("http://elsewhere");
+    expect(findMember(moved, member("9").store)).toBeUndefined();
   });
 
   it("are equal in any order, but differ if an address or a store differs", () => {
@@ -117,7 +122,7 @@ describe("member lists", () => {
     [[{ ...member("1"), address: "" }], "a member must not have an empty address"],
     [members("1 2"), undefined],
   ])("are invalid if empty, or if a field is duplicated or empty (case %#)", (list, problem) => {
-    expect(membersProblem(list)).toBe(problem);
+    expect(validateMembers(list)).toBe(problem);
   });
 });
 
@@ -135,13 +140,13 @@ describe("configuration validation", () => {
 
   it.each(broken)("rejects a configuration with %j", (change, problem) => {
     const configuration = { ...base, ...change } as Configuration;
-    expect(configurationProblem(configuration)).toBe(problem);
-    expect(() => checked(configuration)).toThrow(problem);
+    expect(validateConfiguration(configuration)).toBe(problem);
+    expect(() => assertValidConfiguration(configuration)).toThrow(problem);
   });
 
   it("validates both member sets of a joint configuration", () => {
-    expect(checked(joint)).toBe(joint);
-    expect(configurationProblem({ ...joint, old: [] })).toBe("a configuration must have at least one member");
-    expect(configurationProblem({ ...joint, new: [] })).toBe("a configuration must have at least one member");
+    expect(assertValidConfiguration(joint)).toBe(joint);
+    expect(validateConfiguration({ ...joint, old: [] })).toBe("a configuration must have at least one member");
+    expect(validateConfiguration({ ...joint, new: [] })).toBe("a configuration must have at least one member");
   });
 });

@@ -1,11 +1,11 @@
 import { type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
 import type { Configuration, ConfigurationId, Joint, Lineage, Member, Stable } from "./configuration-types.ts";
-import { cutLevel, levelFields, newestLevel, rolesLevel, truncationLevel } from "./level.ts";
+import { snapshotLevel, levelFields, newestLevel, rolesLevel, truncationLevel } from "./level.ts";
 import {
   type Voters,
   canFailOver,
   decidersOf,
-  layoutProblem,
+  validateRoleLayout,
   majorityOfDeciders,
   majorityOfVoters,
   votersIn,
@@ -16,7 +16,7 @@ export type {
   ConfigurationId,
   Joint,
   Lineage,
-  Link,
+  ConfigurationEntry,
   Member,
   NodeId,
   Stable,
@@ -26,9 +26,9 @@ export type {
  * Returns the first configuration of a new cluster, with `self` as its only member. `level` defaults to the newest
  * format level.
  */
-export function formed(self: Member, id: ConfigurationId, level: number = newestLevel): Stable {
+export function initialConfiguration(self: Member, id: ConfigurationId, level: number = newestLevel): Stable {
   const lineage = level < truncationLevel ? {} : { since: 1, joined: [1] };
-  return checked({
+  return assertValidConfiguration({
     kind: "stable",
     epoch: 1,
     id,
@@ -49,7 +49,7 @@ export function levelOf({ level = 1 }: Configuration): number {
  * the first epoch with these members, for a parent that does not record it.
  */
 export function withLevel(from: Configuration, level: number, id: ConfigurationId, since?: number): Stable {
-  checked(from);
+  assertValidConfiguration(from);
   assert(from.kind === "stable", "the format level can only change from a stable configuration");
   const { epoch, members } = from;
   const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, ...levelFields(level), members };
@@ -58,7 +58,7 @@ export function withLevel(from: Configuration, level: number, id: ConfigurationI
 
 /** Returns the joint configuration that starts a membership change: `stable(O)@k → joint(O, N)@k+1`. */
 export function enterJoint(from: Configuration, members: readonly Member[], id: ConfigurationId): Joint {
-  checked(from);
+  assertValidConfiguration(from);
   assert(from.kind === "stable", "a membership change must start from a stable configuration");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
   return withLineage(from, { kind: "joint", ...common, old: from.members, new: members });
@@ -66,12 +66,12 @@ export function enterJoint(from: Configuration, members: readonly Member[], id: 
 
 /** Returns the stable configuration that commits a membership change: `joint(O, N)@k+1 → stable(N)@k+2`. */
 export function leaveJoint(from: Configuration, id: ConfigurationId): Stable {
-  return leave(from, (joint) => joint.new, id);
+  return stableSuccessorOf(from, (joint) => joint.new, id);
 }
 
 /** Returns the stable configuration that aborts a membership change: `joint(O, N)@k+1 → stable(O)@k+2`. */
 export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
-  return leave(from, (joint) => joint.old, id);
+  return stableSuccessorOf(from, (joint) => joint.old, id);
 }
 
 /**
@@ -79,9 +79,9 @@ export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
  * stable(a)@k+1` (W3). It keeps `since` (W5), and ends any backup snapshot (R25).
  */
 export function failOver(from: Configuration, survivor: StoreId, id: ConfigurationId): Stable {
-  checked(from);
+  assertValidConfiguration(from);
   assert(from.kind === "stable" && canFailOver(from.members), "a failover requires two voters and a witness");
-  assert(memberIn(votersIn(from.members), survivor) !== undefined, "the survivor of a failover must be a voter");
+  assert(findMemberIn(votersIn(from.members), survivor) !== undefined, "the survivor of a failover must be a voter");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
   return withLineage(from, { kind: "stable", ...common, members: withSoleVoter(from.members, survivor) });
 }
@@ -103,18 +103,18 @@ export function lineageAfter(parent: Configuration, child: Configuration, since:
   return {
     since: keepsMembers ? (parent.since ?? Math.min(since, parent.epoch)) : child.epoch,
     joined: membersOf(child).map(({ store }) =>
-      memberWith(parent, store) === undefined ? child.epoch : (joinedIn(parent, store) ?? parent.epoch),
+      findMember(parent, store) === undefined ? child.epoch : (joinEpochOf(parent, store) ?? parent.epoch),
     ),
   };
 }
 
 /** Adds the inherited lineage to `child` and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
-  return checked({ ...child, ...lineageAfter(parent, child, since) });
+  return assertValidConfiguration({ ...child, ...lineageAfter(parent, child, since) });
 }
 
 /** The first epoch of a store's uninterrupted membership; undefined for a non-member and below `truncationLevel`. */
-export function joinedIn(configuration: Configuration, store: StoreId): number | undefined {
+export function joinEpochOf(configuration: Configuration, store: StoreId): number | undefined {
   return configuration.joined?.[membersOf(configuration).findIndex((member) => member.store === store)];
 }
 
@@ -137,12 +137,12 @@ export function votersOf(configuration: Configuration): Voters {
 }
 
 /** Returns the member with this store id, if there is one. */
-export function memberWith(configuration: Configuration, store: StoreId): Member | undefined {
-  if (configuration.kind === "stable") return memberIn(configuration.members, store);
-  return memberIn(configuration.new, store) ?? memberIn(configuration.old, store);
+export function findMember(configuration: Configuration, store: StoreId): Member | undefined {
+  if (configuration.kind === "stable") return findMemberIn(configuration.members, store);
+  return findMemberIn(configuration.new, store) ?? findMemberIn(configuration.old, store);
 }
 
-function memberIn(members: readonly Member[], store: StoreId): Member | undefined {
+function findMemberIn(members: readonly Member[], store: StoreId): Member | undefined {
   for (const member of members) if (member.store === store) return member;
   return undefined;
 }
@@ -194,33 +194,33 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
 }
 
 /** Validates a member list. Returns an error message, or undefined if the list is valid. */
-export function membersProblem(members: readonly Member[]): string | undefined {
+export function validateMembers(members: readonly Member[]): string | undefined {
   if (members.length === 0) return "a configuration must have at least one member";
   return (
-    namesProblem(members, "node", ({ node }) => node) ??
-    namesProblem(members, "store", ({ store }) => store) ??
-    namesProblem(members, "address", ({ address }) => address)
+    validateUniqueField(members, "node", ({ node }) => node) ??
+    validateUniqueField(members, "store", ({ store }) => store) ??
+    validateUniqueField(members, "address", ({ address }) => address)
   );
 }
 
 /** Compares all pairs: every step of a change runs this, lists are short, and building a set would cost more. */
-function namesProblem(
+function validateUniqueField(
   members: readonly Member[],
-  what: string,
+  field: string,
   nameOf: (member: Member) => string,
 ): string | undefined {
   for (let index = 0; index < members.length; index++) {
     const name = nameOf(members[index] as Member);
-    if (name === "") return `a member must not have an empty ${what}`;
+    if (name === "") return `a member must not have an empty ${field}`;
     for (let other = 0; other < index; other++) {
-      if (nameOf(members[other] as Member) === name) return `two members have the same ${what}: ${name}`;
+      if (nameOf(members[other] as Member) === name) return `two members have the same ${field}: ${name}`;
     }
   }
   return undefined;
 }
 
 /** Validates a configuration. Returns an error message, or undefined if the configuration is valid. */
-export function configurationProblem(configuration: Configuration): string | undefined {
+export function validateConfiguration(configuration: Configuration): string | undefined {
   const { epoch, id, parent, level } = configuration;
   if (!Number.isSafeInteger(epoch) || epoch < 1) return `epoch must be a positive integer, got ${epoch}`;
   if (level !== undefined && !(Number.isSafeInteger(level) && level > 1)) {
@@ -232,26 +232,30 @@ export function configurationProblem(configuration: Configuration): string | und
   if (parent === id) return "a configuration must not be its own parent";
   const problem =
     configuration.kind === "stable"
-      ? membersProblem(configuration.members)
-      : (membersProblem(configuration.old) ?? membersProblem(configuration.new));
-  return problem ?? rolesProblem(configuration) ?? cutProblem(configuration) ?? lineageProblem(configuration);
+      ? validateMembers(configuration.members)
+      : (validateMembers(configuration.old) ?? validateMembers(configuration.new));
+  return (
+    problem ?? validateRoles(configuration) ?? validateSnapshotStores(configuration) ?? validateLineage(configuration)
+  );
 }
 
-function rolesProblem(configuration: Configuration): string | undefined {
+function validateRoles(configuration: Configuration): string | undefined {
   const hasRoles = (members: readonly Member[]): boolean => members.some(({ role }) => role !== undefined);
   const isStable = configuration.kind === "stable";
   if (!hasRoles(decidersOf(configuration)) && (isStable || !hasRoles(configuration.new))) return undefined;
   const level = levelOf(configuration);
   if (level < rolesLevel) return `member roles require format level ${rolesLevel}, got ${level}`;
-  if (isStable) return layoutProblem(configuration.members);
-  return layoutProblem(configuration.old) ?? layoutProblem(configuration.new) ?? roleChangeProblem(configuration);
+  if (isStable) return validateRoleLayout(configuration.members);
+  return (
+    validateRoleLayout(configuration.old) ?? validateRoleLayout(configuration.new) ?? validateRoleChanges(configuration)
+  );
 }
 
 /** A change restores or removes a suspended voter, and no store gains or loses the role of witness (R12). */
-function roleChangeProblem({ old, new: members }: Joint): string | undefined {
+function validateRoleChanges({ old, new: members }: Joint): string | undefined {
   for (const { node, store, role } of members) {
     if (role === "suspended") return `a membership change must restore or remove the suspended voter ${node}`;
-    const before = memberIn(old, store);
+    const before = findMemberIn(old, store);
     if (before !== undefined && (before.role === "witness") !== (role === "witness")) {
       return `${node} must get a new store to change between voter and witness`;
     }
@@ -259,7 +263,7 @@ function roleChangeProblem({ old, new: members }: Joint): string | undefined {
   return undefined;
 }
 
-function lineageProblem(configuration: Configuration): string | undefined {
+function validateLineage(configuration: Configuration): string | undefined {
   const { epoch, since, joined } = configuration;
   if (levelOf(configuration) < truncationLevel) {
     const isAbsent = since === undefined && joined === undefined;
@@ -271,25 +275,29 @@ function lineageProblem(configuration: Configuration): string | undefined {
   return isComplete ? undefined : `joined must hold an epoch from 1 to ${epoch} for each member`;
 }
 
-function cutProblem(configuration: Configuration): string | undefined {
+function validateSnapshotStores(configuration: Configuration): string | undefined {
   if (configuration.kind === "joint" || configuration.cut === undefined) return undefined;
   const { members, cut, level = 1 } = configuration;
-  if (level < cutLevel) return `a cut (backup snapshot) requires format level ${cutLevel}, got ${level}`;
+  if (level < snapshotLevel) return `a cut (backup snapshot) requires format level ${snapshotLevel}, got ${level}`;
   const voters = votersIn(members);
-  const isOfVoters = cut.every((store, index) => memberIn(voters, store) && cut.indexOf(store) === index);
+  const isOfVoters = cut.every((store, index) => findMemberIn(voters, store) && cut.indexOf(store) === index);
   const isMajority = isOfVoters && isQuorum(majorityOfVoters(voters), cut);
   return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the voters, without duplicates";
 }
 
 /** Returns the configuration if it is valid, and throws otherwise. */
-export function checked<C extends Configuration>(configuration: C): C {
-  const problem = configurationProblem(configuration);
+export function assertValidConfiguration<C extends Configuration>(configuration: C): C {
+  const problem = validateConfiguration(configuration);
   assert(problem === undefined, problem ?? "");
   return configuration;
 }
 
-function leave(from: Configuration, side: (joint: Joint) => readonly Member[], id: ConfigurationId): Stable {
-  checked(from);
+function stableSuccessorOf(
+  from: Configuration,
+  side: (joint: Joint) => readonly Member[],
+  id: ConfigurationId,
+): Stable {
+  assertValidConfiguration(from);
   assert(from.kind === "joint", "the configuration to commit or abort must be a joint configuration");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
   return withLineage(from, { kind: "stable", ...common, members: side(from) });

@@ -8,12 +8,12 @@ import {
   initialFailoverState,
   stepFailover,
 } from "./failover.ts";
-import { id, layout, stableWith, storeOf } from "./roles.test-support.ts";
+import { id, parseMembers, stableWith, storeOf } from "./roles.test-support.ts";
 
 const limits = failoverLimits(1_000);
 const pair = stableWith("a b w:witness");
 const degraded = stableWith("a b:suspended w:witness");
-const joint = (from: string, to: string) => enterJoint(stableWith(from), layout(to), id("c8"));
+const joint = (from: string, to: string) => enterJoint(stableWith(from), parseMembers(to), id("c8"));
 const returning = joint("a b:suspended w:witness", "a b w:witness");
 
 type Conditions = Readonly<Record<string, Condition | "silent">>;

@@ -1,5 +1,5 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
-import { newcomersIn } from "./commit-rule.ts";
+import { joiningMembersOf } from "./commit-rule.ts";
 import {
   type Configuration,
   type Member,
@@ -109,7 +109,7 @@ export function initialFailoverState(nowMs: number): FailoverState {
 }
 
 /** Returns the members that have not answered for the failover timeout. */
-export function unreachableIn({ silentMs }: FailoverState, { timeoutMs }: FailoverLimits): readonly StoreId[] {
+export function unreachableMembersOf({ silentMs }: FailoverState, { timeoutMs }: FailoverLimits): readonly StoreId[] {
   return [...silentMs].flatMap(([store, ms]) => (ms >= timeoutMs ? [store] : []));
 }
 
@@ -123,16 +123,16 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   // A voter answers the coordinator before its return starts, but may not have answered a heartbeat since its outage.
   const hasAnswered = (store: StoreId): boolean =>
     answered.has(store) || (store === before.suspended && store !== suspended);
-  const recipients = recipientsIn(configuration);
+  const recipients = copyRecipientsOf(configuration);
   // Heartbeats in both directions were queued behind the copies. Once the change commits, that delay does not count as
   // an outage (W9).
   const isCaughtUp = (store: StoreId): boolean =>
     before.recipients?.includes(store) === true &&
     !recipients.includes(store) &&
     storesIn(votersOf(configuration)).includes(store);
-  const silenceOf = (store: StoreId): number =>
+  const unresponsiveMsOf = (store: StoreId): number =>
     hasAnswered(store) || isCaughtUp(store) || isCaughtUp(self) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs;
-  const silentMs = new Map(others.map((store) => [store, silenceOf(store)]));
+  const silentMs = new Map(others.map((store) => [store, unresponsiveMsOf(store)]));
   // A stricter bound than the timeout, so that a link that barely works does not qualify for a return.
   const isHealthy = ({ store }: Member): boolean =>
     store === self || ((silentMs.get(store) ?? 0) < limits.timeoutMs / 2 && input.conditionOf(store) === "ready");
@@ -146,22 +146,24 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   if (returning !== undefined && contactMs > 0 && contactMs >= delayMs) {
     return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
   }
-  const unreachable = unreachableIn(state, limits).filter((store) => !mayBeBehindCopies(store, state, input, limits));
-  return { state, action: recovery(input, unreachable) };
+  const unreachable = unreachableMembersOf(state, limits).filter(
+    (store) => !mayBeDelayedByCopies(store, state, input, limits),
+  );
+  return { state, action: chooseRecoveryAction(input, unreachable) };
 }
 
-function recipientsIn(configuration: Configuration): readonly StoreId[] {
-  return configuration.kind === "joint" ? storesIn(votersIn(newcomersIn(configuration))) : [];
+function copyRecipientsOf(configuration: Configuration): readonly StoreId[] {
+  return configuration.kind === "joint" ? storesIn(votersIn(joiningMembersOf(configuration))) : [];
 }
 
 /** Returns whether the copies queued for an added or returning voter can explain its missing heartbeat responses. */
-function mayBeBehindCopies(
+function mayBeDelayedByCopies(
   store: StoreId,
   { silentMs }: FailoverState,
   { configuration, isSending }: FailoverInput,
   { timeoutMs }: FailoverLimits,
 ): boolean {
-  if (!recipientsIn(configuration).includes(store)) return false;
+  if (!copyRecipientsOf(configuration).includes(store)) return false;
   return isSending(store) && (silentMs.get(store) ?? 0) < copyTimeouts * timeoutMs;
 }
 
@@ -187,7 +189,7 @@ function mayStartReturn({ self, configuration, conditionOf, isCoordinating }: Fa
 }
 
 /** Returns the action that lets writes resume, if they are blocked and this node can take it. */
-function recovery(input: FailoverInput, unreachable: readonly StoreId[]): FailoverAction | undefined {
+function chooseRecoveryAction(input: FailoverInput, unreachable: readonly StoreId[]): FailoverAction | undefined {
   const { self, configuration, conditionOf } = input;
   const deciders = decidersOf(configuration);
   const own = conditionOf(self);

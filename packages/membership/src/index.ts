@@ -1,17 +1,17 @@
 export {
-  type Chain,
-  type ChainStep,
-  defaultRetainedLinks,
-  extendChain,
-  follows,
+  type ConfigurationHistory,
+  type HistoryUpdate,
+  defaultRetainedEntries,
+  extendConfigurationHistory,
+  isValidSuccessor,
   isAbort,
   isFailover,
-  linksFrom,
+  entriesFrom,
   rejoinedAfter,
-  truncateChain,
+  truncateHistory,
 } from "./chain.ts";
 export { copyKeysMax } from "./coordinator/catch-up.ts";
-export { newcomersIn } from "./commit-rule.ts";
+export { joiningMembersOf } from "./commit-rule.ts";
 export type {
   ChangeEvent,
   ChangeLimits,
@@ -22,16 +22,16 @@ export type {
   Effect,
   Page,
   Phase,
-  ProbeAnswer,
+  ProbeResponse,
   Progress,
-  Refusal,
+  ChangeRejection,
   ScanPage,
   Target,
 } from "./change.ts";
 export {
   type ChangeState,
   type StepName,
-  batchesIn,
+  inFlightBatchNumbers,
   progressOf,
   stepName,
   stepNames,
@@ -42,30 +42,30 @@ export {
   type ConfigurationId,
   type Joint,
   type Lineage,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type NodeId,
   type Stable,
   abortJoint,
-  checked,
-  configurationProblem,
+  assertValidConfiguration,
+  validateConfiguration,
   dataQuorum,
   enterJoint,
   failOver,
-  formed,
+  initialConfiguration,
   isReplaceable,
-  joinedIn,
+  joinEpochOf,
   leaveJoint,
   levelOf,
-  memberWith,
+  findMember,
   membersOf,
-  membersProblem,
+  validateMembers,
   registerQuorum,
   sameMembers,
   storesIn,
   votersOf,
 } from "./configuration.ts";
-export { countsAsCut, cutOf, mayBegin, unchangedSince, withCut } from "./cut.ts";
+export { isValidSnapshot, snapshotStoresOf, mayStartRounds, membersUnchangedSince, withSnapshot } from "./cut.ts";
 export {
   type BeginChange,
   type ChangeStep,
@@ -87,9 +87,9 @@ export {
   heartbeatMs,
   initialFailoverState,
   stepFailover,
-  unreachableIn,
+  unreachableMembersOf,
 } from "./failover.ts";
-export { cutLevel, levelFields, newestLevel, rolesLevel, transactionsLevel, truncationLevel } from "./level.ts";
+export { snapshotLevel, levelFields, newestLevel, rolesLevel, transactionsLevel, truncationLevel } from "./level.ts";
 export { type Plan, type PlanEntry, planChange } from "./plan.ts";
 export { compareByCodePoint } from "./keys.ts";
 export {
@@ -101,7 +101,7 @@ export {
   decidersOf,
   failuresTolerated,
   hasWitness,
-  layoutProblem,
+  validateRoleLayout,
   majorityOfDeciders,
   majorityOfVoters,
   roleFields,

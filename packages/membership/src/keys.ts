@@ -7,10 +7,10 @@ export function compareByCodePoint(a: string, b: string): number {
   let index = 0;
   while (index < shorter && a.charCodeAt(index) === b.charCodeAt(index)) index++;
   if (index === shorter) return a.length - b.length;
-  return rank(a.charCodeAt(index)) - rank(b.charCodeAt(index));
+  return codeUnitRank(a.charCodeAt(index)) - codeUnitRank(b.charCodeAt(index));
 }
 
 /** UTF-16 writes code points above U+FFFF as surrogates, which lie below U+E000; they belong last. */
-function rank(unit: number): number {
+function codeUnitRank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;
 }

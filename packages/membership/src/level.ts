@@ -13,7 +13,7 @@ export const sameMembersLevel = 2;
 export const transactionsLevel = 2;
 
 /** The first format level that supports backup snapshots (R25). Older releases would start rounds too early. */
-export const cutLevel = 3;
+export const snapshotLevel = 3;
 
 /**
  * The first level at which configurations carry `since` and `joined`, stores truncate their configuration history, and

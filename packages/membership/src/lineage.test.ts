@@ -1,27 +1,30 @@
 import { describe, expect, it } from "vitest";
-import { follows, linksFrom } from "./chain.ts";
+import { isValidSuccessor, entriesFrom } from "./chain.ts";
 import {
   type Configuration,
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   type Stable,
-  configurationProblem,
+  validateConfiguration,
   enterJoint,
-  joinedIn,
+  joinEpochOf,
   leaveJoint,
   withLevel,
 } from "./configuration.ts";
-import { ballot, member, members, stable } from "./coordinator/world.test-support.ts";
-import { withCut } from "./cut.ts";
+import { ballot, member, members, stableEntry } from "./coordinator/world.test-support.ts";
+import { withSnapshot } from "./cut.ts";
 
 const id = (name: string): ConfigurationId => name as ConfigurationId;
-const linkOf = (configuration: Configuration): Link => ({ configuration, ballot: ballot(configuration.epoch - 1, 1) });
+const entryOf = (configuration: Configuration): ConfigurationEntry => ({
+  configuration,
+  ballot: ballot(configuration.epoch - 1, 1),
+});
 
-const old: Stable = { ...(stable("1 2 3").configuration as Stable), level: 3 };
+const old: Stable = { ...(stableEntry("1 2 3").configuration as Stable), level: 3 };
 const upgraded = withLevel(old, 4, id("c8"), 5);
 const joint = enterJoint(upgraded, members("4 3 2"), id("c9"));
 const committed = leaveJoint(joint, id("c10"));
-const cut = withCut(committed, [], id("c11"));
+const cut = withSnapshot(committed, [], id("c11"));
 const history = [old, upgraded, joint, committed, cut];
 
 describe("the since and joined fields of a configuration (T1)", () => {
@@ -32,7 +35,7 @@ describe("the since and joined fields of a configuration (T1)", () => {
 
   it("track each store through a membership change and a snapshot epoch", () => {
     expect(history.map(({ since }) => since)).toEqual([undefined, 5, 9, 10, 10]);
-    const joinedOf = (name: string) => history.map((each) => joinedIn(each, member(name).store));
+    const joinedOf = (name: string) => history.map((each) => joinEpochOf(each, member(name).store));
     expect(joinedOf("1")).toEqual([undefined, 7, 7, undefined, undefined]);
     expect(joinedOf("2")).toEqual([undefined, 7, 7, 7, 7]);
     expect(joinedOf("4")).toEqual([undefined, undefined, 9, 9, 9]);
@@ -44,8 +47,8 @@ describe("the since and joined fields of a configuration (T1)", () => {
     ["a joined epoch that is too early", committed, { ...cut, joined: [7, 7, 7] }],
     ["joined epochs equal to the upgrade's epoch", old, { ...upgraded, joined: [8, 8, 8] }],
   ])("invalidate a successor with %s", (_, parent, child) => {
-    expect(configurationProblem(child)).toBeUndefined();
-    expect(follows(parent, child)).toBe(false);
+    expect(validateConfiguration(child)).toBeUndefined();
+    expect(isValidSuccessor(parent, child)).toBe(false);
   });
 
   it.each<readonly [Configuration, string]>([
@@ -55,18 +58,18 @@ describe("the since and joined fields of a configuration (T1)", () => {
     [{ ...cut, joined: [7, 7] }, "joined must hold an epoch from 1 to 11 for each member"],
     [{ ...cut, joined: [7, 7, 0] }, "joined must hold an epoch from 1 to 11 for each member"],
   ])("are rejected if missing, out of range, or present below format level 4 (case %#)", (configuration, problem) => {
-    expect(configurationProblem(configuration)).toBe(problem);
+    expect(validateConfiguration(configuration)).toBe(problem);
   });
 });
 
 describe("history entries sent to a lagging node (T3)", () => {
-  const chain = history.map(linkOf);
+  const entries = history.map(entryOf);
 
   it("start right after its epoch if that entry is still retained", () => {
-    expect(linksFrom(chain, 6, 2)).toEqual(chain.slice(0, 2));
+    expect(entriesFrom(entries, 6, 2)).toEqual(entries.slice(0, 2));
   });
 
   it("consist of only the latest entry if the next one was truncated, even if the history starts below level 4", () => {
-    expect(linksFrom(chain, 5, 2)).toEqual(chain.slice(-1));
+    expect(entriesFrom(entries, 5, 2)).toEqual(entries.slice(-1));
   });
 });

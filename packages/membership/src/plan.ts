@@ -1,7 +1,7 @@
-import type { ChangeRequest, ProbeAnswer, Refusal, Target } from "./change.ts";
-import { type Configuration, type Member, type NodeId, type Stable, levelOf, memberWith } from "./configuration.ts";
+import type { ChangeRequest, ProbeResponse, ChangeRejection, Target } from "./change.ts";
+import { type Configuration, type Member, type NodeId, type Stable, levelOf, findMember } from "./configuration.ts";
 import { rolesLevel } from "./level.ts";
-import { layoutProblem, roleFields, roleOf } from "./roles.ts";
+import { validateRoleLayout, roleFields, roleOf } from "./roles.ts";
 
 /** The plan for one requested member. */
 export type PlanEntry =
@@ -20,7 +20,7 @@ export type PlanEntry =
 
 /** The result of {@link planChange}. */
 export type Plan =
-  | { readonly kind: "refused"; readonly refusal: Refusal }
+  | { readonly kind: "refused"; readonly refusal: ChangeRejection }
   /** The members are already as requested. */
   | { readonly kind: "unchanged"; readonly entries: readonly PlanEntry[] }
   | { readonly kind: "change"; readonly entries: readonly PlanEntry[] };
@@ -29,26 +29,26 @@ export type Plan =
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
     const target = current.new.map(({ node }) => node).join(", ");
-    return refused(
+    return rejected(
       "RECONFIG_IN_PROGRESS",
       `a membership change to ${target} has been in progress since epoch ${current.epoch}`,
     );
   }
   const { expectedEpoch } = request;
   if (expectedEpoch !== undefined && expectedEpoch !== current.epoch) {
-    return refused("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
+    return rejected("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
   }
-  const problem = targetProblem(request);
-  if (problem !== undefined) return refused("INVALID_ARGUMENT", problem);
+  const problem = validateTargets(request);
+  if (problem !== undefined) return rejected("INVALID_ARGUMENT", problem);
   const targets = request.target.map((target) => withRole(current.members, target));
-  const refusal = rolesRefusal(current, targets, request.replace);
+  const refusal = checkRoles(current, targets, request.replace);
   if (refusal !== undefined) return { kind: "refused", refusal };
   const entries = targets.map((target) => planEntry(current.members, target, request.replace));
-  return { kind: keepsAll(current.members, entries) ? "unchanged" : "change", entries };
+  return { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
 }
 
 /** Returns whether a plan leaves all members as they are. It never does while a voter is suspended (R12). */
-export function keepsAll(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
+export function keepsAllMembers(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
   if (members.some(({ role }) => role === "suspended")) return false;
   return entries.length === members.length && entries.every(({ kind }) => kind === "keep");
 }
@@ -60,8 +60,12 @@ function withRole(members: readonly Member[], { node, address, role }: Target): 
 }
 
 /** Checks the requested roles against the format level, the supported layouts and the existing stores (R12, W3). */
-function rolesRefusal(current: Stable, targets: readonly Target[], replace: readonly NodeId[]): Refusal | undefined {
-  const problem = layoutProblem(targets);
+function checkRoles(
+  current: Stable,
+  targets: readonly Target[],
+  replace: readonly NodeId[],
+): ChangeRejection | undefined {
+  const problem = validateRoleLayout(targets);
   if (problem !== undefined) return { reason: "INVALID_ARGUMENT", detail: problem };
   const level = levelOf(current);
   if (level < rolesLevel && targets.some(({ role }) => role !== undefined)) {
@@ -80,9 +84,9 @@ function rolesRefusal(current: Stable, targets: readonly Target[], replace: read
 }
 
 /** Validates a probe response (R10, R12). Returns the resulting member, or the reason why the node cannot join. */
-export function judgeProbe(
+export function validateProbeResponse(
   { target, present, replaced }: PlanEntry & { readonly kind: "probe" },
-  answer: ProbeAnswer,
+  response: ProbeResponse,
   {
     current,
     cluster,
@@ -92,56 +96,61 @@ export function judgeProbe(
     readonly cluster: string;
     readonly version: number;
   },
-): { readonly kind: "member"; readonly member: Member } | { readonly kind: "refused"; readonly refusal: Refusal } {
-  const who = `${target.node} at ${target.address}`;
-  if (answer.cluster !== undefined && answer.cluster !== cluster) {
-    return refused("CLUSTER_ID_MISMATCH", `${who} belongs to cluster ${answer.cluster}, not ${cluster}`);
+):
+  | { readonly kind: "member"; readonly member: Member }
+  | { readonly kind: "refused"; readonly refusal: ChangeRejection } {
+  const label = `${target.node} at ${target.address}`;
+  if (response.cluster !== undefined && response.cluster !== cluster) {
+    return rejected("CLUSTER_ID_MISMATCH", `${label} belongs to cluster ${response.cluster}, not ${cluster}`);
   }
-  if (answer.version !== version) {
-    return refused(
+  if (response.version !== version) {
+    return rejected(
       "STORE_MISMATCH",
-      `${who} uses wire and storage format version ${answer.version}, but this cluster uses version ${version}`,
+      `${label} uses wire and storage format version ${response.version}, but this cluster uses version ${version}`,
     );
   }
-  const { level: known = 1 } = answer;
+  const { level: known = 1 } = response;
   if (known < levelOf(current)) {
-    return refused("MEMBER_OUTDATED", `${who} ${outdated(known, levelOf(current))}`);
+    return rejected("MEMBER_OUTDATED", `${label} ${outdatedReleaseMessage(known, levelOf(current))}`);
   }
   const member: Member = {
     node: target.node,
-    store: answer.store,
+    store: response.store,
     address: target.address,
     ...roleFields(target.role),
   };
-  const owner = memberWith(current, answer.store);
+  const owner = findMember(current, response.store);
   if (owner !== undefined) {
-    if (present?.store === owner.store && !replaced && answer.node === target.node) return { kind: "member", member };
-    return refused("MEMBER_EXISTS", `${who} has store ${answer.store}, which already belongs to member ${owner.node}`);
-  }
-  if (answer.node !== target.node) {
-    return refused("STORE_MISMATCH", `the node at ${target.address} is named ${answer.node}, not ${target.node}`);
-  }
-  if (answer.stage !== "blank" || answer.cluster !== undefined) {
-    return refused(
-      "STORE_MISMATCH",
-      `${who} must have a blank (empty) store to join, but the stage of its store ${answer.store} is "${answer.stage}"`,
+    if (present?.store === owner.store && !replaced && response.node === target.node) return { kind: "member", member };
+    return rejected(
+      "MEMBER_EXISTS",
+      `${label} has store ${response.store}, which already belongs to member ${owner.node}`,
     );
   }
-  if (answer.role === "witness" && target.role !== "witness") {
-    const detail = `${who} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
-    return refused("INVALID_ARGUMENT", detail);
+  if (response.node !== target.node) {
+    return rejected("STORE_MISMATCH", `the node at ${target.address} is named ${response.node}, not ${target.node}`);
+  }
+  if (response.stage !== "blank" || response.cluster !== undefined) {
+    return rejected(
+      "STORE_MISMATCH",
+      `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`,
+    );
+  }
+  if (response.role === "witness" && target.role !== "witness") {
+    const detail = `${label} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
+    return rejected("INVALID_ARGUMENT", detail);
   }
   if (present !== undefined && !replaced) {
     const detail =
-      `${who} has store ${answer.store}, but member ${present.node} has store ${present.store}; ` +
+      `${label} has store ${response.store}, but member ${present.node} has store ${present.store}; ` +
       `replace ${present.node} if its store is lost`;
-    return refused("STORE_MISMATCH", detail);
+    return rejected("STORE_MISMATCH", detail);
   }
   return { kind: "member", member };
 }
 
 /** Returns the message for a node whose release does not support a format level (R26). */
-export function outdated(known: number, level: number): string {
+export function outdatedReleaseMessage(known: number, level: number): string {
   return `runs a release that supports format levels up to ${known}, but level ${level} is required`;
 }
 
@@ -160,7 +169,7 @@ function planEntry(members: readonly Member[], target: Target, replace: readonly
   return { kind: "probe", target, present, replaced };
 }
 
-function targetProblem({ target }: ChangeRequest): string | undefined {
+function validateTargets({ target }: ChangeRequest): string | undefined {
   if (target.length === 0) return "the member list must contain at least one member";
   for (const part of ["node", "address"] as const) {
     const seen = new Set<string>();
@@ -173,6 +182,6 @@ function targetProblem({ target }: ChangeRequest): string | undefined {
   return undefined;
 }
 
-function refused(reason: Refusal["reason"], detail: string): { kind: "refused"; refusal: Refusal } {
+function rejected(reason: ChangeRejection["reason"], detail: string): { kind: "refused"; refusal: ChangeRejection } {
   return { kind: "refused", refusal: { reason, detail } };
 }

@@ -1,12 +1,18 @@
 import type { StoreId } from "@quorate/synod";
-import { type ConfigurationId, type Member, type NodeId, type Stable, checked } from "./configuration.ts";
+import {
+  type ConfigurationId,
+  type Member,
+  type NodeId,
+  type Stable,
+  assertValidConfiguration,
+} from "./configuration.ts";
 import { type Role, roleFields } from "./roles.ts";
 
 export const id = (name: string): ConfigurationId => name as ConfigurationId;
 export const storeOf = (name: string): StoreId => name as StoreId;
 
 /** Parses a member list such as "a b:suspended w:witness". A store has the name of its node. */
-export function layout(text: string): readonly Member[] {
+export function parseMembers(text: string): readonly Member[] {
   return text.split(" ").map((entry) => {
     const [name = "", role] = entry.split(":");
     return { node: name as NodeId, store: storeOf(name), address: `http://${name}`, ...roleFields(role as Role) };
@@ -15,7 +21,15 @@ export function layout(text: string): readonly Member[] {
 
 /** Returns a stable configuration at epoch 7 and format level 4, whose members last changed at epoch 5. */
 export function stableWith(text: string): Stable {
-  const members = layout(text);
+  const members = parseMembers(text);
   const lineage = { since: 5, joined: members.map(() => 1) };
-  return checked({ kind: "stable", epoch: 7, id: id("c7"), parent: id("c6"), level: 4, ...lineage, members });
+  return assertValidConfiguration({
+    kind: "stable",
+    epoch: 7,
+    id: id("c7"),
+    parent: id("c6"),
+    level: 4,
+    ...lineage,
+    members,
+  });
 }

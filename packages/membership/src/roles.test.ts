@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { follows, isAbort, isFailover } from "./chain.ts";
+import { isValidSuccessor, isAbort, isFailover } from "./chain.ts";
 import type { ChangeRequest, Target } from "./change.ts";
-import { newcomersIn } from "./commit-rule.ts";
+import { joiningMembersOf } from "./commit-rule.ts";
 import {
   type Configuration,
   type NodeId,
   type Stable,
   abortJoint,
-  configurationProblem,
+  validateConfiguration,
   dataQuorum,
   enterJoint,
   failOver,
@@ -16,10 +16,10 @@ import {
   registerQuorum,
   votersOf,
 } from "./configuration.ts";
-import { countsAsCut, withCut } from "./cut.ts";
+import { isValidSnapshot, withSnapshot } from "./cut.ts";
 import { planChange } from "./plan.ts";
 import { failuresTolerated, roleIn } from "./roles.ts";
-import { id, layout, stableWith, storeOf } from "./roles.test-support.ts";
+import { id, parseMembers, stableWith, storeOf } from "./roles.test-support.ts";
 
 const pair = stableWith("a b w:witness");
 const degraded = failOver(pair, storeOf("a"), id("c8"));
@@ -41,10 +41,10 @@ describe("quorums with roles", () => {
   });
 
   it("count only voters for a backup snapshot", () => {
-    expect(() => withCut(pair, [storeOf("a"), storeOf("w")], id("x"))).toThrow("a majority of the voters");
-    const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
-    expect(countsAsCut(cut, new Set([storeOf("a"), storeOf("w")]))).toBe(false);
-    expect(withCut(degraded, [storeOf("a")], id("x")).cut).toEqual(["a"]);
+    expect(() => withSnapshot(pair, [storeOf("a"), storeOf("w")], id("x"))).toThrow("a majority of the voters");
+    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], id("x"));
+    expect(isValidSnapshot(cut, new Set([storeOf("a"), storeOf("w")]))).toBe(false);
+    expect(withSnapshot(degraded, [storeOf("a")], id("x")).cut).toEqual(["a"]);
   });
 
   it.each<[string, string, number]>([
@@ -75,12 +75,12 @@ describe("quorums with roles", () => {
 
 describe("a failover", () => {
   it("suspends the other voter, and keeps since and joined", () => {
-    expect(degraded).toMatchObject({ members: layout("a b:suspended w:witness"), since: 5, joined: [1, 1, 1] });
-    expect([follows(pair, degraded), isFailover(pair, degraded)]).toEqual([true, true]);
+    expect(degraded).toMatchObject({ members: parseMembers("a b:suspended w:witness"), since: 5, joined: [1, 1, 1] });
+    expect([isValidSuccessor(pair, degraded), isFailover(pair, degraded)]).toEqual([true, true]);
   });
 
   it("ends a backup snapshot", () => {
-    const cut = withCut(pair, [storeOf("a"), storeOf("b")], id("x"));
+    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], id("x"));
     expect(failOver(cut, storeOf("b"), id("y")).cut).toBeUndefined();
   });
 
@@ -92,7 +92,7 @@ describe("a failover", () => {
     ["a b w:witness", "a b:suspended x:witness"],
   ])("is the only role change allowed without a joint epoch, so %s cannot be followed by %s", (from, to) => {
     const child = { ...stableWith(to), epoch: 8, id: id("c8"), parent: id("c7") };
-    expect(follows(stableWith(from), child)).toBe(false);
+    expect(isValidSuccessor(stableWith(from), child)).toBe(false);
   });
 
   it("requires two voters, a witness, and a survivor that is a voter", () => {
@@ -110,7 +110,7 @@ describe("the return of a suspended voter", () => {
   });
 
   it("treats the voter as a joining member, and as suspended until the commit", () => {
-    expect(newcomersIn(returning)).toEqual(layout("b"));
+    expect(joiningMembersOf(returning)).toEqual(parseMembers("b"));
     expect([returning, leaveJoint(returning, id("x"))].map((each) => roleIn(each, storeOf("b")))).toEqual([
       "suspended",
       "voter",
@@ -121,7 +121,7 @@ describe("the return of a suspended voter", () => {
 describe("a configuration with roles", () => {
   it("is invalid below format level 4", () => {
     const { kind, epoch, parent, members } = pair;
-    expect(configurationProblem({ kind, epoch, id: pair.id, parent, level: 3, members })).toContain("format level 4");
+    expect(validateConfiguration({ kind, epoch, id: pair.id, parent, level: 3, members })).toContain("format level 4");
   });
 
   it.each([
@@ -130,7 +130,7 @@ describe("a configuration with roles", () => {
     ["a b w:witness", "a b w", "w must get a new store"],
     ["a b:suspended w:witness", "a b:witness", "b must get a new store"],
   ])("cannot change from %s to %s", (from, to, problem) => {
-    expect(() => enterJoint(stableWith(from), layout(to), id("x"))).toThrow(problem);
+    expect(() => enterJoint(stableWith(from), parseMembers(to), id("x"))).toThrow(problem);
   });
 });
 
@@ -148,7 +148,7 @@ describe("planChange with roles", () => {
     ["a b c", "a b c:witness", "c needs a new store to change its role from voter to witness"],
     ["a b", "a b c:learner", "role must be voter, suspended or witness"],
   ])("rejects a change from %s to %s", (from, to, detail) => {
-    expect(plan(stableWith(from), layout(to))).toEqual({
+    expect(plan(stableWith(from), parseMembers(to))).toEqual({
       kind: "refused",
       refusal: { reason: "INVALID_ARGUMENT", detail: expect.stringContaining(detail) },
     });
@@ -156,14 +156,18 @@ describe("planChange with roles", () => {
 
   it("rejects a witness below format level 4, and suggests the upgrade command", () => {
     const { kind, epoch, parent, members } = stableWith("a b");
-    expect(plan({ kind, epoch, id: id("c7"), parent, level: 3, members }, layout("a b w:witness"))).toMatchObject({
-      refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
-    });
+    expect(plan({ kind, epoch, id: id("c7"), parent, level: 3, members }, parseMembers("a b w:witness"))).toMatchObject(
+      {
+        refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
+      },
+    );
   });
 
   it("keeps a member's role if the request does not specify one", () => {
-    expect(plan(pair, layout("a b w")).kind).toBe("unchanged");
-    expect(plan(pair, layout("a b w"), ["w"])).toMatchObject({ entries: [{}, {}, { target: { role: "witness" } }] });
+    expect(plan(pair, parseMembers("a b w")).kind).toBe("unchanged");
+    expect(plan(pair, parseMembers("a b w"), ["w"])).toMatchObject({
+      entries: [{}, {}, { target: { role: "witness" } }],
+    });
   });
 
   it("restores a suspended voter that stays in the list", () => {

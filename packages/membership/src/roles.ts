@@ -73,7 +73,7 @@ export function majorityOfDeciders(deciders: Deciders): Quorum {
 
 /** Returns whether a configuration names a witness, in either set of a joint configuration. */
 export function hasWitness(configuration: Configuration): boolean {
-  return listsOf(configuration).some((members) => members.some(({ role }) => role === "witness"));
+  return memberListsOf(configuration).some((members) => members.some(({ role }) => role === "witness"));
 }
 
 /** Returns the suspended voter, if there is one. In a joint configuration, it is returning or being removed. */
@@ -87,11 +87,12 @@ export function canFailOver(members: readonly Member[]): boolean {
 }
 
 /** Validates the roles of a member list. Returns an error message, or undefined if the layout is supported. */
-export function layoutProblem(
+export function validateRoleLayout(
   members: readonly { readonly node: string; readonly role?: Role | undefined }[],
 ): string | undefined {
-  const named = (role: Role) => members.filter((member) => (member.role ?? "voter") === role).map(({ node }) => node);
-  const [voters, suspended, witnesses] = [named("voter"), named("suspended"), named("witness")];
+  const nodesWithRole = (role: Role) =>
+    members.filter((member) => (member.role ?? "voter") === role).map(({ node }) => node);
+  const [voters, suspended, witnesses] = [nodesWithRole("voter"), nodesWithRole("suspended"), nodesWithRole("witness")];
   if (voters.length + suspended.length + witnesses.length < members.length) {
     return `a member's role must be voter, suspended or witness, got ${members.map(({ role }) => role ?? "voter").join(", ")}`;
   }
@@ -115,13 +116,14 @@ export function layoutProblem(
  * already has no quorum. A failover counts as serving, but the abort of a membership change does not.
  */
 export function failuresTolerated(configuration: Configuration, isLive: (member: Member) => boolean): number {
-  const spareIn = (members: readonly Member[]): number => members.filter(isLive).length - majority(members.length);
+  const spareMembersIn = (members: readonly Member[]): number =>
+    members.filter(isLive).length - majority(members.length);
   if (configuration.kind === "stable" && canFailOver(configuration.members)) {
-    return Math.max(0, spareIn(configuration.members));
+    return Math.max(0, spareMembersIn(configuration.members));
   }
-  return Math.max(0, Math.min(...listsOf(configuration).map((members) => spareIn(votersIn(members)))));
+  return Math.max(0, Math.min(...memberListsOf(configuration).map((members) => spareMembersIn(votersIn(members)))));
 }
 
-function listsOf(configuration: Configuration): readonly (readonly Member[])[] {
+function memberListsOf(configuration: Configuration): readonly (readonly Member[])[] {
   return configuration.kind === "stable" ? [configuration.members] : [configuration.old, configuration.new];
 }

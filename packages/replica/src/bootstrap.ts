@@ -1,4 +1,11 @@
-import { type ConfigurationId, type Link, type NodeId, type Stable, type Target, formed } from "@quorate/membership";
+import {
+  type ConfigurationId,
+  type ConfigurationEntry,
+  type NodeId,
+  type Stable,
+  type Target,
+  initialConfiguration,
+} from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { noWitnessAtBootstrap } from "./acceptor/fence.ts";
@@ -18,7 +25,7 @@ const retryMs = 500;
 export interface BootstrapOptions
   extends Pick<ReplicaOptions, "node" | "address" | "clock" | "random" | "observe" | "firstLevel" | "role"> {
   readonly core: () => Core;
-  readonly change: (request: ReconfigureRequest) => Promise<Link>;
+  readonly change: (request: ReconfigureRequest) => Promise<ConfigurationEntry>;
   readonly isStopped: () => boolean;
 }
 
@@ -69,7 +76,7 @@ export class Bootstrap {
     const { host, ballots, self } = core();
     const cluster = newId(random);
     const id = newId(random) as ConfigurationId;
-    const configuration = formed({ node, store: self, address }, id, firstLevel);
+    const configuration = initialConfiguration({ node, store: self, address }, id, firstLevel);
     await writeFirstConfiguration({ host, ballots, configuration, cluster, initial });
     return cluster;
   }
@@ -144,7 +151,7 @@ async function writeFirstConfiguration(options: {
 }): Promise<void> {
   const { host, ballots, configuration, cluster, initial } = options;
   // The first configuration is not voted on. Its ballot has epoch 0, so every later ballot is higher.
-  const link: Link = { configuration, ballot: ballots.draw(0) };
+  const link: ConfigurationEntry = { configuration, ballot: ballots.draw(0) };
   const forming = initial && { token: initial.token, list: canonicalMemberList(initial) };
   const response = await host.formCluster(cluster, link, forming);
   if (response.kind === "adopted") return;

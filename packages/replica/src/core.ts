@@ -11,10 +11,10 @@ import type { Register, StoreId } from "@quorate/synod";
 import { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { Ballots } from "./acceptor/ballots.ts";
 import type { Bounds } from "./operations/bounded-change.ts";
-import { Cutter } from "./cuts/cutter.ts";
-import { Gatekeeper } from "./cuts/gatekeeper.ts";
+import { SnapshotCoordinator } from "./cuts/cutter.ts";
+import { WriteBarrier } from "./cuts/gatekeeper.ts";
 import { Reconfigurations } from "./membership/reconfigurations.ts";
-import { Collection } from "./collection/collection.ts";
+import { GarbageCollector } from "./collection/collection.ts";
 import {
   type DurableState,
   adoptedConfiguration,
@@ -29,7 +29,7 @@ import { Forwarder } from "./forwarding/forwarder.ts";
 import { PeerChannelReceiver } from "./forwarding/relay-receiver.ts";
 import { PeerChannelSender } from "./forwarding/relay-sender.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
-import { ConfigurationInForce } from "./membership/configuration-in-force.ts";
+import { CurrentConfiguration } from "./membership/configuration-in-force.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
 import { Outbox } from "./rounds/outbox.ts";
 import { Peers } from "./rounds/peers.ts";
@@ -39,8 +39,8 @@ import { Proposer } from "./proposer/proposer.ts";
 import { Learner } from "./learning/learner.ts";
 import { AcceptPublisher } from "./learning/accept-publisher.ts";
 import { Lister } from "./listing/lister.ts";
-import { lockedReader } from "./listing/locked-reader.ts";
-import { Snapshots } from "./listing/snapshots.ts";
+import { createLockedReader } from "./listing/locked-reader.ts";
+import { SnapshotReads } from "./listing/snapshots.ts";
 import { startOfLastKeys as lastPartOf } from "./ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
@@ -48,14 +48,14 @@ import { dispatchFrame } from "./frame-dispatch.ts";
 import { ForwardReceiver } from "./forward-receiver.ts";
 import { ConfigurationRegister } from "./membership/register.ts";
 import { Repair } from "./repair/repair.ts";
-import { usualTempo } from "./repair/throttle.ts";
+import { defaultRepairRate } from "./repair/throttle.ts";
 import type { ReplicaOptions } from "./api/replica.ts";
 import { subscribeToLocalWrites } from "./learning/local-write-subscription.ts";
 import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
 import { Rounds } from "./rounds/rounds.ts";
 import { WallClocks } from "./rounds/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
-import { Watcher } from "./membership/watcher.ts";
+import { MembershipMonitor } from "./membership/watcher.ts";
 import { RestartCheck } from "./membership/restart-check.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { Transactions } from "./transactions/transactions.ts";
@@ -71,7 +71,7 @@ interface VotingParts {
   readonly exchange: Exchange;
   readonly peers: Peers;
   readonly wallClocks: WallClocks;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly restartCheck: RestartCheck;
 }
 
@@ -84,20 +84,20 @@ interface ServingParts {
   readonly forwardReceiver: ForwardReceiver;
   readonly reader: Reader;
   readonly lister: Lister;
-  readonly snapshots: Snapshots;
+  readonly snapshots: SnapshotReads;
   readonly transactions: Transactions;
   readonly learner: Learner;
 }
 
 /** All components that run rounds. */
 interface DrivingParts extends ServingParts {
-  readonly writeBarrier: Gatekeeper;
-  readonly snapshotCoordinator: Cutter;
+  readonly writeBarrier: WriteBarrier;
+  readonly snapshotCoordinator: SnapshotCoordinator;
   readonly register: ConfigurationRegister;
   readonly reconfigurations: Reconfigurations;
-  readonly membershipMonitor: Watcher;
+  readonly membershipMonitor: MembershipMonitor;
   readonly failover: FailoverMonitor;
-  readonly collection: Collection;
+  readonly collection: GarbageCollector;
   readonly repair: Repair;
   readonly relay: PeerChannelSender;
   readonly relayReceiver: PeerChannelReceiver;
@@ -201,9 +201,9 @@ function createVotingParts(
     observe,
     onAdopted: (link) => {
       observe({ kind: "adopted", epoch: link.configuration.epoch, joint: link.configuration.kind === "joint" });
-      publisher.forget();
+      publisher.dropSubscriptions();
       currentConfiguration.advance(link);
-      restartCheck.hear(link.configuration, currentConfiguration.context());
+      restartCheck.startChecking(link.configuration, currentConfiguration.context());
       const stage = stageOf(host.state);
       if (stage.kind === "retired") observe({ kind: "retired", reason: stage.removed ? "removed" : "aborted" });
     },
@@ -213,15 +213,15 @@ function createVotingParts(
       onLocalWrite(key, register);
       const { promises, collection, transactions } = driving();
       if (register !== undefined) promises.onLocalPromise(key, register.promised);
-      collection.written(key, register);
+      collection.onWritten(key, register);
       transactions.onWritten(key, register);
       publisher.written(key, register);
     },
-    onProposed: (key, ballot, value) => driving().learner.proposed(key, ballot, value),
-    onFollow: (body, from, answer) => publisher.follow(body, from, answer),
+    onProposed: (key, ballot, value) => driving().learner.onProposed(key, ballot, value),
+    onFollow: (body, from, answer) => publisher.subscribe(body, from, answer),
     replicationLag: () => driving().repair.standing,
     mayBegin: () => currentConfiguration.gate?.isOpen ?? true,
-    onAnnounce: ({ progress }) => driving().membershipMonitor.hear(progress),
+    onAnnounce: ({ progress }) => driving().membershipMonitor.recordHeartbeat(progress),
   });
   const { outbox, peers, exchange, wallClocks } = createExchange(
     options,
@@ -229,7 +229,7 @@ function createVotingParts(
     () => currentConfiguration.configuration,
     () => driving().failover.isLeaving,
   );
-  const currentConfiguration: ConfigurationInForce = new ConfigurationInForce({
+  const currentConfiguration: CurrentConfiguration = new CurrentConfiguration({
     host,
     exchange,
     clock,
@@ -238,14 +238,14 @@ function createVotingParts(
   const restartCheck: RestartCheck = new RestartCheck({
     self,
     isNew,
-    inForce: () => adoptedConfiguration(host.state),
+    currentConfiguration: () => adoptedConfiguration(host.state),
     exchange,
     clock,
     roundMs: limits.roundMs,
-    onHeard: () => startHistory.markConfirmed(),
+    onAllResponded: () => startHistory.markConfirmed(),
   });
   if (currentConfiguration.configuration !== undefined)
-    restartCheck.hear(currentConfiguration.configuration, currentConfiguration.context());
+    restartCheck.startChecking(currentConfiguration.configuration, currentConfiguration.context());
   return {
     self,
     ballots,
@@ -303,13 +303,13 @@ function createDrivingParts(
   const { self, host, ballots, exchange, currentConfiguration, peers } = voting;
   const serving = createServingParts(options, voting);
   const { rounds, proposer } = serving;
-  const register = new ConfigurationRegister({ inForce: currentConfiguration, rounds, ballots });
+  const register = new ConfigurationRegister({ currentConfiguration, rounds, ballots });
   const narrate = (detail: string) => observe({ kind: "change", detail });
   const newConfigurationId = () => newId(random) as ConfigurationId;
-  const shared = { self, inForce: currentConfiguration, register, clock, narrate, onFatal };
+  const shared = { self, currentConfiguration, register, clock, narrate, onFatal };
   const reconfigurations = new Reconfigurations({
     ...shared,
-    look: () => membershipMonitor.look(),
+    refreshConfiguration: () => membershipMonitor.refreshConfiguration(),
     isFull: (store) => (store === self ? host.isFull : peers.isFull(store)),
     exchange,
     proposer,
@@ -319,9 +319,14 @@ function createDrivingParts(
   });
   const { roundMs } = limits;
   const gating = { ...shared, exchange, random, roundMs, newId: newConfigurationId };
-  const writeBarrier = new Gatekeeper({ ...gating, phaseMs: () => rounds.phaseMs });
-  const snapshotCoordinator = new Cutter({ ...gating, failpoint, registers: () => host.registers });
-  const membershipMonitor: Watcher = new Watcher({ ...shared, reconfigurations, random, watchMs: limits.watchMs });
+  const writeBarrier = new WriteBarrier({ ...gating, phaseMs: () => rounds.phaseMs });
+  const snapshotCoordinator = new SnapshotCoordinator({ ...gating, failpoint, registers: () => host.registers });
+  const membershipMonitor: MembershipMonitor = new MembershipMonitor({
+    ...shared,
+    reconfigurations,
+    random,
+    watchMs: limits.watchMs,
+  });
   const failover = new FailoverMonitor({
     ...gating,
     reconfigurations,
@@ -329,21 +334,21 @@ function createDrivingParts(
     isFull: () => host.isFull,
     limits: limits.failover ?? failoverLimits(roundMs),
   });
-  const background = { self, host, inForce: currentConfiguration, proposer, clock, store: options.store, onFatal };
+  const background = { self, host, currentConfiguration, proposer, clock, store: options.store, onFatal };
   const { onLocalWrite } = voting;
   const onFound = (key: string, register: Register) => {
     onLocalWrite(key, register);
     serving.transactions.onScanned(key, register);
   };
-  const collection = new Collection({ ...background, rounds, ballots, limits, onFound });
-  const { repair: tempo = usualTempo, pageBytesMax } = limits;
+  const collection = new GarbageCollector({ ...background, rounds, ballots, limits, onFound });
+  const { repair: rate = defaultRepairRate, pageBytesMax } = limits;
   const supportsDigests = ({ store }: Member) => peers.supports(store, "compare");
   const repair = new Repair({
     ...background,
     isNew,
     exchange,
-    knowsDigests: supportsDigests,
-    tempo,
+    supportsDigests,
+    rate,
     pageBytesMax,
     roundMs,
     failpoint,
@@ -409,14 +414,14 @@ function createServingParts(options: ReplicaOptions, voting: VotingParts): Servi
   // A store that has sent nothing recently may have disk space again.
   const lacksSpace = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
-    return !hasQuorumWithFreeSpace(currentConfiguration.dataElectorate(), (store) => isFull(store, sinceMs));
+    return !hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), (store) => isFull(store, sinceMs));
   };
   const driven = { host, currentConfiguration, rounds, ballots, promises, forwarder, lacksSpace, delays };
   const onLostBallot = (key: string) => transactions.onLostBallot(key);
   const proposer = new Proposer({ ...driven, onLostBallot, clock, random, observe, limits });
   const { payloadBytesMax, payloadBytesMaxOf, keyBytesMax } = limits;
   const isSpaceLow = () => host.isFull || peers.isAnyFull;
-  const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataElectorate(), isFull);
+  const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), isFull);
   const mayTag = () =>
     currentConfiguration.configuration === undefined ||
     levelOf(currentConfiguration.configuration) >= transactionsLevel;
@@ -471,18 +476,18 @@ function createServingParts(options: ReplicaOptions, voting: VotingParts): Servi
   const lister = new Lister({
     self,
     exchange,
-    inForce: currentConfiguration,
+    currentConfiguration,
     reader,
     clock,
     roundMs: limits.roundMs,
-    beginningOfLast: findTailStart,
+    estimateTailStart: findTailStart,
   });
   const { deletions } = host;
-  const readLocked = lockedReader({ transactions, reader });
-  const snapshots = new Snapshots({
+  const readLocked = createLockedReader({ transactions, reader });
+  const snapshots = new SnapshotReads({
     lister,
     deletions,
-    inForce: currentConfiguration,
+    currentConfiguration,
     readLocked,
     process: ballots.proposer,
     clock,
@@ -492,7 +497,7 @@ function createServingParts(options: ReplicaOptions, voting: VotingParts): Servi
   const learner = new Learner({
     ...asking,
     process: ballots.proposer,
-    released: waitForUnlock,
+    waitForUnlock,
     proposer,
     lister,
     checkServing: mayServe,

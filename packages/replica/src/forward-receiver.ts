@@ -9,14 +9,14 @@ import type { Commands } from "./api/command.ts";
 import type { Clock } from "./api/ports.ts";
 import { stageOf } from "./content/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
-import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "./membership/configuration-in-force.ts";
 import { checkKey } from "./content/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
 
 export interface ForwardReceiverOptions {
   readonly self: StoreId;
   readonly host: AcceptorHost;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly ballots: Ballots;
   readonly proposer: Pick<Proposer, "join" | "mayJoin">;
   /** Decodes forwarded changes. Without it, every batch is declined. */

@@ -1,7 +1,7 @@
 import type { NodeId } from "@quorate/membership";
 import { expect, it, onTestFinished } from "vitest";
-import { foundCluster } from "./archive/founding.ts";
-import type { Kept } from "./archive/kept.ts";
+import { restoreCluster } from "./archive/founding.ts";
+import type { BackupEntry } from "./archive/kept.ts";
 import { encodeText } from "./content/text.ts";
 import { createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
@@ -10,11 +10,11 @@ it("a cluster restored from a backup serves reads without rewriting the keys, an
   const disk = createMemoryDisk();
   const pages = [["a", "b"], ["c"]].map((keys) =>
     keys.map(
-      (key): Kept => ({ key, payload: encodeText(`${key}!`), version: 7, tag: key === "c" ? "tag" : undefined }),
+      (key): BackupEntry => ({ key, payload: encodeText(`${key}!`), version: 7, tag: key === "c" ? "tag" : undefined }),
     ),
   );
   let drawn = 0;
-  const founded = await foundCluster(
+  const founded = await restoreCluster(
     {
       node: "n1" as NodeId,
       address: "memory://n1",

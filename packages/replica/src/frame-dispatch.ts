@@ -6,8 +6,8 @@ import { LostDataError } from "./api/error.ts";
 import type { ResponseBody, Frame, FrameHeader } from "./api/frame.ts";
 import type { Clock, PeerConnection } from "./api/ports.ts";
 import { peerProtocol } from "./api/protocol.ts";
-import type { Collection } from "./collection/collection.ts";
-import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
+import type { GarbageCollector } from "./collection/collection.ts";
+import type { CurrentConfiguration } from "./membership/configuration-in-force.ts";
 import type { ForwardReceiver } from "./forward-receiver.ts";
 import type { PeerChannelReceiver } from "./forwarding/relay-receiver.ts";
 import type { Repair } from "./repair/repair.ts";
@@ -23,10 +23,10 @@ export interface ReceivingParts {
   readonly exchange: Exchange;
   readonly peers: Peers;
   readonly wallClocks: WallClocks;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly ballots: Ballots;
   readonly startHistory: StartHistory;
-  readonly collection: Collection;
+  readonly collection: GarbageCollector;
   readonly repair: Repair;
   readonly forwardReceiver: ForwardReceiver;
   readonly relayReceiver: PeerChannelReceiver;
@@ -55,20 +55,20 @@ export function dispatchFrame(parts: ReceivingParts, frame: Frame, link: PeerCon
   if (frame.to === self) host.checkedBy(frame.from.store);
   parts.peers.recordFrame(frame.from.store, frame.from.process, parts.clock.now(), link.protocol);
   exchange.recordConnection(frame.from.store, link);
-  currentConfiguration.hears(frame);
+  currentConfiguration.onFrame(frame);
   parts.wallClocks.recordFrame(frame.from.store, frame.from.process, frame);
   parts.peers.setHasSpace(frame.from.store, frame.isFull !== true);
   parts.peers.setLeaving(frame.from.store, frame.isLeaving === true);
   host.recordSighting(frame.from.store, { process: frame.from.process, durable: frame.durable });
-  collection.hears(frame.from.store);
-  repair.hears(frame);
+  collection.onFrameFrom(frame.from.store);
+  repair.onFrame(frame);
   const { cluster, to, epoch, configuration } = frame;
   const header: FrameHeader = { cluster, to, epoch, configuration };
   const replyHeader: FrameHeader = { cluster, to: frame.from.store, epoch, configuration };
   for (const message of frame.messages) {
     if (message.kind === "answer") {
       const isOurs = message.process === ballots.proposer && cluster === currentConfiguration.context().cluster;
-      if (isOurs && message.body.kind === "refused") currentConfiguration.refused(frame.from.store, message.body);
+      if (isOurs && message.body.kind === "refused") currentConfiguration.onRejected(frame.from.store, message.body);
       exchange.receive(frame, message);
       continue;
     }

@@ -6,11 +6,11 @@ export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQ
 export type { PeerChannel, PeerChannelHandler } from "./api/relay.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
-export { type Founded, type FoundingOptions, foundCluster } from "./archive/founding.ts";
-export type { Kept } from "./archive/kept.ts";
-export { mergedRegisters } from "./archive/merging.ts";
-export { type Found, type Remains, type Survey, surveyOf } from "./archive/survey.ts";
-export { Settling } from "./archive/settling.ts";
+export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./archive/founding.ts";
+export type { BackupEntry } from "./archive/kept.ts";
+export { mergeStoreRegisters } from "./archive/merging.ts";
+export { type MemberStore, type SurvivingStore, type Survey, surveyStores } from "./archive/survey.ts";
+export { BackupResolver } from "./archive/settling.ts";
 export { keyAfter, withPrefix } from "./content/ranges.ts";
 export { findFirstIndex } from "./content/search.ts";
 export { PendingDecision } from "./api/unready.ts";
@@ -39,7 +39,7 @@ export type {
   PeerResponse,
 } from "./api/frame.ts";
 export { isFrameReadableBy, isRequestBody, isReadableBy, leastPeerProtocol, peerProtocol } from "./api/protocol.ts";
-export { cutFailpoints } from "./cuts/cutter.ts";
+export { snapshotFailpoints } from "./cuts/cutter.ts";
 export { repairFailpoint } from "./repair/repair.ts";
 export { transactionFailpoints } from "./transactions/settler.ts";
 export type { MemberReplicationLag, ReplicationLag } from "./api/standing.ts";
@@ -85,16 +85,16 @@ export {
   type Configuration,
   type Copies,
   type FailoverLimits,
-  type Link as ConfigurationLink,
+  type ConfigurationEntry as ConfigurationLink,
   type Member,
   type NodeId,
   type Page,
-  type ProbeAnswer,
+  type ProbeResponse,
   type Progress,
   type Role,
   type ScanPage,
   type Target,
-  checked as checkedConfiguration,
+  assertValidConfiguration as checkedConfiguration,
   levelFields,
   levelOf,
   newestLevel,

@@ -1,4 +1,4 @@
-import type { Collection } from "./collection/collection.ts";
+import type { GarbageCollector } from "./collection/collection.ts";
 import { type Envelope, decodeEnvelope, revisionOf } from "./content/envelope.ts";
 import { OperationError } from "./api/error.ts";
 import { compareKeys, isReserved, reservedEnd } from "./content/keys.ts";
@@ -42,7 +42,7 @@ export async function readPage(
 }
 
 /** Converts a store's page to the result of `Replica.inspect`. */
-export function describePage({ entries, last }: StorePage, collection: Collection): RegisterPage {
+export function describePage({ entries, last }: StorePage, collection: GarbageCollector): RegisterPage {
   const registers = entries.map(([key, { promised, accepted, value }]): StoredRegister => {
     const bytes = value?.length ?? 0;
     if (value === undefined) return { key, promised, accepted, bytes, content: { kind: "promise" } };
@@ -75,7 +75,7 @@ function optionalFieldsOf({
   };
 }
 
-function contentOf(key: string, envelope: Envelope, collection: Collection): StoredContent {
+function contentOf(key: string, envelope: Envelope, collection: GarbageCollector): StoredContent {
   if (envelope.payload === undefined) return { kind: "deleted", collection: collection.stateOf(key) };
   return { kind: "value", revision: revisionOf(envelope), version: envelope.version };
 }

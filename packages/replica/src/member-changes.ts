@@ -1,4 +1,4 @@
-import { type Link, type NodeId, type Target, membersOf } from "@quorate/membership";
+import { type ConfigurationEntry, type NodeId, type Target, membersOf } from "@quorate/membership";
 import { OperationError } from "./api/error.ts";
 import type { Replica } from "./api/replica.ts";
 
@@ -11,7 +11,7 @@ export function addMember(
   replica: Replica,
   { node, address, role }: { readonly node: string; readonly address: string; readonly role?: "voter" | "witness" },
   deadline: number,
-): Promise<Link> {
+): Promise<ConfigurationEntry> {
   return changeMembers(replica, deadline, (members) => {
     const existing = members.find((member) => member.node === node || member.address === address);
     if (existing === undefined) return [...members, { node: node as NodeId, address, role }];
@@ -25,7 +25,7 @@ export function addMember(
  * configuration. Rejects with `MEMBER_NOT_FOUND` if there is no such member, with `LAST_MEMBER` if it is the only one,
  * and otherwise like {@link Replica.reconfigure}.
  */
-export function removeMember(replica: Replica, node: string, deadline: number): Promise<Link> {
+export function removeMember(replica: Replica, node: string, deadline: number): Promise<ConfigurationEntry> {
   return changeMembers(replica, deadline, (members) => {
     const remaining = members.filter((member) => member.node !== node);
     if (remaining.length === 0) {
@@ -41,7 +41,7 @@ async function changeMembers(
   replica: Replica,
   deadline: number,
   edit: (members: readonly Target[]) => readonly Target[],
-): Promise<Link> {
+): Promise<ConfigurationEntry> {
   const { configuration } = replica.status();
   // Without a stable configuration `reconfigure` rejects, and its error has the details.
   const members = configuration === undefined ? [] : membersOf(configuration);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { OperationError } from "./api/error.ts";
-import { type Remains, surveyOf } from "./archive/survey.ts";
+import { type SurvivingStore, surveyStores } from "./archive/survey.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import type { TestNode } from "./test-support/cluster.test-support.ts";
 import { type WitnessCluster, startWitnessCluster } from "./test-support/witness.test-support.ts";
@@ -129,7 +129,10 @@ describe("repair in a cluster with a witness", () => {
 
 describe("disaster recovery of a cluster with a witness", () => {
   /** Starts a cluster whose disks can be read directly. */
-  async function startWithDisks(): Promise<{ cluster: WitnessCluster; diskOf: (node: TestNode) => Promise<Remains> }> {
+  async function startWithDisks(): Promise<{
+    cluster: WitnessCluster;
+    diskOf: (node: TestNode) => Promise<SurvivingStore>;
+  }> {
     const disks: MemoryDisk[] = [];
     const store = () => {
       const disk = createMemoryDisk();
@@ -137,7 +140,7 @@ describe("disaster recovery of a cluster with a witness", () => {
       return createMemoryStore(disk);
     };
     const cluster = await startWitnessCluster(1, { store });
-    const diskOf = async (node: TestNode): Promise<Remains> => {
+    const diskOf = async (node: TestNode): Promise<SurvivingStore> => {
       const disk = disks.at(cluster.nodes.indexOf(node));
       if (disk === undefined) throw new Error(`${node.node} has no disk`);
       const copy = createMemoryStore(disk.clone());
@@ -150,14 +153,17 @@ describe("disaster recovery of a cluster with a witness", () => {
     const { cluster, diskOf } = await startWithDisks();
     const { a, b, w } = cluster;
     await suspendB(cluster);
-    expect(surveyOf([await diskOf(a)])).toMatchObject({ isMajority: true, missing: [{ node: "b" }] });
-    expect(surveyOf([await diskOf(b)])).toMatchObject({ isMajority: false, missing: [{ node: "a" }] });
-    expect(surveyOf([await diskOf(b), await diskOf(w)])).toMatchObject({ isMajority: false, missing: [{ node: "a" }] });
+    expect(surveyStores([await diskOf(a)])).toMatchObject({ isMajority: true, missing: [{ node: "b" }] });
+    expect(surveyStores([await diskOf(b)])).toMatchObject({ isMajority: false, missing: [{ node: "a" }] });
+    expect(surveyStores([await diskOf(b), await diskOf(w)])).toMatchObject({
+      isMajority: false,
+      missing: [{ node: "a" }],
+    });
   });
 
   it("is rejected with only the witness's disk", async () => {
     const { cluster, diskOf } = await startWithDisks();
-    expect(surveyOf([await diskOf(cluster.w)])).toMatch(
+    expect(surveyStores([await diskOf(cluster.w)])).toMatch(
       /requires the store of a voter, got only that of the witness w/,
     );
   });

@@ -1,8 +1,8 @@
 import {
   type ChangeResult,
-  type Link,
+  type ConfigurationEntry,
   type Member,
-  type ProbeAnswer,
+  type ProbeResponse,
   type Progress,
   type Role,
   membersOf,
@@ -10,12 +10,12 @@ import {
 import { type Bounded, boundChange, unwrapResult, valueLimitOf } from "./operations/bounded-change.ts";
 import { LockedBy } from "./operations/operation.ts";
 import {
-  changesNothing,
-  failureOf,
-  goesOn,
-  linkInForce,
-  nothingToAbort,
-  tooLate,
+  dryRunTimeoutError,
+  changeFailureError,
+  changeContinuesError,
+  unwrapChangeResult,
+  nothingToAbortError,
+  abortTooLateError,
 } from "./membership/reconfiguration-failures.ts";
 import { probeAddress } from "./membership/probe.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
@@ -135,7 +135,7 @@ class OpenReplica implements Replica {
       ...(full.length > 0 && { full }),
       configuration: currentConfiguration.configuration,
       progress: currentProgress(this.#core),
-      lastChange: reconfigurations.lastEnd,
+      lastChange: reconfigurations.lastResult,
       level: host.state.level,
       durableSequence: host.durable,
       registers: host.registers,
@@ -268,7 +268,7 @@ class OpenReplica implements Replica {
     return this.#core.relay;
   }
 
-  async probe(address: string, deadline: number): Promise<ProbeAnswer | undefined> {
+  async probe(address: string, deadline: number): Promise<ProbeResponse | undefined> {
     this.#checkRunning();
     return await probeAddress(this.#core, this.#options.clock, address, deadline);
   }
@@ -314,36 +314,37 @@ class OpenReplica implements Replica {
     request: ReconfigureRequest,
     onProgress: (progress: Progress) => void,
     deadline: number,
-  ): Promise<Link> {
+  ): Promise<ConfigurationEntry> {
     this.#checkServing();
     return this.#change(request, onProgress, deadline);
   }
 
-  async abort(deadline: number): Promise<Link> {
+  async abort(deadline: number): Promise<ConfigurationEntry> {
     this.#checkRunning();
     this.#checkDeadline(deadline, "the abort");
-    return withDeadline(this.#options.clock, deadline, this.#abort(), goesOn);
+    return withDeadline(this.#options.clock, deadline, this.#abort(), changeContinuesError);
   }
 
-  async #abort(): Promise<Link> {
+  async #abort(): Promise<ConfigurationEntry> {
     const { reconfigurations, currentConfiguration, membershipMonitor } = this.#core;
     // A change whose coordinator crashed may have been chosen without this node's knowledge.
     const isUnknownHere =
       reconfigurations.progress === undefined && currentConfiguration.configuration?.kind === "stable";
-    const hasChecked = isUnknownHere && (await membershipMonitor.look());
+    const hasChecked = isUnknownHere && (await membershipMonitor.refreshConfiguration());
     this.#checkRunning();
     const running = reconfigurations.abort();
     const { adopted } = currentConfiguration;
-    if (running === undefined && adopted?.configuration.kind !== "joint") throw nothingToAbort(adopted, hasChecked);
-    const result = await this.#awaitAdoption(running ?? reconfigurations.resume(adopted as Link, true));
+    if (running === undefined && adopted?.configuration.kind !== "joint")
+      throw nothingToAbortError(adopted, hasChecked);
+    const result = await this.#awaitAdoption(running ?? reconfigurations.resume(adopted as ConfigurationEntry, true));
     switch (result.kind) {
       case "aborted":
         return result.link;
       case "done":
-        throw tooLate(result.link);
+        throw abortTooLateError(result.link);
       case "refused":
       case "unknown":
-        throw failureOf(result);
+        throw changeFailureError(result);
     }
   }
 
@@ -400,10 +401,13 @@ class OpenReplica implements Replica {
     request: ReconfigureRequest,
     onProgress: (progress: Progress) => void,
     deadline: number,
-  ): Promise<Link> {
+  ): Promise<ConfigurationEntry> {
     const { reconfigurations, currentConfiguration } = this.#core;
     const { clock, limits } = this.#options;
-    await this.#waitAtMost(reconfigurations.ending(), Math.min(2 * limits.change.graceMs, deadline - clock.now()));
+    await this.#waitAtMost(
+      reconfigurations.pendingCompletion(),
+      Math.min(2 * limits.change.graceMs, deadline - clock.now()),
+    );
     // The node may have stopped during the wait.
     this.#checkRunning();
     const { adopted } = currentConfiguration;
@@ -427,8 +431,13 @@ class OpenReplica implements Replica {
     this.#checkDeadline(deadline, "the membership change");
     const result = reconfigurations.begin(request, adopted, currentConfiguration.context().cluster, onProgress);
     // The change continues after the deadline (R9, R16).
-    const timeoutError = request.dryRun ? changesNothing : goesOn;
-    return withDeadline(this.#options.clock, deadline, this.#awaitAdoption(result).then(linkInForce), timeoutError);
+    const timeoutError = request.dryRun ? dryRunTimeoutError : changeContinuesError;
+    return withDeadline(
+      this.#options.clock,
+      deadline,
+      this.#awaitAdoption(result).then(unwrapChangeResult),
+      timeoutError,
+    );
   }
 
   /**
@@ -439,7 +448,7 @@ class OpenReplica implements Replica {
     const result = await change;
     if (result.kind === "done" || result.kind === "aborted") {
       const { epoch } = result.link.configuration;
-      await this.#waitAtMost(this.#core.currentConfiguration.reached(epoch), this.#options.limits.change.graceMs);
+      await this.#waitAtMost(this.#core.currentConfiguration.waitForEpoch(epoch), this.#options.limits.change.graceMs);
     }
     return result;
   }

@@ -1,13 +1,13 @@
 import type { NodeId } from "@quorate/membership";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { mergedRegisters } from "./archive/merging.ts";
-import { Settling } from "./archive/settling.ts";
-import { type Remains, type Survey, surveyOf } from "./archive/survey.ts";
+import { mergeStoreRegisters } from "./archive/merging.ts";
+import { BackupResolver } from "./archive/settling.ts";
+import { type SurvivingStore, type Survey, surveyStores } from "./archive/survey.ts";
 import { decodeText } from "./content/text.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
-interface NamedStore extends Remains {
+interface NamedStore extends SurvivingStore {
   readonly node: string;
 }
 
@@ -34,15 +34,15 @@ async function startCluster(
 }
 
 function surveyOrThrow(stores: readonly NamedStore[]): Survey<NamedStore> {
-  const survey = surveyOf(stores);
+  const survey = surveyStores(stores);
   if (typeof survey === "string") throw new Error(survey);
   return survey;
 }
 
 async function contentsOf({ members }: Survey<NamedStore>): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
-  const settling = new Settling();
-  for await (const page of mergedRegisters(members.map(({ store }) => store))) {
+  const settling = new BackupResolver();
+  for await (const page of mergeStoreRegisters(members.map(({ store }) => store))) {
     for (const { key, content } of page) {
       const kept = settling.settle(key, content);
       if (kept !== undefined) contents[key] = decodeText(kept.payload);
@@ -88,7 +88,7 @@ describe("disaster recovery from surviving stores", () => {
     const survey = surveyOrThrow([removed, await read("n1"), await read("n2")]);
     expect(survey).toMatchObject({ isMajority: true, missing: [], strangers: [{ node: "n3" }] });
     expect(await contentsOf(survey)).toEqual({ more: "2" });
-    expect(surveyOf([await read("n3")])).toBe(
+    expect(surveyStores([await read("n3")])).toBe(
       "none of these stores belongs to a current member; the members are n1, n2",
     );
     const aged = surveyOrThrow([await read("n1"), old]);
@@ -105,8 +105,8 @@ describe("disaster recovery from surviving stores", () => {
       head: await blank.open(),
       list: () => Promise.reject(new Error("it is not read")),
     };
-    expect(surveyOf([remains])).toMatch("none of these stores belongs to a cluster");
-    expect(surveyOf([await read("n1"), await read("n1")])).toMatch("copies of the store of member n1");
-    expect(surveyOf([await read("n1"), await other.read("n2")])).toMatch("different clusters");
+    expect(surveyStores([remains])).toMatch("none of these stores belongs to a cluster");
+    expect(surveyStores([await read("n1"), await read("n1")])).toMatch("copies of the store of member n1");
+    expect(surveyStores([await read("n1"), await other.read("n2")])).toMatch("different clusters");
   });
 });

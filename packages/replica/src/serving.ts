@@ -2,7 +2,7 @@ import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
-import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "./membership/configuration-in-force.ts";
 
 /** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
 export function notReady(detail: string): OperationError {
@@ -12,7 +12,7 @@ export function notReady(detail: string): OperationError {
 /** The components that determine whether a node may serve. */
 interface ServingState {
   readonly host: Pick<AcceptorHost, "state">;
-  readonly currentConfiguration: Pick<ConfigurationInForce, "configuration" | "role">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "role">;
 }
 
 /** Throws unless this node serves clients: it must be a voter of a bootstrapped cluster (R12, W1). */

@@ -1,4 +1,4 @@
-import { defaultRetainedLinks } from "@quorate/membership";
+import { defaultRetainedEntries } from "@quorate/membership";
 import type { Stream } from "./random.ts";
 
 /** Relative frequencies of the operations that simulated clients send. */
@@ -203,7 +203,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     transfers: stream.fork("transfers").pick([0, 0, 0, 60]),
     cuts: stream.fork("cuts").pick([0, 0, 0, 3]),
     firstLevel: stream.fork("first level").pick([1, 3]),
-    retainedLinks: stream.fork("retained links").pick([1, 1, 2, defaultRetainedLinks]),
+    retainedLinks: stream.fork("retained links").pick([1, 1, 2, defaultRetainedEntries]),
     witness: false,
     witnessChanges: 0,
     drills: 0,

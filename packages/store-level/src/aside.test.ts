@@ -2,7 +2,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { openLevelStore, setAsideStore } from "./index.ts";
-import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "./level-store.test-support.ts";
+import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "./level-store.test-support.ts";
 
 describe("setAsideStore", () => {
   it("moves the store intact into a subdirectory, so that a new store can be created", async () => {
@@ -11,19 +11,19 @@ describe("setAsideStore", () => {
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 10)]], 1));
     await store.close();
-    const beside = ["quorate-member.json", "quorate-pass", "quorate-pass.new"];
-    for (const name of beside) await writeFile(join(directory, name), "{}");
+    const otherFiles = ["quorate-member.json", "quorate-pass", "quorate-pass.new"];
+    for (const name of otherFiles) await writeFile(join(directory, name), "{}");
     await setAsideStore(directory, "damaged-1");
-    expect((await readdir(directory)).toSorted()).toEqual(["damaged-1", ...beside]);
-    expect((await storeOn(directory).open()).registers).toBe(0);
-    const kept = storeOn(join(directory, "damaged-1"));
+    expect((await readdir(directory)).toSorted()).toEqual(["damaged-1", ...otherFiles]);
+    expect((await createTestStore(directory).open()).registers).toBe(0);
+    const kept = createTestStore(join(directory, "damaged-1"));
     expect((await kept.open()).registers).toBe(1);
     expect(await kept.get(["key"])).toEqual([registerAt(1, 10)]);
   });
 
   it("rejects with LOCKED and moves nothing while the store is open", async () => {
     const directory = await scratchDirectory();
-    await storeOn(directory).open();
+    await createTestStore(directory).open();
     const before = await readdir(directory);
     expect((await storeErrorOf(setAsideStore(directory, "damaged-1"))).code).toBe("LOCKED");
     expect(await readdir(directory)).toEqual(before);

@@ -8,7 +8,7 @@ import { StoreError } from "./error.ts";
 export const asidePrefix = "damaged-";
 
 /** Matches LevelDB's files, including those that its repair leaves behind. */
-const ours = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|UNWRITTEN-\d+|lost)$/;
+const storeFilePattern = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|UNWRITTEN-\d+|lost)$/;
 
 /**
  * Moves a closed store's files, unmodified, into the subdirectory `folder`, so that a new store can be created in
@@ -21,7 +21,7 @@ export async function setAsideStore(directory: string, folder: string): Promise<
   try {
     const { path } = directoryLock;
     if ((await readdir(path)).includes("CURRENT") && (await isLocked(path))) throw lockedError(directory, undefined);
-    const names = (await readdir(path)).filter((name) => ours.test(name));
+    const names = (await readdir(path)).filter((name) => storeFilePattern.test(name));
     await mkdir(join(path, folder), { recursive: true });
     for (const name of names) await rename(join(path, name), join(path, folder, name));
     await syncDirectory(join(path, folder));

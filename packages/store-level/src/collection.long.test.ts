@@ -2,7 +2,7 @@ import { type Clock, type NodeId, type Replica, openReplica } from "@quorate/rep
 import { createMemoryNetwork } from "@quorate/replica/memory";
 import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "./index.ts";
-import { present, scratchDirectory, storeOn } from "./level-store.test-support.ts";
+import { requireDefined, scratchDirectory, createTestStore } from "./level-store.test-support.ts";
 
 const keysTotal = 10_000;
 const names = ["a", "b", "c"] as NodeId[];
@@ -73,37 +73,39 @@ it("garbage-collects 10,000 deleted keys completely, and keeps the floor ballot 
   const directories = await Promise.all(names.map(scratchDirectory));
   const replicas = await startCluster(directories);
   const deadline = clock.now() + 60_000;
-  const of = (index: number) => present(replicas[index % replicas.length]);
+  const replicaAt = (index: number) => requireDefined(replicas[index % replicas.length]);
   const keys = Array.from({ length: keysTotal }, (_, index) => `orders/${index}`);
   const payload = Uint8Array.of(1);
   const startedAt = clock.now();
-  await inTurn((key, index) => of(index).change(key, () => ({ kind: "write", payload, output: "" }), deadline));
+  await forEachKey((key, index) =>
+    replicaAt(index).change(key, () => ({ kind: "write", payload, output: "" }), deadline),
+  );
   // The third member may still be writing after a quorum has responded.
-  await registers((count) => count === keysTotal + 1);
-  await inTurn((key, index) => of(index + 1).change(key, () => ({ kind: "delete", output: "" }), deadline));
+  await waitForRegisterCount((count) => count === keysTotal + 1);
+  await forEachKey((key, index) => replicaAt(index + 1).change(key, () => ({ kind: "delete", output: "" }), deadline));
   const deletedAt = clock.now();
-  await registers((count) => count === 1);
+  await waitForRegisterCount((count) => count === 1);
   const [wroteMs, collectedMs] = [deletedAt - startedAt, clock.now() - deletedAt].map(Math.round);
   console.info(`${keysTotal} keys: written and deleted in ${wroteMs} ms, collected ${collectedMs} ms later`);
-  expect(await of(0).read("orders/7", clock.now() + 5_000)).toBeUndefined();
+  expect(await replicaAt(0).read("orders/7", clock.now() + 5_000)).toBeUndefined();
   for (const replica of replicas) await replica.close();
   for (const directory of directories) {
-    const { meta } = await storeOn(directory).open();
+    const { meta } = await createTestStore(directory).open();
     const floor = JSON.parse(new TextDecoder().decode(meta.get("floor"))) as { readonly counter: number };
     expect(floor.counter).toBeGreaterThan(keysTotal);
   }
 
   /** Runs a task for each key with limited concurrency, so that no operation waits for long. */
-  async function inTurn(act: (key: string, index: number) => Promise<unknown>): Promise<void> {
+  async function forEachKey(task: (key: string, index: number) => Promise<unknown>): Promise<void> {
     const waiting = keys.entries();
     const worker = async () => {
-      for (const [index, key] of waiting) await act(key, index);
+      for (const [index, key] of waiting) await task(key, index);
     };
     await Promise.all(Array.from({ length: 200 }, worker));
   }
 
-  async function registers(isRight: (count: number) => boolean): Promise<void> {
-    while (!replicas.every((replica) => isRight(replica.status().registers))) {
+  async function waitForRegisterCount(isExpected: (count: number) => boolean): Promise<void> {
+    while (!replicas.every((replica) => isExpected(replica.status().registers))) {
       const states = replicas.map((replica) => JSON.stringify(replica.status().collection));
       if (clock.now() > deadline) expect.fail(`in the end there are ${states.join()}`);
       await new Promise((resolve) => setTimeout(resolve, 20));

@@ -5,17 +5,17 @@ import { describe, expect, it } from "vitest";
 import { openLevelStore, openStoreCopy } from "./index.ts";
 import {
   batchOf,
-  present,
+  requireDefined,
   registerAt,
   scratchDirectory,
   storeErrorOf,
-  storeOn,
+  createTestStore,
   withDatabase,
 } from "./level-store.test-support.ts";
 import { formatKey, kinds, textKey } from "./records/record.ts";
 
 /** Names, sizes and times of all files. */
-async function sightOf(directory: string): Promise<readonly string[]> {
+async function describeFiles(directory: string): Promise<readonly string[]> {
   const names = (await readdir(directory)).toSorted();
   const stats = await Promise.all(names.map((name) => stat(join(directory, name), { bigint: true })));
   return names.map((name, index) => `${name} ${stats[index]?.size} ${stats[index]?.mtimeNs}`);
@@ -33,7 +33,7 @@ describe("openStoreCopy", () => {
     await again.open();
     await again.write(batchOf([["b", registerAt(2, 10)]], 2));
     await again.close();
-    const before = await sightOf(directory);
+    const before = await describeFiles(directory);
     const scratch = `${directory}-scratch`;
     const copy = await openStoreCopy(directory, scratch);
     expect(copy.head).toMatchObject({ registers: 2, sequence: 2, meta: new Map([["identity", Uint8Array.of(7)]]) });
@@ -43,9 +43,9 @@ describe("openStoreCopy", () => {
     // The store stays locked while the copy is open.
     expect((await storeErrorOf(openLevelStore({ directory }).open())).code).toBe("LOCKED");
     await copy.close();
-    expect(await sightOf(directory)).toEqual(before);
+    expect(await describeFiles(directory)).toEqual(before);
     expect(await stat(scratch).catch(() => "gone")).toBe("gone");
-    expect((await storeOn(directory).open()).registers).toBe(2);
+    expect((await createTestStore(directory).open()).registers).toBe(2);
   });
 
   it("reports the damage and lists the readable registers if a file is corrupt or missing", async () => {
@@ -65,15 +65,15 @@ describe("openStoreCopy", () => {
       const bytes = await readFile(join(directory, name));
       if (name === "CURRENT") await rm(join(directory, name));
       else await writeFile(join(directory, name), Buffer.from(bytes).fill(9, 30_000, 30_001));
-      const before = await sightOf(directory);
+      const before = await describeFiles(directory);
       const copy = await openStoreCopy(directory, `${directory}-scratch`);
       expect(copy.damage).toMatchObject({ code: "CORRUPT", directory });
       const { entries } = await copy.list(undefined, 2_000, 1e9);
-      const whole = entries.filter(([, { value }]) => value !== undefined);
-      expect(whole.length, name).toBeGreaterThan(500);
-      expect(whole.every(([, register]) => isDeepStrictEqual(register, registerAt(1, 100)))).toBe(true);
+      const intact = entries.filter(([, { value }]) => value !== undefined);
+      expect(intact.length, name).toBeGreaterThan(500);
+      expect(intact.every(([, register]) => isDeepStrictEqual(register, registerAt(1, 100)))).toBe(true);
       await copy.close();
-      expect(await sightOf(directory)).toEqual(before);
+      expect(await describeFiles(directory)).toEqual(before);
       await writeFile(join(directory, name), bytes);
     }
   });
@@ -87,7 +87,7 @@ describe("openStoreCopy", () => {
     await store.close();
     const damage = (key: Buffer) =>
       withDatabase(directory, async (database) => {
-        const record = present(await database.get(key));
+        const record = requireDefined(await database.get(key));
         await database.put(key, record.fill(9, 8, 10));
       });
     await damage(textKey(kinds.register, "a"));
@@ -106,13 +106,13 @@ describe("openStoreCopy", () => {
 
   it("rejects a directory that has no store, and a store that is open", async () => {
     const directory = await scratchDirectory();
-    const code = async (path: string) => (await storeErrorOf(openStoreCopy(path, `${directory}-scratch`))).code;
-    expect(await code(directory)).toBe("FOREIGN");
+    const errorCodeOf = async (path: string) => (await storeErrorOf(openStoreCopy(path, `${directory}-scratch`))).code;
+    expect(await errorCodeOf(directory)).toBe("FOREIGN");
     const store = openLevelStore({ directory });
     await store.open();
-    const before = await sightOf(directory);
-    expect(await code(directory)).toBe("LOCKED");
-    expect(await sightOf(directory)).toEqual(before);
+    const before = await describeFiles(directory);
+    expect(await errorCodeOf(directory)).toBe("LOCKED");
+    expect(await describeFiles(directory)).toEqual(before);
     await store.close();
   });
 });
@@ -131,8 +131,8 @@ describe("batches marked as unfinished", () => {
     await store.write(part);
     await store.write({ ...batchOf([["b", registerAt(2, 10)]], 2, 6), isUnfinished: false, level: 2 });
     await store.close();
-    const whole = storeOn(directory);
-    expect(await whole.open()).toMatchObject({ registers: 2, sequence: 2, level: 2 });
-    expect(await whole.get(["a", "b"])).toEqual([registerAt(1, 10), registerAt(2, 10)]);
+    const intact = createTestStore(directory);
+    expect(await intact.open()).toMatchObject({ registers: 2, sequence: 2, level: 2 });
+    expect(await intact.get(["a", "b"])).toEqual([registerAt(1, 10), registerAt(2, 10)]);
   });
 });

@@ -3,21 +3,21 @@ import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
 import { Level } from "level";
 import { lockDirectory } from "./directory-lock.ts";
-import { isLocked, lockedError, unsoundError } from "./directory.ts";
+import { isLocked, lockedError, toFileCheckError } from "./directory.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
-import { failedError } from "./failure.ts";
+import { toStoreError } from "./failure.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
-import { type Database, type OpenedStore, decoded, rangeOf } from "./records/head.ts";
+import { type Database, type OpenedStore, decodeOrThrow, keyRangeOfKind } from "./records/head.ts";
 import { rangeAbove, readPage } from "./records/page.ts";
 import { type RecordCodec, kinds, textOf } from "./records/record.ts";
-import { orNothing, salvageHead } from "./records/salvage.ts";
+import { tryDecode, salvageHead } from "./records/salvage.ts";
 
 const mebibyte = 1024 * 1024;
 const plan = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte, workBytesMax: 0 };
-const nowhere: Register["accepted"] = { epoch: 0, counter: 0, proposer: "" as Register["accepted"]["proposer"] };
+const zeroBallot: Register["accepted"] = { epoch: 0, counter: 0, proposer: "" as Register["accepted"]["proposer"] };
 /** The placeholder listed for an unreadable register. */
-const unread: Register = { promised: nowhere, accepted: nowhere, value: undefined };
+const unreadableRegister: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
 
 /** A read-only view of the store of a stopped node. */
 export interface StoreCopy {
@@ -41,7 +41,7 @@ interface Source {
 }
 
 /** A database that was opened in the scratch folder. */
-interface Opened extends OpenedStore {
+interface ScratchDatabase extends OpenedStore {
   readonly database: Database;
   readonly damage?: StoreError;
   readonly close: () => Promise<void>;
@@ -61,11 +61,11 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     throw new StoreError(directory, { code: "FOREIGN", what });
   }
   const directoryLock = await lockDirectory(directory, await realpath(directory));
-  const clear = async (): Promise<void> => {
+  const removeScratch = async (): Promise<void> => {
     await rm(scratch, { recursive: true, force: true });
   };
   try {
-    if (await isOpen(directoryLock.path)) throw lockedError(directory, undefined);
+    if (await isHeldByProcess(directoryLock.path)) throw lockedError(directory, undefined);
     if (
       !(await readdir(directoryLock.path)).some((name) =>
         /^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst))$/.test(name),
@@ -74,33 +74,33 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
       throw new StoreError(directory, { code: "FOREIGN", what: "The directory does not contain a store" });
     }
     const source = { directory, path: directoryLock.path, scratch };
-    const opened = await openWhole(source).catch(async (error: unknown) => {
+    const opened = await openIntact(source).catch(async (error: unknown) => {
       if (!(error instanceof StoreError) || !["CORRUPT", "INCOMPLETE"].includes(error.code)) throw error;
-      await clear();
+      await removeScratch();
       return await openDamaged(source, error);
     });
-    return copyIn(directory, opened, async () => {
+    return toStoreCopy(directory, opened, async () => {
       await opened.close();
-      await clear();
+      await removeScratch();
       directoryLock.release();
     });
   } catch (error) {
-    await clear().catch(() => undefined);
+    await removeScratch().catch(() => undefined);
     directoryLock.release();
-    throw error instanceof StoreError ? error : failedError(directory, error);
+    throw error instanceof StoreError ? error : toStoreError(directory, error);
   }
 }
 
-async function openWhole({ directory, path, scratch }: Source): Promise<Opened> {
+async function openIntact({ directory, path, scratch }: Source): Promise<ScratchDatabase> {
   const tables = await checkDatabaseFiles(path).catch((error: unknown) => {
-    throw unsoundError(directory, error);
+    throw toFileCheckError(directory, error);
   });
-  await fill(path, scratch, tables);
+  await populateScratch(path, scratch, tables);
   const engine = await Engine.open({ directory, path: scratch, plan, writeBufferBytesMax: undefined });
   const { database, codec, head } = engine;
   try {
     // Intact files can contain records that were corrupted before they were written.
-    for await (const [key, record] of database.iterator(rangeOf(kinds.register))) {
+    for await (const [key, record] of database.iterator(keyRangeOfKind(kinds.register))) {
       decodeRegister(directory, codec, textOf(key), record);
     }
   } catch (error) {
@@ -111,7 +111,7 @@ async function openWhole({ directory, path, scratch }: Source): Promise<Opened> 
 }
 
 function decodeRegister(directory: string, codec: RecordCodec, key: string, record: Buffer): Register {
-  return decoded(
+  return decodeOrThrow(
     directory,
     () => `register ${JSON.stringify(key)}`,
     () => codec.decodeRegister(key, record),
@@ -119,9 +119,9 @@ function decodeRegister(directory: string, codec: RecordCodec, key: string, reco
 }
 
 /** Lets LevelDB recover what it can read. Each record's checksum then decides whether it is valid. */
-async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<Opened> {
+async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<ScratchDatabase> {
   const names = await readdir(path);
-  await fill(
+  await populateScratch(
     path,
     scratch,
     names.filter((name) => /\.(ldb|sst)$/.test(name)),
@@ -137,10 +137,14 @@ async function openDamaged({ directory, path, scratch }: Source, damage: StoreEr
   }
 }
 
-function copyIn(directory: string, { head, database, codec, damage }: Opened, close: () => Promise<void>): StoreCopy {
+function toStoreCopy(
+  directory: string,
+  { head, database, codec, damage }: ScratchDatabase,
+  close: () => Promise<void>,
+): StoreCopy {
   const decode = (key: string, record: Buffer): Register => {
     if (damage === undefined) return decodeRegister(directory, codec, key, record);
-    return orNothing(() => codec.decodeRegister(key, record)) ?? unread;
+    return tryDecode(() => codec.decodeRegister(key, record)) ?? unreadableRegister;
   };
   return {
     head,
@@ -153,7 +157,7 @@ function copyIn(directory: string, { head, database, codec, damage }: Opened, cl
 }
 
 /** Links the tables, which are immutable, and copies the logs, which are small. */
-async function fill(path: string, scratch: string, tables: readonly string[]): Promise<void> {
+async function populateScratch(path: string, scratch: string, tables: readonly string[]): Promise<void> {
   await mkdir(scratch);
   for (const name of await readdir(path)) {
     if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log)$/.test(name)) await copyFile(join(path, name), join(scratch, name));
@@ -168,7 +172,7 @@ async function fill(path: string, scratch: string, tables: readonly string[]): P
 /**
  * Whether a process holds LevelDB's lock. On Linux an open attempt, which writes to LevelDB's LOG file, is rarely needed.
  */
-async function isOpen(path: string): Promise<boolean> {
+async function isHeldByProcess(path: string): Promise<boolean> {
   const lock = await stat(join(path, "LOCK")).catch(() => undefined);
   if (lock === undefined) return false;
   const locks = await readFile("/proc/locks", "utf8").catch(() => undefined);

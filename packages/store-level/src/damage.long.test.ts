@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Register, StoreBatch } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
-import { batchOf, copyStore, present, registerAt, scratchDirectory } from "./level-store.test-support.ts";
+import { batchOf, copyStore, requireDefined, registerAt, scratchDirectory } from "./level-store.test-support.ts";
 
 // Corrupts a store's files on disk and checks what the store returns afterwards. Set SEED to repeat a run, and
 // DAMAGE_CASES to run more cases.
@@ -24,7 +24,7 @@ type Damage =
   | { readonly kind: "delete" };
 
 /** Writes batches in sessions, each ended by a clean close. */
-async function play(directory: string, sessions: readonly (readonly StoreBatch[])[]): Promise<Fixture> {
+async function writeSessions(directory: string, sessions: readonly (readonly StoreBatch[])[]): Promise<Fixture> {
   for (const batches of sessions) {
     const store = openLevelStore({ directory });
     await store.open();
@@ -35,7 +35,7 @@ async function play(directory: string, sessions: readonly (readonly StoreBatch[]
 }
 
 /** Batches that create, overwrite and remove registers; `start` is the number of the first. */
-function batches(start: number, count: number, valueBytes: number): StoreBatch[] {
+function generateBatches(start: number, count: number, valueBytes: number): StoreBatch[] {
   return Array.from({ length: count }, (_, index) => {
     const number = start + index;
     const register = registerAt(number, valueBytes);
@@ -50,9 +50,14 @@ function stateAfter(applied: readonly StoreBatch[]): Map<string, Register | unde
 }
 
 const fixtures = {
-  "a store never reopened": (directory: string) => play(directory, [batches(1, 500, 60)]),
+  "a store never reopened": (directory: string) => writeSessions(directory, [generateBatches(1, 500, 60)]),
   "a store with tables of several sessions": (directory: string) =>
-    play(directory, [batches(1, 150, 200), batches(151, 60, 1000), batches(211, 45, 70_000), batches(256, 200, 100)]),
+    writeSessions(directory, [
+      generateBatches(1, 150, 200),
+      generateBatches(151, 60, 1000),
+      generateBatches(211, 45, 70_000),
+      generateBatches(256, 200, 100),
+    ]),
 } as const;
 
 const targets = [
@@ -71,12 +76,12 @@ describe.each(targets)(`corrupting the files of %s (seed ${seed})`, (name, kinds
       const files = await filesOf(fixture.directory, kind);
       expect(files).not.toEqual([]);
       for (let index = 0; index < casesPerKind; index++) {
-        const file = present(files[random(files.length)]);
+        const file = requireDefined(files[random(files.length)]);
         const { size } = await stat(join(fixture.directory, file));
-        const damage = drawDamage(random, index, size);
+        const damage = randomDamage(random, index, size);
         const copy = `${scratch}/copy ${index}`;
         await copyStore(fixture.directory, copy, file);
-        await apply(join(copy, file), damage);
+        await applyDamage(join(copy, file), damage);
         await expectSafe(copy, fixture, { seed, file, size, damage });
         await rm(copy, { recursive: true });
       }
@@ -89,7 +94,7 @@ async function filesOf(directory: string, kind: "log" | "table" | "manifest" | "
   return (await readdir(directory)).filter((name) => patterns[kind].test(name)).toSorted();
 }
 
-function drawDamage(random: (limit: number) => number, index: number, size: number): Damage {
+function randomDamage(random: (limit: number) => number, index: number, size: number): Damage {
   const at = random(Math.max(1, size));
   if (index === 0) return { kind: "delete" };
   if (index === 1) return { kind: "cut", at: 0 };
@@ -103,7 +108,7 @@ function drawDamage(random: (limit: number) => number, index: number, size: numb
   }
 }
 
-async function apply(path: string, damage: Damage): Promise<void> {
+async function applyDamage(path: string, damage: Damage): Promise<void> {
   if (damage.kind === "delete") {
     await rm(path);
     return;

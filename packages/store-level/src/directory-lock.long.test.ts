@@ -9,7 +9,7 @@ import {
   runNode,
   scratchDirectory,
   storeErrorOf,
-  storeOn,
+  createTestStore,
 } from "./level-store.test-support.ts";
 
 const index = new URL("./index.ts", import.meta.url).href;
@@ -17,7 +17,7 @@ const index = new URL("./index.ts", import.meta.url).href;
 /**
  * Spawns a process that writes batches in a loop and prints each sequence number. An idle one stops after the first.
  */
-function writer(directory: string, options: NodeRunOptions & { readonly isIdle?: boolean } = {}): NodeRun {
+function spawnWriter(directory: string, options: NodeRunOptions & { readonly isIdle?: boolean } = {}): NodeRun {
   return runNode(
     `
     import { openLevelStore } from ${JSON.stringify(index)};
@@ -34,10 +34,10 @@ function writer(directory: string, options: NodeRunOptions & { readonly isIdle?:
 describe("a store that another process has open", { timeout: 30_000 }, () => {
   it("cannot be opened even if its LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
-    const other = writer(directory, { isIdle: true });
+    const other = spawnWriter(directory, { isIdle: true });
     expect((await other.lines.next()).value, other.errors()).toBe("1");
     await unlink(join(directory, "LOCK"));
-    const error = await storeErrorOf(storeOn(directory).open());
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.directory]).toEqual(["LOCKED", directory]);
   });
 
@@ -46,15 +46,15 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     const link = join(dirname(directory), "link");
     await mkdir(directory);
     await symlink(directory, link);
-    const other = writer(directory);
+    const other = spawnWriter(directory);
     expect((await other.lines.next()).value, other.errors()).toBe("1");
-    expect((await storeErrorOf(storeOn(link).open())).code).toBe("LOCKED");
+    expect((await storeErrorOf(createTestStore(link).open())).code).toBe("LOCKED");
   });
 
   it("is taken over without data loss if flock is unavailable and the LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
     const env = { PATH: "" };
-    const other = writer(directory, { env });
+    const other = spawnWriter(directory, { env });
     expect((await other.lines.next()).value, other.errors()).toBe("1");
     await unlink(join(directory, "LOCK"));
     const next = runNode(
@@ -73,11 +73,11 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
 
   it("can be opened once that process has been killed", async () => {
     const directory = await scratchDirectory();
-    const other = writer(directory);
+    const other = spawnWriter(directory);
     expect((await other.lines.next()).value, other.errors()).toBe("1");
     other.child.kill("SIGKILL");
     await once(other.child, "exit");
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     expect(await store.write(batchOf([], 0))).toBeGreaterThan(1);
   });
@@ -90,12 +90,12 @@ describe("a store that this process has open", () => {
     const { lockDirectory } = await import("./directory-lock.ts");
     const directoryLock = await lockDirectory(directory, directory);
     vi.resetModules();
-    const { lockDirectory: claimAnew } = await import("./directory-lock.ts");
-    expect(claimAnew).not.toBe(lockDirectory);
-    await expect(claimAnew(directory, directory)).rejects.toThrow(
+    const { lockDirectory: lockWithReloadedModule } = await import("./directory-lock.ts");
+    expect(lockWithReloadedModule).not.toBe(lockDirectory);
+    await expect(lockWithReloadedModule(directory, directory)).rejects.toThrow(
       /^The store is already open in this process\..*\nNext: use the open store, or close it first\.$/s,
     );
     directoryLock.release();
-    (await claimAnew(directory, directory)).release();
+    (await lockWithReloadedModule(directory, directory)).release();
   });
 });

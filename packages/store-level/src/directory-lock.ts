@@ -4,7 +4,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { StoreError } from "./error.ts";
-import { lookEveryMs } from "./directory-monitor.ts";
+import { checkIntervalMs } from "./directory-monitor.ts";
 
 /** An exclusive lock on a store's directory. */
 export interface DirectoryLock {
@@ -50,7 +50,7 @@ export async function lockDirectory(directory: string, path: string): Promise<Di
     if (lock === "taken") {
       throw new StoreError(directory, { code: "LOCKED", what: "Another process or thread has the store open" });
     }
-    if (lock === "unavailable") await outwait(path);
+    if (lock === "unavailable") await waitForPreviousHolder(path);
     return { path, release };
   } catch (error) {
     release();
@@ -65,23 +65,23 @@ export async function lockDirectory(directory: string, path: string): Promise<Di
 async function lockDescriptor(descriptor: number): Promise<"taken" | "locked" | "unavailable"> {
   return await new Promise((resolve) => {
     const command = spawn("flock", ["-n", "3"], { stdio: ["ignore", "ignore", "pipe", descriptor] });
-    let complaint = "";
+    let stderr = "";
     command.stderr?.on("data", (text: Buffer) => {
-      complaint += text.toString();
+      stderr += text.toString();
     });
     command.on("error", () => resolve("unavailable"));
     command.on("close", (code) => {
       // The command is silent if the lock is held, and prints an error if the file system does not support locks.
       if (code === 0) resolve("locked");
-      else resolve(code === 1 && complaint === "" ? "taken" : "unavailable");
+      else resolve(code === 1 && stderr === "" ? "taken" : "unavailable");
     });
   });
 }
 
 /** Recreates a store's missing LOCK file and waits until the holder of the old one must have noticed. */
-async function outwait(path: string): Promise<void> {
+async function waitForPreviousHolder(path: string): Promise<void> {
   const names = await readdir(path);
   if (!names.includes("CURRENT") || names.includes("LOCK")) return;
   await writeFile(join(path, "LOCK"), "");
-  await sleep(2 * lookEveryMs);
+  await sleep(2 * checkIntervalMs);
 }

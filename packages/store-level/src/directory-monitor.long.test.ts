@@ -4,13 +4,13 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openLevelStore, type StoreError } from "./index.ts";
-import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "./level-store.test-support.ts";
+import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "./level-store.test-support.ts";
 
 const run = promisify(execFile);
 const batch = batchOf([["key", registerAt(1, 10)]], 1);
 
 /** The ways in which the directory of an open store can be disrupted. */
-const happenings: readonly (readonly [what: string, happen: (directory: string) => Promise<void>])[] = [
+const disruptions: readonly (readonly [what: string, happen: (directory: string) => Promise<void>])[] = [
   ["was deleted", (directory) => rm(directory, { recursive: true })],
   [
     "was deleted and recreated",
@@ -40,19 +40,19 @@ const happenings: readonly (readonly [what: string, happen: (directory: string) 
 ];
 
 describe("directory monitoring of an open store", () => {
-  it.each(happenings)("rejects writes with DISPLACED after the directory %s", async (_what, happen) => {
+  it.each(disruptions)("rejects writes with DISPLACED after the directory %s", async (_what, disrupt) => {
     const directory = await scratchDirectory();
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     await store.write(batch);
-    await happen(directory);
+    await disrupt(directory);
     const error = await storeErrorOf(store.write(batch));
     expect([error.code, error.directory]).toEqual(["DISPLACED", directory]);
     expect(await storeErrorOf(store.get(["key"]))).toBe(error);
   });
 
   it.each([
-    ...happenings,
+    ...disruptions,
     [
       "was restored in place",
       async (directory: string) => {
@@ -60,10 +60,10 @@ describe("directory monitoring of an open store", () => {
         await writeFile(current, (await readFile(current, "latin1")).replace(/\d{6}/, "000001"));
       },
     ] as const,
-  ])("calls onFailure after the directory %s", async (_what, happen) => {
+  ])("calls onFailure after the directory %s", async (_what, disrupt) => {
     const directory = await scratchDirectory();
-    const { failed } = await watched(directory);
-    await happen(directory);
+    const { failed } = await openMonitoredStore(directory);
+    await disrupt(directory);
     expect((await failed).code).toBe("DISPLACED");
   });
 
@@ -73,7 +73,7 @@ describe("directory monitoring of an open store", () => {
     await mkdir(directory);
     await mkdir(`${directory}.other`);
     await symlink(directory, link);
-    const { failed } = await watched(link);
+    const { failed } = await openMonitoredStore(link);
     await unlink(link);
     await symlink(`${directory}.other`, link);
     expect((await failed).code).toBe("DISPLACED");
@@ -81,7 +81,7 @@ describe("directory monitoring of an open store", () => {
 
   it.skipIf(process.getuid?.() !== 0)("calls onFailure after a file system is mounted over the directory", async () => {
     const directory = await scratchDirectory();
-    const { failed } = await watched(directory);
+    const { failed } = await openMonitoredStore(directory);
     await run("mount", ["-t", "tmpfs", "none", directory]);
     onTestFinished(async () => void (await run("umount", ["--lazy", directory])));
     expect((await failed).code).toBe("DISPLACED");
@@ -89,7 +89,7 @@ describe("directory monitoring of an open store", () => {
 });
 
 /** Opens a store, and returns a promise of the error that it passes to `onFailure`. */
-async function watched(directory: string): Promise<{ readonly failed: Promise<StoreError> }> {
+async function openMonitoredStore(directory: string): Promise<{ readonly failed: Promise<StoreError> }> {
   const { promise: failed, resolve: onFailure } = Promise.withResolvers<StoreError>();
   const store = openLevelStore({ directory, onFailure });
   onTestFinished(() => store.close());

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { StoreError } from "./error.ts";
 
 /** How often an open store checks that its files are still in place. */
-export const lookEveryMs = 1_000;
+export const checkIntervalMs = 1_000;
 
 /** The files that LevelDB keeps open or relies on, and does not replace while it runs. */
 const fixedFiles = ["LOCK", "CURRENT"] as const;
@@ -18,23 +18,24 @@ export class DirectoryMonitor {
   readonly #path: string;
   readonly #lock: string;
   readonly #lockInode: number;
-  readonly #found: ReadonlyMap<string, string>;
+  readonly #identities: ReadonlyMap<string, string>;
   readonly #current: string;
 
-  private constructor(directory: string, path: string, found: ReadonlyMap<string, string>, current: string) {
+  private constructor(directory: string, path: string, identities: ReadonlyMap<string, string>, current: string) {
     this.#directory = directory;
     this.#path = path;
     this.#lock = join(path, "LOCK");
     this.#lockInode = statSync(this.#lock).ino;
-    this.#found = found;
+    this.#identities = identities;
     this.#current = current;
   }
 
   /** Records the current files. Call it while LevelDB has the directory open and locked. */
-  static async of(directory: string, path: string): Promise<DirectoryMonitor> {
-    const found = new Map<string, string>();
-    for (const place of placesIn(directory, path)) found.set(place, (await identityOf(place)) ?? "");
-    return new DirectoryMonitor(directory, path, found, await readFile(join(path, "CURRENT"), "latin1"));
+  static async create(directory: string, path: string): Promise<DirectoryMonitor> {
+    const identities = new Map<string, string>();
+    for (const monitoredPath of monitoredPathsOf(directory, path))
+      identities.set(monitoredPath, (await fileIdentityOf(monitoredPath)) ?? "");
+    return new DirectoryMonitor(directory, path, identities, await readFile(join(path, "CURRENT"), "latin1"));
   }
 
   /**
@@ -44,22 +45,23 @@ export class DirectoryMonitor {
    */
   checkLock(): void {
     const inode = statSync(this.#lock, { throwIfNoEntry: false })?.ino;
-    if (inode !== this.#lockInode) throw this.#displaced("LOCK", inode === undefined);
+    if (inode !== this.#lockInode) throw this.#displacedError("LOCK", inode === undefined);
   }
 
   /** Checks all monitored files. Rejects with a {@link StoreError} if any was removed or replaced. */
   async check(): Promise<void> {
-    for (const [place, identity] of this.#found) {
-      const now = await identityOf(place);
-      if (now !== identity) throw this.#displaced(place === this.#directory ? undefined : place, now === undefined);
+    for (const [monitoredPath, identity] of this.#identities) {
+      const now = await fileIdentityOf(monitoredPath);
+      if (now !== identity)
+        throw this.#displacedError(monitoredPath === this.#directory ? undefined : monitoredPath, now === undefined);
     }
     // Copying over the file changes its content but keeps its inode.
     const current = await readFile(join(this.#path, "CURRENT"), "latin1");
-    if (current !== this.#current) throw this.#displaced("CURRENT", false);
+    if (current !== this.#current) throw this.#displacedError("CURRENT", false);
   }
 
-  #displaced(place: string | undefined, isGone: boolean): StoreError {
-    const name = place?.split("/").at(-1);
+  #displacedError(monitoredPath: string | undefined, isGone: boolean): StoreError {
+    const name = monitoredPath?.split("/").at(-1);
     const isFile = fixedFiles.some((file) => file === name);
     const what = `${isFile ? `The file ${name}` : "The directory"} of the open store`;
     const how = isGone ? "was moved or deleted" : "was replaced by a different one";
@@ -68,14 +70,14 @@ export class DirectoryMonitor {
 }
 
 /** Includes the configured path, which may now resolve elsewhere even if the real path is unchanged. */
-function placesIn(directory: string, path: string): readonly string[] {
+function monitoredPathsOf(directory: string, path: string): readonly string[] {
   return [directory, path, ...fixedFiles.map((file) => join(path, file))];
 }
 
 /** Returns the device and inode, or undefined if the path does not exist. */
-async function identityOf(place: string): Promise<string | undefined> {
+async function fileIdentityOf(monitoredPath: string): Promise<string | undefined> {
   try {
-    const { dev, ino } = await stat(place, { bigint: true });
+    const { dev, ino } = await stat(monitoredPath, { bigint: true });
     return `${dev}:${ino}`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -21,25 +21,25 @@ export async function syncDirectory(path: string): Promise<void> {
  * Checks a locked directory before LevelDB opens it: it must be unused or hold a database with intact files. Resolves
  * with the table names, or rejects with a {@link StoreError}. Tables in `verified` are not read again.
  */
-export async function inspectDirectory(path: string, whole?: ReadonlySet<string>): Promise<readonly string[]> {
+export async function inspectDirectory(path: string, verified?: ReadonlySet<string>): Promise<readonly string[]> {
   const names = await readdir(path);
-  if (!names.includes("CURRENT") || (await isUnfinished(path, names))) {
+  if (!names.includes("CURRENT") || (await resetInterruptedFormat(path, names))) {
     refuseLeftovers(path, await readdir(path));
     return [];
   }
   try {
-    const tables = await checkDatabaseFiles(path, whole);
-    await removeUnfinished(path, tables);
+    const tables = await checkDatabaseFiles(path, verified);
+    await removeOrphanedTables(path, tables);
     return tables;
   } catch (error) {
     // Files that another process is writing can appear corrupt.
     if (await isLocked(path)) throw lockedError(path, error);
-    throw unsoundError(path, error);
+    throw toFileCheckError(path, error);
   }
 }
 
 /** Converts a file check failure to a {@link StoreError}. Returns other errors unchanged. */
-export function unsoundError(path: string, error: unknown): unknown {
+export function toFileCheckError(path: string, error: unknown): unknown {
   if (error instanceof FileDamage) return damagedError(path, error);
   if (!(error instanceof ForeignDatabase)) return error;
   const what = `The directory contains another program's database: ${error.message}`;
@@ -50,7 +50,7 @@ export function unsoundError(path: string, error: unknown): unknown {
  * Removes tables that are not in the manifest. LevelDB does this too, but only after further writes, and the leftovers
  * of a compaction that ran out of space may occupy all the remaining space.
  */
-async function removeUnfinished(path: string, tables: readonly string[]): Promise<void> {
+async function removeOrphanedTables(path: string, tables: readonly string[]): Promise<void> {
   for (const name of await readdir(path)) {
     if (/^\d{6,}\.(ldb|sst)$/.test(name) && !tables.includes(name)) await rm(join(path, name));
   }
@@ -61,13 +61,13 @@ async function removeUnfinished(path: string, tables: readonly string[]): Promis
  * LevelDB points to its first manifest without syncing it, so a power loss can leave it empty. It switches to a second
  * manifest before storing data.
  */
-async function isUnfinished(path: string, names: readonly string[]): Promise<boolean> {
+async function resetInterruptedFormat(path: string, names: readonly string[]): Promise<boolean> {
   if ((await readFile(join(path, "CURRENT"), "latin1")) !== "MANIFEST-000001\n") return false;
   const files = names.filter((name) => /^\d{6,}\.(log|ldb|sst)$/.test(name));
   for (const name of files) if ((await stat(join(path, name))).size > 0) return false;
   if (await isLocked(path)) throw lockedError(path, undefined);
-  const begun = names.filter((name) => /^MANIFEST-\d{6,}$/.test(name));
-  for (const name of [...begun, ...files, "CURRENT"]) await rm(join(path, name));
+  const manifests = names.filter((name) => /^MANIFEST-\d{6,}$/.test(name));
+  for (const name of [...manifests, ...files, "CURRENT"]) await rm(join(path, name));
   await syncDirectory(path);
   return true;
 }
@@ -86,7 +86,7 @@ export function lockedError(path: string, cause: unknown): StoreError {
 }
 
 /** Whether LevelDB failed to open because the directory is locked. */
-export function saysLocked(error: unknown): boolean {
+export function isLockedError(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   return cause instanceof Error && "code" in cause && cause.code === "LEVEL_LOCKED";
 }
@@ -125,7 +125,7 @@ async function makeDirectory(directory: string): Promise<string | undefined> {
 }
 
 /** Matches the other entries allowed in a store's directory, such as damaged stores and the node's own files. */
-const beside = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?|lost\+found)$/;
+const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?|lost\+found)$/;
 
 /**
  * Checks that a directory without a LevelDB CURRENT file is safe to format. `names` are its entries. Throws a {@link
@@ -133,7 +133,7 @@ const beside = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\
  */
 export function refuseLeftovers(path: string, names: readonly string[]): void {
   const unfinished = /^(LOCK|LOG|LOG\.old|MANIFEST-000001|\d{6,}\.dbtmp)$/;
-  const leftovers = names.filter((name) => !unfinished.test(name) && !beside.test(name)).toSorted();
+  const leftovers = names.filter((name) => !unfinished.test(name) && !allowedEntryPattern.test(name)).toSorted();
   const data = leftovers.find((name) => /^(\d{6,}\.(log|ldb|sst)|MANIFEST-\d{6,})$/.test(name));
   if (data !== undefined) {
     const what = `The file CURRENT is missing, but the data file ${data} exists`;
@@ -154,7 +154,7 @@ export async function isLocked(path: string): Promise<boolean> {
   try {
     await probe.open();
   } catch (error) {
-    return saysLocked(error);
+    return isLockedError(error);
   }
   await probe.close();
   return false;

@@ -2,7 +2,14 @@ import { once } from "node:events";
 import { Level } from "level";
 import { afterEach, describe, expect, it, type MockInstance, vi } from "vitest";
 import { openLevelStore } from "./index.ts";
-import { batchOf, registerAt, runNode, scratchDirectory, storeErrorOf, storeOn } from "./level-store.test-support.ts";
+import {
+  batchOf,
+  registerAt,
+  runNode,
+  scratchDirectory,
+  storeErrorOf,
+  createTestStore,
+} from "./level-store.test-support.ts";
 
 const index = new URL("./index.ts", import.meta.url).href;
 
@@ -35,7 +42,7 @@ describe("write batches", () => {
       vi.spyOn(Level.prototype, "del"),
       vi.spyOn(Level.prototype, "clear"),
     ];
-    const store = storeOn(await scratchDirectory());
+    const store = createTestStore(await scratchDirectory());
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 10)]], 1));
     await store.write(batchOf([["key", undefined]], 0));
@@ -49,7 +56,7 @@ describe("write batches", () => {
   });
 
   it("resolve in order, and only after LevelDB has completed them", async () => {
-    const store = storeOn(await scratchDirectory());
+    const store = createTestStore(await scratchDirectory());
     await store.open();
     const release = Promise.withResolvers<void>();
     const written = await spyOnWrites();
@@ -72,7 +79,7 @@ describe("write batches", () => {
 describe("the first storage error", () => {
   it("fails the store permanently: every later call rejects with it, even if the disk recovers", async () => {
     const directory = await scratchDirectory();
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 10)]], 1));
     const cause = Object.assign(new Error("IO error: 000003.log: Input/output error"), { code: "LEVEL_IO_ERROR" });
@@ -85,11 +92,11 @@ describe("the first storage error", () => {
     }
     expect(new Set(errors).size).toBe(1);
     await store.close();
-    expect((await storeOn(directory).open()).sequence).toBe(1);
+    expect((await createTestStore(directory).open()).sequence).toBe(1);
   });
 
   it("also rejects a read that was already in progress", async () => {
-    const store = storeOn(await scratchDirectory());
+    const store = createTestStore(await scratchDirectory());
     await store.open();
     const read = Promise.withResolvers<void>();
     vi.spyOn(Level.prototype, "getMany").mockImplementationOnce(async () => {
@@ -107,9 +114,9 @@ describe("the first storage error", () => {
 describe("a directory in use", () => {
   it("cannot be opened twice in one process, and stays locked against other processes after the attempt", async () => {
     const directory = await scratchDirectory();
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
-    expect((await storeErrorOf(storeOn(directory).open())).code).toBe("LOCKED");
+    expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("LOCKED");
     const source = `
       import { openLevelStore } from ${JSON.stringify(index)};
       await openLevelStore({ directory: ${JSON.stringify(directory)} }).open().catch(({ code }) => console.log(code));`;
@@ -117,7 +124,7 @@ describe("a directory in use", () => {
     expect((await other.lines.next()).value, other.errors()).toBe("LOCKED");
     expect(await store.write(batchOf([], 0))).toBe(1);
     await store.close();
-    expect((await storeOn(directory).open()).sequence).toBe(1);
+    expect((await createTestStore(directory).open()).sequence).toBe(1);
   });
 
   it("is reported as locked rather than corrupt while another process changes its files", async () => {
@@ -137,7 +144,7 @@ describe("a directory in use", () => {
       setInterval(() => {}, 1000);`);
     try {
       expect((await holder.lines.next()).value, holder.errors()).toBe("open");
-      expect((await storeErrorOf(storeOn(directory).open())).code).toBe("LOCKED");
+      expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("LOCKED");
     } finally {
       holder.child.kill("SIGKILL");
     }
@@ -168,13 +175,13 @@ describe("a process killed while it writes", () => {
       }
       if (writer.child.exitCode === null && writer.child.signalCode === null) await once(writer.child, "exit");
       expect(acknowledged, writer.errors()).toBeGreaterThanOrEqual(target);
-      await expectWhole(directory, acknowledged);
+      await expectAllBatchesIntact(directory, acknowledged);
     }
   });
 });
 
 /** Opens a killed writer's store and checks that every batch is complete. */
-async function expectWhole(directory: string, acknowledged: number): Promise<void> {
+async function expectAllBatchesIntact(directory: string, acknowledged: number): Promise<void> {
   const store = openLevelStore({ directory });
   const { sequence, registers, counter } = await store.open();
   expect(sequence).toBeGreaterThanOrEqual(acknowledged);

@@ -2,12 +2,12 @@ import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
 import type { StoreHead } from "@quorate/replica";
 import { Level } from "level";
-import { lockedError, saysLocked, syncDirectory } from "./directory.ts";
+import { lockedError, isLockedError, syncDirectory } from "./directory.ts";
 import { type Database, readHead } from "./records/head.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import type { RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
-import { forgetUnwritten, noteUnwritten } from "./disk-space/unwritten.ts";
+import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/unwritten.ts";
 
 /** A key and its new record, or undefined to delete the key. */
 export type Change = readonly [key: Buffer, record: Buffer | undefined];
@@ -63,16 +63,16 @@ export class Engine {
     });
     try {
       await database.open();
-      await forgetUnwritten(path);
+      await removeFailedBatchMarkers(path);
       // LevelDB renames CURRENT into place without syncing the directory.
       await syncDirectory(path);
-      const monitor = await DirectoryMonitor.of(directory, path);
+      const monitor = await DirectoryMonitor.create(directory, path);
       const { head, codec } = await readHead(database, directory);
       const drive = process.platform === "darwin" ? await open(join(path, "CURRENT"), "r") : undefined;
       return new Engine(path, { database, monitor, head, codec }, drive);
     } catch (error) {
       await database.close();
-      throw saysLocked(error) ? lockedError(directory, error) : error;
+      throw isLockedError(error) ? lockedError(directory, error) : error;
     }
   }
 
@@ -84,18 +84,18 @@ export class Engine {
       if (record === undefined) chained.del(key);
       else chained.put(key, record);
     }
-    await this.noted(changes.length, () => chained.write({ sync: true }));
+    await this.withFailureMarker(changes.length, () => chained.write({ sync: true }));
     await this.#drive?.sync();
     this.monitor.checkLock();
   }
 
   /** Runs `write`, which writes at most `operations` operations per batch, and leaves a marker if it fails. */
-  async noted<Result>(operations: number, write: () => Promise<Result>): Promise<Result> {
+  async withFailureMarker<Result>(operations: number, write: () => Promise<Result>): Promise<Result> {
     try {
       return await write();
     } catch (error) {
       try {
-        noteUnwritten(this.#path, operations);
+        writeFailedBatchMarker(this.#path, operations);
       } catch {
         // Without the marker the next start may report corruption, but the original error is the more useful one.
       }

@@ -56,26 +56,28 @@ export class StoreError extends Error {
   /** Creates an error whose message states the problem, its location and the next step. */
   constructor(directory: string, problem: StoreProblem) {
     const where = problem.item === undefined ? directory : `${directory}, ${problem.item}`;
-    super(`${problem.what}.\nWhere: ${where}.\nNext: ${problem.next ?? next[problem.code]}`, { cause: problem.cause });
+    super(`${problem.what}.\nWhere: ${where}.\nNext: ${problem.next ?? nextSteps[problem.code]}`, {
+      cause: problem.cause,
+    });
     this.code = problem.code;
     this.directory = directory;
     this.item = problem.item;
   }
 }
 
-const replace =
+const replaceMemberAdvice =
   "replace this member with one that has an empty data directory; the other members have its data. " +
   "Do not repair, edit or restore this directory: a member that has forgotten writes can make the cluster lose them.";
 
-const next: Readonly<Record<StoreErrorCode, string>> = {
+const nextSteps: Readonly<Record<StoreErrorCode, string>> = {
   LOCKED: "stop the other process, or use a different directory. Never delete the LOCK file: it protects the data.",
   FOREIGN: "use a dedicated directory that is empty or does not exist yet. This directory was not modified.",
-  CORRUPT: replace,
-  INCOMPLETE: replace,
+  CORRUPT: replaceMemberAdvice,
+  INCOMPLETE: replaceMemberAdvice,
   UNSUPPORTED: "run the release that wrote this store, or a later one.",
   DISPLACED:
     "if the directory was moved or mounted over, put it back and restart the process; no acknowledged write is lost. " +
-    `If it was deleted, ${replace}`,
+    `If it was deleted, ${replaceMemberAdvice}`,
   NOSPACE: "free up disk space, then restart the process; no acknowledged write is lost.",
   FAILED: "check the reported cause, available disk space, file permissions and disk health, then restart the process.",
   CLOSED: "create a new store object; each can be opened only once, and used only while it is open.",

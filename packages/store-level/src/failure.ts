@@ -8,28 +8,28 @@ const descriptorEveryMs = 50;
 /**
  * Retries a read while the process is out of file descriptors. That condition is temporary and is not a disk failure.
  */
-export async function withDescriptors<Result>(read: () => Promise<Result>): Promise<Result> {
+export async function retryWhileOutOfDescriptors<Result>(read: () => Promise<Result>): Promise<Result> {
   for (let waitedMs = 0; ; waitedMs += descriptorEveryMs) {
     try {
       return await read();
     } catch (error) {
-      if (waitedMs >= descriptorMs || !/Too many open files/.test(reasonOf(error))) throw error;
+      if (waitedMs >= descriptorMs || !/Too many open files/.test(rootMessageOf(error))) throw error;
       await sleep(descriptorEveryMs);
     }
   }
 }
 
 /** Wraps a LevelDB or file system error in a {@link StoreError}. */
-export function failedError(directory: string, cause: unknown): StoreError {
-  const codes = causesOf(cause);
+export function toStoreError(directory: string, cause: unknown): StoreError {
+  const codes = errorCodesOf(cause);
   if (codes.includes("LEVEL_CORRUPTION")) {
     return new StoreError(directory, {
       code: "CORRUPT",
-      what: `LevelDB reported corruption: ${reasonOf(cause)}`,
+      what: `LevelDB reported corruption: ${rootMessageOf(cause)}`,
       cause,
     });
   }
-  const table = /(\d{6,}\.(ldb|sst)): No such file or directory/.exec(reasonOf(cause))?.[1];
+  const table = /(\d{6,}\.(ldb|sst)): No such file or directory/.exec(rootMessageOf(cause))?.[1];
   if (table !== undefined) {
     return new StoreError(directory, {
       code: "INCOMPLETE",
@@ -38,30 +38,30 @@ export function failedError(directory: string, cause: unknown): StoreError {
       cause,
     });
   }
-  if (saysFull(cause)) return fullError(directory, cause);
-  const isReadOnly = codes.includes("EROFS") || /Read-only file system/.test(reasonOf(cause));
+  if (isDiskFullError(cause)) return diskFullError(directory, cause);
+  const isReadOnly = codes.includes("EROFS") || /Read-only file system/.test(rootMessageOf(cause));
   const what = isReadOnly
     ? "The file system is mounted read-only; mount it writable, or use another directory"
-    : `A storage operation failed: ${reasonOf(cause)}`;
+    : `A storage operation failed: ${rootMessageOf(cause)}`;
   return new StoreError(directory, { code: "FAILED", what, cause });
 }
 
 /** Whether an error means that the disk is full. */
-export function saysFull(error: unknown): boolean {
-  return /No space left on device|[Qq]uota exceeded/.test(reasonOf(error));
+export function isDiskFullError(error: unknown): boolean {
+  return /No space left on device|[Qq]uota exceeded/.test(rootMessageOf(error));
 }
 
 /** Creates the error for a full disk. The stored data is intact. */
-export function fullError(directory: string, cause: unknown): StoreError {
+export function diskFullError(directory: string, cause: unknown): StoreError {
   return new StoreError(directory, { code: "NOSPACE", what: "The disk is full", cause });
 }
 
-function causesOf(error: unknown): readonly unknown[] {
+function errorCodesOf(error: unknown): readonly unknown[] {
   if (!(error instanceof Error)) return [];
-  return ["code" in error ? error.code : undefined, ...causesOf(error.cause)];
+  return ["code" in error ? error.code : undefined, ...errorCodesOf(error.cause)];
 }
 
-function reasonOf(error: unknown): string {
+function rootMessageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? reasonOf(error.cause) : error.message;
+  return error.cause instanceof Error ? rootMessageOf(error.cause) : error.message;
 }

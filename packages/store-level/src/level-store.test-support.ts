@@ -16,13 +16,13 @@ export async function scratchDirectory(): Promise<string> {
 }
 
 /** Returns the value, and throws if it is undefined. */
-export function present<Value>(value: Value | undefined): Value {
+export function requireDefined<Value>(value: Value | undefined): Value {
   if (value === undefined) throw new Error("it is missing");
   return value;
 }
 
 /** A store that is closed when the test ends. */
-export function storeOn(directory: string): AcceptorStore {
+export function createTestStore(directory: string): AcceptorStore {
   const store = openLevelStore({ directory });
   onTestFinished(() => store.close());
   return store;

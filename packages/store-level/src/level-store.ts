@@ -14,16 +14,16 @@ import { assertCount } from "./records/assert-count.ts";
 import { encodeBatch } from "./write-batch.ts";
 import { type Change, Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
-import { failedError, fullError, saysFull, withDescriptors } from "./failure.ts";
+import { toStoreError, diskFullError, isDiskFullError, retryWhileOutOfDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
 import { Scrubber } from "./files/scrubber.ts";
-import { decoded, drawBinding, eraseAll, eraseBatchMax } from "./records/head.ts";
+import { decodeOrThrow, generateBindingId, eraseAll, eraseBatchMax } from "./records/head.ts";
 import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
-import { lookEveryMs } from "./directory-monitor.ts";
+import { checkIntervalMs } from "./directory-monitor.ts";
 import { kinds, RecordCodec, textKey } from "./records/record.ts";
-import { Reclaim, beforeAll, behindAll, mergeWritten } from "./disk-space/reclaim.ts";
-import { Reserve, roomEveryMs } from "./disk-space/reserve.ts";
-import { type Read, snapshotOf } from "./snapshot.ts";
+import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
+import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
+import { type Read, createSnapshot } from "./snapshot.ts";
 
 /** Options for {@link openLevelStore}. */
 export interface LevelStoreOptions {
@@ -51,10 +51,10 @@ export function openLevelStore({ directory, ...options }: LevelStoreOptions): Ac
   return new LevelStore(resolve(directory), options);
 }
 
-interface Opened {
+interface OpenState {
   readonly directoryLock: DirectoryLock;
-  readonly reserve: Reserve;
-  readonly reclaim: Reclaim;
+  readonly reserve: DiskReserve;
+  readonly reclaimer: SpaceReclaimer;
   /** Replaced when LevelDB is reopened. */
   engine: Engine;
   scrubber: Scrubber;
@@ -65,7 +65,7 @@ interface Opened {
 }
 
 /** The timeouts for a write to get disk space, and for reopening LevelDB. */
-const roomMs = 1_000;
+const spaceTimeoutMs = 1_000;
 const recoveryMs = 3_000;
 
 /** How many times one batch may fail for lack of space. */
@@ -74,9 +74,9 @@ const failuresMax = 4;
 class LevelStore implements AcceptorStore {
   readonly #directory: string;
   readonly #options: Omit<LevelStoreOptions, "directory">;
-  #roomTold: FreeSpace = "ample";
+  #reportedSpace: FreeSpace = "ample";
   #opening: Promise<StoreHead> | undefined;
-  #opened: Opened | undefined;
+  #opened: OpenState | undefined;
   #closing: Promise<void> | undefined;
   #failure: StoreError | undefined;
   /** Settles when all modifications submitted so far have finished. */
@@ -92,7 +92,7 @@ class LevelStore implements AcceptorStore {
   }
 
   async open(): Promise<StoreHead> {
-    if (this.#opening !== undefined || this.#closing !== undefined) throw this.#closed("has already been opened");
+    if (this.#opening !== undefined || this.#closing !== undefined) throw this.#closedError("has already been opened");
     this.#opening = this.#openOnce();
     return await this.#opening;
   }
@@ -109,16 +109,22 @@ class LevelStore implements AcceptorStore {
   }
 
   async list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage> {
-    return await this.#read((opened) => this.#page(opened, rangeAbove(after, end), { entriesMax, bytesMax }));
+    return await this.#read((opened) =>
+      this.#readRegisterPage(opened, rangeAbove(after, end), { entriesMax, bytesMax }),
+    );
   }
 
   snapshot(): StoreSnapshot {
-    const { engine, codec } = this.#usable();
+    const { engine, codec } = this.#requireOpen();
     const read: Read = (task) => this.#read(task);
-    return snapshotOf(engine, read, (...asked) => this.#page({ engine, codec }, ...asked));
+    return createSnapshot(engine, read, (...args) => this.#readRegisterPage({ engine, codec }, ...args));
   }
 
-  #page({ engine, codec }: Pick<Opened, "engine" | "codec">, range: PageRange, limits: PageLimits): Promise<StorePage> {
+  #readRegisterPage(
+    { engine, codec }: Pick<OpenState, "engine" | "codec">,
+    range: PageRange,
+    limits: PageLimits,
+  ): Promise<StorePage> {
     return readPage(engine.database, range, limits, (key, record) => this.#decode(codec, key, record));
   }
 
@@ -128,20 +134,20 @@ class LevelStore implements AcceptorStore {
   }
 
   room(): FreeSpace {
-    return this.#opened?.reserve.room ?? "ample";
+    return this.#opened?.reserve.spaceState ?? "ample";
   }
 
   async write(batch: StoreBatch): Promise<number> {
-    const opened = this.#usable();
+    const opened = this.#requireOpen();
     // Encode synchronously: the caller may reuse its arrays, and later calls must get later sequence numbers.
     const { changes, bytes } = encodeBatch(opened, opened.sequence + 1, batch);
     const sequence = ++opened.sequence;
-    await this.#change(async () => {
-      const isMergeDue = opened.reserve.spend(bytes);
+    await this.#enqueueChange(async () => {
+      const isCompactionDue = opened.reserve.accountForWrite(bytes);
       // A write that runs out of space would leave LevelDB unusable.
-      await opened.reserve.wait(roomMs);
-      if (isMergeDue) await this.#merge(opened);
-      await this.#put(opened, changes);
+      await opened.reserve.waitForSpace(spaceTimeoutMs);
+      if (isCompactionDue) await this.#forceCompaction(opened);
+      await this.#writeWithRecovery(opened, changes);
       opened.written = sequence;
     });
     return sequence;
@@ -151,39 +157,39 @@ class LevelStore implements AcceptorStore {
    * Forces a compaction. By default LevelDB starts one at four tables and accepts up to eight more meanwhile. Promises
    * rewrite large values repeatedly, so that compaction could run out of space.
    */
-  async #merge(opened: Opened): Promise<void> {
+  async #forceCompaction(opened: OpenState): Promise<void> {
     // A table that spans the whole key range overlaps all other pending tables, so they are compacted with it.
-    await this.#put(opened, [
-      [beforeAll, undefined],
-      [behindAll, undefined],
+    await this.#writeWithRecovery(opened, [
+      [belowAllKeys, undefined],
+      [aboveAllKeys, undefined],
     ]);
     // The next batch reports any error.
-    await mergeWritten(opened.engine.database, opened.directoryLock.path).catch(() => undefined);
+    await compactRecentWrites(opened.engine.database, opened.directoryLock.path).catch(() => undefined);
   }
 
-  async #put(opened: Opened, changes: readonly Change[]): Promise<void> {
+  async #writeWithRecovery(opened: OpenState, changes: readonly Change[]): Promise<void> {
     for (let failures = 0; ; ) {
       try {
         // Retrying is idempotent: it writes the same records under the same keys.
         await opened.engine.write(changes);
-        return opened.reserve.unshut();
+        return opened.reserve.onBatchWritten();
       } catch (error) {
-        if (!saysFull(error) || ++failures > failuresMax) throw error;
+        if (!isDiskFullError(error) || ++failures > failuresMax) throw error;
         // The work that LevelDB resumes after the first failure may itself run out of space.
-        await this.#openAnew(opened, failures > 1);
+        await this.#reopenEngine(opened, failures > 1);
       }
     }
   }
 
   async erase(): Promise<void> {
-    const opened = this.#usable();
-    const binding = drawBinding();
+    const opened = this.#requireOpen();
+    const binding = generateBindingId();
     // Takes effect immediately, so that later calls are ordered after this one.
     opened.codec = new RecordCodec(binding);
     opened.sequence = 0;
     opened.written = 0;
-    const erased = this.#change(({ engine } = opened) =>
-      engine.noted(eraseBatchMax, () => eraseAll(engine.database, binding)),
+    const erased = this.#enqueueChange(({ engine } = opened) =>
+      engine.withFailureMarker(eraseBatchMax, () => eraseAll(engine.database, binding)),
     );
     this.#readable = erased.catch(() => undefined);
     await erased;
@@ -199,25 +205,25 @@ class LevelStore implements AcceptorStore {
     try {
       directoryLock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
       const tables = await inspectDirectory(directoryLock.path);
-      const reserve = new Reserve(directoryLock.path);
+      const reserve = new DiskReserve(directoryLock.path);
       // Opening needs disk space. Only an open store can serve reads, so the ballast may be released for this too.
-      if (!(await reserve.recover(0, false))) throw fullError(this.#directory, undefined);
+      if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
       const engine = await this.#openEngine(directoryLock, reserve);
-      reserve.unshut();
+      reserve.onBatchWritten();
       const { codec, head } = engine;
       const scrubber = new Scrubber(directoryLock.path, tables);
-      const reclaim = new Reclaim();
+      const reclaimer = new SpaceReclaimer();
       this.#opened = {
         directoryLock,
         reserve,
-        reclaim,
+        reclaimer,
         engine,
         scrubber,
         codec,
         sequence: head.sequence,
         written: head.sequence,
       };
-      this.#lookLater(this.#opened);
+      this.#scheduleCheck(this.#opened);
       return head;
     } catch (error) {
       directoryLock?.release();
@@ -225,7 +231,7 @@ class LevelStore implements AcceptorStore {
     }
   }
 
-  #openEngine({ path }: DirectoryLock, { plan }: Reserve): Promise<Engine> {
+  #openEngine({ path }: DirectoryLock, { plan }: DiskReserve): Promise<Engine> {
     const { writeBufferBytesMax } = this.#options;
     return Engine.open({ directory: this.#directory, path, plan, writeBufferBytesMax });
   }
@@ -234,12 +240,12 @@ class LevelStore implements AcceptorStore {
    * Reopens LevelDB using the ballast's space, because it rejects all writes after running out of space once. Recovery
    * rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait meanwhile.
    */
-  async #openAnew(opened: Opened, isAgain: boolean): Promise<void> {
+  async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
     const { directoryLock, reserve, engine, scrubber, written } = opened;
     const opening = async (): Promise<void> => {
       await engine.close();
-      opened.scrubber = new Scrubber(directoryLock.path, await inspectDirectory(directoryLock.path, scrubber.whole));
-      if (!(await reserve.recover(recoveryMs, isAgain))) throw fullError(this.#directory, undefined);
+      opened.scrubber = new Scrubber(directoryLock.path, await inspectDirectory(directoryLock.path, scrubber.verified));
+      if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
       opened.engine = await this.#openEngine(directoryLock, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;
@@ -257,32 +263,32 @@ class LevelStore implements AcceptorStore {
    * Periodically checks free space and that the files are still in place and intact, which an idle store would not
    * otherwise notice.
    */
-  #lookLater(opened: Opened): void {
-    const everyMs = opened.reserve.room === "none" ? roomEveryMs : lookEveryMs;
+  #scheduleCheck(opened: OpenState): void {
+    const everyMs = opened.reserve.spaceState === "none" ? spacePollMs : checkIntervalMs;
     const timer = setTimeout(() => {
       if (this.#closing !== undefined || this.#failure !== undefined) return;
       const { engine, scrubber, reserve } = opened;
-      const look = async (): Promise<void> => {
+      const runChecks = async (): Promise<void> => {
         await engine.monitor.check();
-        reserve.look();
-        if (reserve.room === "none" && reserve.isReady) await this.#tryRoom(opened);
-        this.#tellRoom(reserve.room);
-        this.#reclaimLater(opened);
-        reserve.fill();
-        await scrubber.goOn().catch((error: unknown) => {
+        reserve.checkSpace();
+        if (reserve.spaceState === "none" && reserve.isReady) await this.#probeWrite(opened);
+        this.#reportSpace(reserve.spaceState);
+        this.#reclaimInBackground(opened);
+        reserve.growBallast();
+        await scrubber.checkIfDue().catch((error: unknown) => {
           throw error instanceof FileDamage
             ? damagedError(this.#directory, error)
-            : failedError(this.#directory, error);
+            : toStoreError(this.#directory, error);
         });
       };
-      look().then(
-        () => this.#lookLater(opened),
+      runChecks().then(
+        () => this.#scheduleCheck(opened),
         async (error: unknown) => {
           await this.#readable;
           if (this.#closing !== undefined || this.#failure !== undefined) return;
           // Running out of file descriptors does not indicate damage. Errors from a replaced engine are ignored too.
           if (error instanceof StoreError && engine === opened.engine) this.#options.onFailure?.(this.#fail(error));
-          else this.#lookLater(opened);
+          else this.#scheduleCheck(opened);
         },
       );
     }, everyMs);
@@ -294,27 +300,29 @@ class LevelStore implements AcceptorStore {
    * Makes a probe write before reporting that space is available again. If a real batch had to wait for a reopen, its
    * acceptor would serve no requests meanwhile, not even reads.
    */
-  async #tryRoom(opened: Opened): Promise<void> {
-    await this.#change(() => this.#put(opened, [[behindAll, undefined]])).catch((error: unknown) => {
-      if (error instanceof StoreError) this.#options.onFailure?.(error);
-      throw error;
-    });
+  async #probeWrite(opened: OpenState): Promise<void> {
+    await this.#enqueueChange(() => this.#writeWithRecovery(opened, [[aboveAllKeys, undefined]])).catch(
+      (error: unknown) => {
+        if (error instanceof StoreError) this.#options.onFailure?.(error);
+        throw error;
+      },
+    );
   }
 
-  #tellRoom(room: FreeSpace): void {
-    if (room === this.#roomTold) return;
-    this.#roomTold = room;
+  #reportSpace(room: FreeSpace): void {
+    if (room === this.#reportedSpace) return;
+    this.#reportedSpace = room;
     this.#options.onRoom?.(room);
   }
 
-  #reclaimLater({ directoryLock, engine, reserve, reclaim }: Opened): void {
-    if (reserve.room !== "low") return;
+  #reclaimInBackground({ directoryLock, engine, reserve, reclaimer }: OpenState): void {
+    if (reserve.spaceState !== "low") return;
     const isWanted = (): boolean =>
-      this.#closing === undefined && this.#failure === undefined && reserve.room === "low";
+      this.#closing === undefined && this.#failure === undefined && reserve.spaceState === "low";
     // The next batch reports any error.
-    reclaim
+    reclaimer
       .run(engine.database, isWanted)
-      .then(() => reclaim.sweep(engine.database, directoryLock.path))
+      .then(() => reclaimer.deleteObsoleteTables(engine.database, directoryLock.path))
       .catch(() => undefined);
   }
 
@@ -333,7 +341,7 @@ class LevelStore implements AcceptorStore {
   }
 
   #decode(codec: RecordCodec, key: string, record: Buffer): Register {
-    return decoded(
+    return decodeOrThrow(
       this.#directory,
       () => `register ${JSON.stringify(key)}`,
       () => codec.decodeRegister(key, record),
@@ -341,14 +349,14 @@ class LevelStore implements AcceptorStore {
   }
 
   /** Runs a read. Its result is withheld if anything failed meanwhile. */
-  async #read<Result>(task: (opened: Opened) => Promise<Result>): Promise<Result> {
-    const opened = this.#usable();
+  async #read<Result>(task: (opened: OpenState) => Promise<Result>): Promise<Result> {
+    const opened = this.#requireOpen();
     await this.#readable;
     return await this.#guard(async () => {
       for (;;) {
         const { engine } = opened;
         try {
-          return await withDescriptors(() => task(opened));
+          return await retryWhileOutOfDescriptors(() => task(opened));
         } catch (error) {
           // A read that was interrupted by a reopen is retried afterwards.
           await this.#readable;
@@ -359,26 +367,26 @@ class LevelStore implements AcceptorStore {
   }
 
   /** Runs modifications in submission order, which LevelDB's worker threads would not preserve. */
-  #change<Result>(task: () => Promise<Result>): Promise<Result> {
-    const change = this.#changes.then(() => this.#guard(task));
-    this.#changes = change.catch(() => undefined);
-    return change;
+  #enqueueChange<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#changes.then(() => this.#guard(task));
+    this.#changes = result.catch(() => undefined);
+    return result;
   }
 
   async #guard<Result>(task: () => Promise<Result>): Promise<Result> {
-    this.#assertSound();
+    this.#assertNotFailed();
     let result: Result;
     try {
       result = await task();
     } catch (error) {
-      throw this.#fail(this.#displacement() ?? error);
+      throw this.#fail(this.#displacementError() ?? error);
     }
-    this.#assertSound();
+    this.#assertNotFailed();
     return result;
   }
 
   /** If the whole directory was removed, report that instead of a single missing file. */
-  #displacement(): unknown {
+  #displacementError(): unknown {
     try {
       this.#opened?.engine.monitor.checkLock();
       return undefined;
@@ -387,24 +395,24 @@ class LevelStore implements AcceptorStore {
     }
   }
 
-  #assertSound(): void {
+  #assertNotFailed(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  #usable(): Opened {
-    this.#assertSound();
-    if (this.#closing !== undefined) throw this.#closed("is closed");
-    if (this.#opened === undefined) throw this.#closed("is not open yet");
+  #requireOpen(): OpenState {
+    this.#assertNotFailed();
+    if (this.#closing !== undefined) throw this.#closedError("is closed");
+    if (this.#opened === undefined) throw this.#closedError("is not open yet");
     return this.#opened;
   }
 
   /** Keeps the first error permanently: after a failed sync, a later one may succeed without the data (R18). */
   #fail(error: unknown): StoreError {
-    this.#failure ??= error instanceof StoreError ? error : failedError(this.#directory, error);
+    this.#failure ??= error instanceof StoreError ? error : toStoreError(this.#directory, error);
     return this.#failure;
   }
 
-  #closed(state: string): StoreError {
+  #closedError(state: string): StoreError {
     return new StoreError(this.#directory, { code: "CLOSED", what: `The store ${state}` });
   }
 }

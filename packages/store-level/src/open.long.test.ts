@@ -9,11 +9,11 @@ import { openLevelStore } from "./index.ts";
 import {
   batchOf,
   copyStore,
-  present,
+  requireDefined,
   registerAt,
   scratchDirectory,
   storeErrorOf,
-  storeOn,
+  createTestStore,
   withDatabase,
 } from "./level-store.test-support.ts";
 import { encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
@@ -34,19 +34,19 @@ async function storeWith(batches: number): Promise<string> {
 describe("opening a directory", () => {
   it("formats an empty directory, or a missing one at any depth", async () => {
     const directory = await scratchDirectory();
-    expect((await storeOn(join(directory, "a", "b")).open()).sequence).toBe(0);
+    expect((await createTestStore(join(directory, "a", "b")).open()).sequence).toBe(0);
     await mkdir(join(directory, "empty"));
-    expect((await storeOn(join(directory, "empty")).open()).sequence).toBe(0);
+    expect((await createTestStore(join(directory, "empty")).open()).sequence).toBe(0);
   });
 
   it("formats a directory left by an interrupted format, and an unused LevelDB database", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
     for (const name of ["LOCK", "LOG", "MANIFEST-000001", "000001.dbtmp"]) await writeFile(join(directory, name), "");
-    expect((await storeOn(directory).open()).sequence).toBe(0);
+    expect((await createTestStore(directory).open()).sequence).toBe(0);
     const unused = await scratchDirectory();
     await withDatabase(unused, async () => {});
-    expect((await storeOn(unused).open()).sequence).toBe(0);
+    expect((await createTestStore(unused).open()).sequence).toBe(0);
   });
 
   it("starts over after an interrupted first start, but not if any data was stored", async () => {
@@ -58,22 +58,22 @@ describe("opening a directory", () => {
       await mkdir(directory);
       const left = [...Object.entries(files), ...later.slice(0, count)];
       for (const [name, text] of left) await writeFile(join(directory, name), text);
-      expect((await storeOn(directory).open()).sequence).toBe(0);
+      expect((await createTestStore(directory).open()).sequence).toBe(0);
     }
     const member = await storeWith(3);
     await writeFile(join(member, "CURRENT"), files.CURRENT);
-    expect((await storeErrorOf(storeOn(member).open())).code).toBe("CORRUPT");
+    expect((await storeErrorOf(createTestStore(member).open())).code).toBe("CORRUPT");
   });
 
   it("rejects a directory that contains other files, and leaves them untouched", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
     await writeFile(join(directory, "thesis.txt"), "mine");
-    const error = await storeErrorOf(storeOn(directory).open());
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect(error.code).toBe("FOREIGN");
     expect(error.message).toContain("thesis.txt");
     expect(await readdir(directory)).toEqual(["thesis.txt"]);
-    expect((await storeErrorOf(storeOn(join(directory, "thesis.txt")).open())).code).toBe("FOREIGN");
+    expect((await storeErrorOf(createTestStore(join(directory, "thesis.txt")).open())).code).toBe("FOREIGN");
   });
 
   it.each([true, false])("rejects another program's LevelDB database (compressed: %s)", async (compression) => {
@@ -84,7 +84,7 @@ describe("opening a directory", () => {
     // Reopening flushes the written data to a table.
     await other.open();
     await other.close();
-    expect((await storeErrorOf(storeOn(directory).open())).code).toBe("FOREIGN");
+    expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("FOREIGN");
     const again = new Level(directory);
     expect(await again.get("key 99")).toBe("value ".repeat(1000));
     await again.close();
@@ -93,14 +93,14 @@ describe("opening a directory", () => {
   it("rejects a database that uses another key comparator", async () => {
     const directory = await storeWith(1);
     const manifest = (await readdir(directory)).find((name) => name.startsWith("MANIFEST"));
-    const bytes = await readFile(join(directory, present(manifest)));
+    const bytes = await readFile(join(directory, requireDefined(manifest)));
     const at = bytes.indexOf("leveldb.BytewiseComparator");
     bytes.write("leveldb.BitewiseComparator", at);
     const end = 7 + bytes.readUInt16LE(4);
     const crc = crc32c(bytes, 6, end);
     bytes.writeUInt32LE((((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0, 0);
-    await writeFile(join(directory, present(manifest)), bytes);
-    const error = await storeErrorOf(storeOn(directory).open());
+    await writeFile(join(directory, requireDefined(manifest)), bytes);
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual(["FOREIGN", expect.stringContaining("BitewiseComparator")]);
   });
 
@@ -109,7 +109,7 @@ describe("opening a directory", () => {
     await withDatabase(directory, (database) =>
       database.put(formatKey, encodeFormat({ binding: Buffer.alloc(16, 1), erasing: true, level: 1 })),
     );
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     expect(await store.open()).toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
     expect((await store.list(undefined, 10, 1000)).entries).toEqual([]);
   });
@@ -117,7 +117,7 @@ describe("opening a directory", () => {
   it("accepts an empty newer log, as left by a crash during recovery", async () => {
     const directory = await storeWith(3);
     await writeFile(join(directory, "000099.log"), "");
-    expect((await storeOn(directory).open()).sequence).toBe(3);
+    expect((await createTestStore(directory).open()).sequence).toBe(3);
   });
 });
 
@@ -126,7 +126,7 @@ describe("store metadata on open", () => {
     "reports the correct sequence number and register count after %i batches",
     async (batches) => {
       const directory = await storeWith(batches);
-      const store = storeOn(directory);
+      const store = createTestStore(directory);
       expect(await store.open()).toMatchObject({ sequence: batches, registers: batches });
       expect(await store.write(batchOf([], batches))).toBe(batches + 1);
     },
@@ -140,7 +140,7 @@ describe("store metadata on open", () => {
   ])("detects a lost batch: %i written, number %i missing", async (batches, dropped) => {
     const directory = await storeWith(batches);
     await withDatabase(directory, (database) => database.del(ringKey(dropped)));
-    const error = await storeErrorOf(storeOn(directory).open());
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
 
@@ -148,14 +148,14 @@ describe("store metadata on open", () => {
     const directory = await storeWith(100);
     const old: Buffer[] = [];
     await withDatabase(directory, async (database) => {
-      old.push(present(await database.get(ringKey(90))));
+      old.push(requireDefined(await database.get(ringKey(90))));
     });
     const longer = openLevelStore({ directory });
     await longer.open();
     for (let number = 101; number <= 170; number++) await longer.write(batchOf([], 100));
     await longer.close();
-    await withDatabase(directory, (database) => database.put(ringKey(90), present(old[0])));
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batch 154 is missing");
+    await withDatabase(directory, (database) => database.put(ringKey(90), requireDefined(old[0])));
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batch 154 is missing");
   });
 
   it.each([
@@ -164,7 +164,7 @@ describe("store metadata on open", () => {
   ])("is reported as incomplete if %s is missing", async (_what, code, key) => {
     const directory = await storeWith(1);
     await withDatabase(directory, (database) => database.del(key));
-    expect((await storeErrorOf(storeOn(directory).open())).code).toBe(code);
+    expect((await storeErrorOf(createTestStore(directory).open())).code).toBe(code);
   });
 
   it.each([
@@ -174,25 +174,25 @@ describe("store metadata on open", () => {
   ])("is reported as corrupt if the %s record is damaged", async (_what, key) => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, key));
-    const error = await storeErrorOf(storeOn(directory).open());
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect(error.code).toBe("CORRUPT");
     expect(error.directory).toBe(directory);
   });
 
   it("preserves the format level, and rejects a level that this release does not support", async () => {
     const directory = await storeWith(1);
-    const raised = async (level: number): Promise<void> => {
-      const store = storeOn(directory);
+    const writeLevel = async (level: number): Promise<void> => {
+      const store = createTestStore(directory);
       const { counter, registers: registersTotal } = await store.open();
       await store.write({ registers: [], meta: [], counter, registersTotal, level });
       await store.close();
     };
-    await raised(newestLevel);
-    const store = storeOn(directory);
+    await writeLevel(newestLevel);
+    const store = createTestStore(directory);
     expect(await store.open()).toMatchObject({ level: newestLevel, registers: 1 });
     await store.close();
-    await raised(newestLevel + 1);
-    const error = await storeErrorOf(storeOn(directory).open());
+    await writeLevel(newestLevel + 1);
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual([
       "UNSUPPORTED",
       expect.stringContaining(`format level ${newestLevel + 1}, but this release supports levels up to ${newestLevel}`),
@@ -202,12 +202,12 @@ describe("store metadata on open", () => {
   it("is rejected as unsupported if it has a later format version", async () => {
     const directory = await storeWith(1);
     await withDatabase(directory, async (database) => {
-      const record = present(await database.get(formatKey));
+      const record = requireDefined(await database.get(formatKey));
       record[0] = 3;
       record.writeUInt32LE(crc32(Buffer.concat([formatKey, record.subarray(0, -4)])), record.length - 4);
       await database.put(formatKey, record);
     });
-    expect((await storeErrorOf(storeOn(directory).open())).code).toBe("UNSUPPORTED");
+    expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("UNSUPPORTED");
   });
 
   it("binds records to their store, so that one from an erased copy is rejected as corrupt", async () => {
@@ -221,10 +221,12 @@ describe("store metadata on open", () => {
     await erased.close();
     const foreign: Buffer[] = [];
     await withDatabase(copy, async (database) => {
-      foreign.push(present(await database.get(textKey(kinds.register, "key 1"))));
+      foreign.push(requireDefined(await database.get(textKey(kinds.register, "key 1"))));
     });
-    await withDatabase(directory, (database) => database.put(textKey(kinds.register, "key 1"), present(foreign[0])));
-    const store = storeOn(directory);
+    await withDatabase(directory, (database) =>
+      database.put(textKey(kinds.register, "key 1"), requireDefined(foreign[0])),
+    );
+    const store = createTestStore(directory);
     await store.open();
     expect((await storeErrorOf(store.get(["key 1"]))).code).toBe("CORRUPT");
   });
@@ -234,7 +236,7 @@ describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected on read, and fails the store permanently", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     expect(await store.get(["key 1", "key 3"])).toEqual([registerAt(1, 10), registerAt(3, 10)]);
     const error = await storeErrorOf(store.get(["key 1", "key 2"]));
@@ -247,7 +249,7 @@ describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected when listed, and never skipped", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     expect((await store.list(undefined, 1, 1000)).entries).toHaveLength(1);
     expect((await storeErrorOf(store.list(undefined, 10, 1000))).code).toBe("CORRUPT");
@@ -256,10 +258,10 @@ describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected if a valid record is stored under the wrong key", async () => {
     const directory = await storeWith(3);
     await withDatabase(directory, async (database) => {
-      const record = present(await database.get(textKey(kinds.register, "key 1")));
+      const record = requireDefined(await database.get(textKey(kinds.register, "key 1")));
       await database.put(textKey(kinds.register, "key 3"), record);
     });
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     expect((await storeErrorOf(store.get(["key 3"]))).item).toBe('register "key 3"');
   });
@@ -279,14 +281,14 @@ describe("missing LevelDB files", () => {
     const name = (await readdir(directory)).find((file) =>
       typeof pattern === "string" ? file === pattern : pattern.test(file),
     );
-    await rm(join(directory, present(name)));
-    const error = await storeErrorOf(storeOn(directory).open());
+    await rm(join(directory, requireDefined(name)));
+    const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.item]).toEqual([code, `file ${name}`]);
   });
 });
 
 async function flipByte(database: Level<Buffer, Buffer>, key: Buffer): Promise<void> {
-  const record = present(await database.get(key));
+  const record = requireDefined(await database.get(key));
   const at = record.length >> 1;
   record[at] = (record[at] ?? 0) ^ 4;
   await database.put(key, record);

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { batchOf, present, registerAt, scratchDirectory, storeOn } from "./level-store.test-support.ts";
+import { batchOf, requireDefined, registerAt, scratchDirectory, createTestStore } from "./level-store.test-support.ts";
 
 const keys = 3_000;
 
 async function filledStore() {
-  const store = storeOn(await scratchDirectory());
+  const store = createTestStore(await scratchDirectory());
   await store.open();
   const registers = Array.from({ length: keys }, (_, at) => [`key ${at}`, registerAt(1, 200)] as const);
   await store.write(batchOf(registers, keys));
@@ -15,7 +15,7 @@ async function filledStore() {
 it("a snapshot that is closed while pages are being read does not fail the store", async () => {
   const store = await filledStore();
   for (let turns = 0; turns < 20; turns++) {
-    const snapshot = present(store.snapshot?.());
+    const snapshot = requireDefined(store.snapshot?.());
     // Each of these pages takes several calls to LevelDB.
     const pages = Promise.all([250, keys].map((entriesMax) => snapshot.list(undefined, entriesMax, 1e9)));
     for (let turn = 0; turn < turns; turn++) await nextTurn();
@@ -29,7 +29,7 @@ it("a snapshot that is closed while pages are being read does not fail the store
 
 it("a store closes while a page of a snapshot is being read", async () => {
   const store = await filledStore();
-  const snapshot = present(store.snapshot?.());
+  const snapshot = requireDefined(store.snapshot?.());
   const page = Promise.allSettled([snapshot.list(undefined, keys, 1e9)]);
   await nextTurn();
   await expect(Promise.all([snapshot.close(), store.close(), page])).resolves.toHaveLength(3);

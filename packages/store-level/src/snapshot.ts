@@ -9,7 +9,7 @@ export type Read = <Result>(task: (opened: { readonly engine: Engine }) => Promi
  * Takes a snapshot of the store. Writes continue, but LevelDB keeps the disk space of every value that the snapshot shows.
  * Closing it waits for the pages that are being read.
  */
-export function snapshotOf(
+export function createSnapshot(
   engine: Engine,
   read: Read,
   page: (range: PageRange, limits: PageLimits) => Promise<StorePage>,

@@ -1,9 +1,9 @@
 import type { StoreBatch } from "@quorate/replica";
 import type { Change } from "./engine.ts";
-import type { Reclaim } from "./disk-space/reclaim.ts";
+import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import { assertCount } from "./records/assert-count.ts";
 import { type RecordCodec, encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
-import type { Reserve } from "./disk-space/reserve.ts";
+import type { DiskReserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {
   readonly changes: readonly Change[];
@@ -12,13 +12,13 @@ export interface EncodedBatch {
 
 export interface BatchContext {
   readonly codec: RecordCodec;
-  readonly reserve: Pick<Reserve, "room">;
-  readonly reclaim: Pick<Reclaim, "note">;
+  readonly reserve: Pick<DiskReserve, "spaceState">;
+  readonly reclaimer: Pick<SpaceReclaimer, "recordGarbage">;
 }
 
 /** Encodes a batch as database changes. Throws before any state changes if something cannot be encoded. */
 export function encodeBatch(
-  { codec, reserve, reclaim }: BatchContext,
+  { codec, reserve, reclaimer }: BatchContext,
   sequence: number,
   batch: StoreBatch,
 ): EncodedBatch {
@@ -30,7 +30,7 @@ export function encodeBatch(
     const key = textKey(kinds.register, name);
     changes.push([key, register && codec.encodeRegister(key, register)]);
   }
-  if (reserve.room !== "ample") for (const [key] of changes) reclaim.note(key);
+  if (reserve.spaceState !== "ample") for (const [key] of changes) reclaimer.recordGarbage(key);
   for (const [name, value] of meta) {
     const key = textKey(kinds.meta, name);
     changes.push([key, value && codec.encodeMeta(key, value)]);

@@ -42,7 +42,7 @@ export interface PeerOptions {
 }
 
 /** Starts peers with real sockets on loopback. Call `stop` after the test. */
-export class GrpcBed {
+export class GrpcTestbed {
   readonly clock: Clock = clock;
   readonly #peers: GrpcPeer[] = [];
 
@@ -60,7 +60,7 @@ export class GrpcBed {
 async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
   const { receive, address, node = "n1", process = `process-${node}`, limits: own } = options;
   const all = { ...limits, ...own };
-  const { events, event, onEvent } = recorder();
+  const { events, event, onEvent } = createEventRecorder();
   const transport = createGrpcTransport({
     identity: () => ({
       cluster: "c1",
@@ -95,25 +95,25 @@ export function listen(server: Server, host: string): Promise<number> {
   });
 }
 
-function recorder() {
+function createEventRecorder() {
   const events: TransportEvent[] = [];
   const waiting = new Set<(event: TransportEvent) => void>();
   const onEvent = (event: TransportEvent): void => {
     events.push(event);
-    for (const offer of waiting) offer(event);
+    for (const onNextEvent of waiting) onNextEvent(event);
   };
   const event = (test: (event: TransportEvent) => boolean): Promise<TransportEvent> => {
     const known = events.find(test);
     if (known !== undefined) return Promise.resolve(known);
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error(`no such event among ${JSON.stringify(events)}`)), 5_000);
-      const offer = (next: TransportEvent): void => {
+      const onNextEvent = (next: TransportEvent): void => {
         if (!test(next)) return;
-        waiting.delete(offer);
+        waiting.delete(onNextEvent);
         clearTimeout(timer);
         resolve(next);
       };
-      waiting.add(offer);
+      waiting.add(onNextEvent);
     });
   };
   return { events, event, onEvent };

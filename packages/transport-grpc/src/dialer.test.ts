@@ -2,7 +2,7 @@ import type { ProposerId, StoreId } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { Dialer, type Endpoint } from "./dialer.ts";
 import type { TransportLimits } from "./options.ts";
-import type { End, PeerStream, StreamHooks } from "./peer-stream.ts";
+import type { StreamEnd, PeerStream, StreamHooks } from "./peer-stream.ts";
 
 const limits = { handshakeMs: 3_000, backoffMinMs: 50, backoffMaxMs: 3_000 } as TransportLimits;
 const longestMs = 300_000;
@@ -12,7 +12,7 @@ const hello = { protocol: 3, cluster: "c1", node: "n2", store: "s2" as StoreId, 
  * A peer that accepts a connection after `connectMs`, and completes the handshake `greetMs` later. It is partitioned
  * until `wholeAtMs`.
  */
-interface Place {
+interface SimulatedPeer {
   readonly connectMs: number;
   readonly greetMs: number;
   readonly wholeAtMs: number;
@@ -21,7 +21,10 @@ interface Place {
 }
 
 /** Returns the time from the start of dialing until a stream is established, or infinity if none ever is. */
-function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDoubtful: boolean): number {
+function timeToConnect(
+  { connectMs, greetMs, wholeAtMs, isProxied = false }: SimulatedPeer,
+  probeFirst: boolean,
+): number {
   const timers = new Set<{ readonly atMs: number; readonly task: () => void }>();
   let nowMs = 0;
   const after = (delayMs: number, task: () => void) => {
@@ -30,39 +33,39 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
     return () => void timers.delete(timer);
   };
   // TCP retransmits so late that a connection attempted during the partition is treated as lost.
-  const passes = (): boolean => nowMs >= wholeAtMs;
+  const isHealed = (): boolean => nowMs >= wholeAtMs;
   const endpoint: Endpoint = {
     open(timeoutMs, hooks: StreamHooks) {
       const cancels = [after(timeoutMs, () => stream.end({ kind: "peer-down", reason: "silence" }))];
       const stream = {
         startedAtMs: nowMs,
         hasConnected: false,
-        end(end: End) {
+        end(end: StreamEnd) {
           for (const cancel of cancels) cancel();
-          hooks.ended(stream as unknown as PeerStream, end);
+          hooks.onEnded(stream as unknown as PeerStream, end);
         },
       };
       const connected = () => {
         stream.hasConnected = true;
       };
-      if (passes() || isProxied) cancels.push(after(connectMs, connected));
-      if (passes()) {
+      if (isHealed() || isProxied) cancels.push(after(connectMs, connected));
+      if (isHealed()) {
         const greet = () => {
           for (const cancel of cancels) cancel();
-          hooks.greeted(stream as unknown as PeerStream, hello);
+          hooks.onHandshake(stream as unknown as PeerStream, hello);
         };
         cancels.push(after(connectMs + greetMs, greet));
       }
       return stream as unknown as PeerStream;
     },
-    probe({ goesOn, opened }) {
+    probe({ shouldContinue, onConnected }) {
       const cancels = new Set<() => void>();
-      const once = () => {
-        if (!goesOn()) return;
-        cancels.add(after(200, once));
-        if (passes() || isProxied) cancels.add(after(connectMs, () => opened(connectMs)));
+      const probeOnce = () => {
+        if (!shouldContinue()) return;
+        cancels.add(after(200, probeOnce));
+        if (isHealed() || isProxied) cancels.add(after(connectMs, () => onConnected(connectMs)));
       };
-      cancels.add(after(0, once));
+      cancels.add(after(0, probeOnce));
       return () => {
         for (const cancel of cancels) cancel();
       };
@@ -74,14 +77,14 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
     { clock: { now: () => nowMs, after, defer: () => undefined }, random: { uint32: () => 0 }, limits },
     {
       isWanted: () => true,
-      greeted: () => (reachedAtMs = nowMs),
-      received: () => undefined,
-      ended: () => undefined,
-      failed: () => undefined,
-      turned: () => undefined,
+      onHandshake: () => (reachedAtMs = nowMs),
+      onReceived: () => undefined,
+      onEnded: () => undefined,
+      onAttemptFailed: () => undefined,
+      onDialingChanged: () => undefined,
     },
   );
-  dialer.begin(isDoubtful);
+  dialer.begin(probeFirst);
   while (reachedAtMs === undefined) {
     const next = [...timers].toSorted((one, other) => one.atMs - other.atMs)[0];
     if (next === undefined || next.atMs > longestMs) return Number.POSITIVE_INFINITY;
@@ -96,9 +99,12 @@ describe("Dialer", () => {
   it("eventually connects, however slow the peer's connect and handshake are", () => {
     for (const connectMs of [1, 150, 300, 2_500]) {
       for (const greetMs of [1, 999, 1_500, 2_900, 20_000]) {
-        for (const isDoubtful of [false, true]) {
+        for (const probeFirst of [false, true]) {
           const endpoint = { connectMs, greetMs, wholeAtMs: 0 };
-          expect(reach(endpoint, isDoubtful), JSON.stringify({ ...endpoint, isDoubtful })).toBeLessThan(60_000);
+          expect(
+            timeToConnect(endpoint, probeFirst),
+            JSON.stringify({ ...endpoint, isDoubtful: probeFirst }),
+          ).toBeLessThan(60_000);
         }
       }
     }
@@ -106,14 +112,14 @@ describe("Dialer", () => {
 
   it("connects within 500 ms after a partition of any length heals", () => {
     for (const wholeAtMs of [0, 100, 250, 700, 3_100, 60_000]) {
-      const reachedAtMs = reach({ connectMs: 5, greetMs: 20, wholeAtMs }, true);
+      const reachedAtMs = timeToConnect({ connectMs: 5, greetMs: 20, wholeAtMs }, true);
       expect(reachedAtMs - wholeAtMs, `${wholeAtMs} ms`).toBeLessThan(500);
     }
   });
 
   it("connects soon after a partition heals, even if a proxy accepted connections during it", () => {
     for (const wholeAtMs of [0, 500, 3_100, 9_100, 20_000, 60_000]) {
-      const reachedAtMs = reach({ connectMs: 5, greetMs: 20, wholeAtMs, isProxied: true }, true);
+      const reachedAtMs = timeToConnect({ connectMs: 5, greetMs: 20, wholeAtMs, isProxied: true }, true);
       expect(reachedAtMs - wholeAtMs, `${wholeAtMs} ms`).toBeLessThan(1_200);
     }
   });

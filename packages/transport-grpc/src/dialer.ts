@@ -1,7 +1,7 @@
 import { backoffMs } from "./backoff.ts";
-import { type ProbeListener, probe } from "./connection-probe.ts";
+import { type ProbeListener, startProbing } from "./connection-probe.ts";
 import type { GrpcTransportOptions } from "./options.ts";
-import { type End, PeerStream, type StreamHooks } from "./peer-stream.ts";
+import { type StreamEnd, PeerStream, type StreamHooks } from "./peer-stream.ts";
 import { reasonOf } from "./codec/split.ts";
 import { placeOf } from "./target.ts";
 
@@ -21,25 +21,25 @@ const tlsMismatch = /Protocol error/;
  * cannot notify them unless they reach it, so a plaintext URL is retried with TLS after a protocol error. A TLS URL is
  * never downgraded.
  */
-export function endpointOf(address: string, options: GrpcTransportOptions): Endpoint {
+export function createEndpoint(address: string, options: GrpcTransportOptions): Endpoint {
   const secureAddress = address.replace(/^http:/i, "https:");
   let isSecure = false;
   return {
     open(timeoutMs, hooks) {
-      let isKnown = false;
+      let hasHandshake = false;
       return new PeerStream(isSecure ? secureAddress : address, options, timeoutMs, {
-        greeted(stream, hello) {
-          isKnown = true;
-          hooks.greeted(stream, hello);
+        onHandshake(stream, hello) {
+          hasHandshake = true;
+          hooks.onHandshake(stream, hello);
         },
-        received: (stream, bytes) => hooks.received(stream, bytes),
-        ended(stream, end) {
-          if (!isKnown) isSecure = !isSecure && options.encrypt !== undefined && tlsMismatch.test(end.reason);
-          hooks.ended(stream, end);
+        onReceived: (stream, bytes) => hooks.onReceived(stream, bytes),
+        onEnded(stream, end) {
+          if (!hasHandshake) isSecure = !isSecure && options.encrypt !== undefined && tlsMismatch.test(end.reason);
+          hooks.onEnded(stream, end);
         },
       });
     },
-    probe: (listener) => probe(placeOf(address), options.clock, listener),
+    probe: (listener) => startProbing(placeOf(address), options.clock, listener),
   };
 }
 
@@ -48,23 +48,23 @@ export interface DialerHooks extends StreamHooks {
   /** Whether a stream is still needed. */
   isWanted(): boolean;
   /** Called when a connection attempt fails. */
-  failed(end: End): void;
+  onAttemptFailed(end: StreamEnd): void;
   /** Called when dialing starts or stops. */
-  turned(isOn: boolean): void;
+  onDialingChanged(isDialing: boolean): void;
 }
 
 /** How long the first attempt runs before probing starts. */
-const aloneMs = 250;
+const probeDelayMs = 250;
 
 /** The maximum pause after a network failure. After a rejection by the peer, the full backoff applies. */
-const pauseMostMs = 200;
+const networkPauseMaxMs = 200;
 
 /**
  * A connected attempt gets this long for its handshake, or `handshakeWaitFactor` times the connect latency, before
  * another attempt starts.
  */
-const greetingMs = 1_000;
-const greetingFactor = 6;
+const handshakeWaitMs = 1_000;
+const handshakeWaitFactor = 6;
 
 /** The handshake timeout doubles after each consecutive timeout, at most this many times. */
 const doublingsMax = 3;
@@ -80,14 +80,14 @@ export class Dialer {
   readonly #endpoint: Endpoint;
   readonly #options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">;
   readonly #hooks: DialerHooks;
-  #isOn = false;
+  #isDialing = false;
   /** The streams still waiting for their handshake, oldest first. At most two. */
   #attempts: readonly PeerStream[] = [];
   #cancelPause: (() => void) | undefined;
   #stopProbing: (() => void) | undefined;
   #failures = 0;
   /** The number of consecutive attempts that timed out. */
-  #silences = 0;
+  #timeouts = 0;
   #quietUntilMs = 0;
 
   constructor(
@@ -100,38 +100,38 @@ export class Dialer {
     this.#hooks = hooks;
   }
 
-  get isOn(): boolean {
-    return this.#isOn;
+  get isDialing(): boolean {
+    return this.#isDialing;
   }
 
   /**
    * Starts dialing, unless it is already under way. With `probeFirst`, the address is probed before a stream is opened.
    */
-  begin(isDoubtful: boolean = this.#failures > 0): void {
-    if (this.#isSeeking) return;
-    this.#turn(true);
+  begin(probeFirst: boolean = this.#failures > 0): void {
+    if (this.#isRetryPending) return;
+    this.#setDialing(true);
     const pauseMs = this.#quietUntilMs - this.#options.clock.now();
     if (pauseMs > 0) this.#after(pauseMs, () => this.#probe());
-    else if (isDoubtful || this.#attempts.length > 0) this.#probe();
+    else if (probeFirst || this.#attempts.length > 0) this.#probe();
     else this.#open();
   }
 
   /** Resets the backoff and retries now, because the peer is known to be up. */
-  hurry(): void {
+  retryNow(): void {
     this.#failures = 0;
     this.#quietUntilMs = 0;
-    if (this.#isSeeking) this.#tryAgain(0);
+    if (this.#isRetryPending) this.#tryAgain(0);
   }
 
   /** Stops dialing, and ends all attempts. */
   stop(reason: string): void {
-    this.#rest();
+    this.#cancelRetry();
     this.#endAttempts(reason);
-    this.#turn(false);
+    this.#setDialing(false);
   }
 
   /** Whether a new attempt is scheduled or being probed for. */
-  get #isSeeking(): boolean {
+  get #isRetryPending(): boolean {
     return this.#cancelPause !== undefined || this.#stopProbing !== undefined;
   }
 
@@ -141,13 +141,13 @@ export class Dialer {
     for (const attempt of attempts) attempt.end({ kind: "peer-down", reason });
   }
 
-  #turn(isOn: boolean): void {
-    if (this.#isOn === isOn) return;
-    this.#isOn = isOn;
-    this.#hooks.turned(isOn);
+  #setDialing(isDialing: boolean): void {
+    if (this.#isDialing === isDialing) return;
+    this.#isDialing = isDialing;
+    this.#hooks.onDialingChanged(isDialing);
   }
 
-  #rest(): void {
+  #cancelRetry(): void {
     this.#cancelPause?.();
     this.#cancelPause = undefined;
     this.#stopProbing?.();
@@ -162,37 +162,37 @@ export class Dialer {
   }
 
   #probe(): void {
-    if (this.#stopProbing !== undefined || !this.#isOn) return;
+    if (this.#stopProbing !== undefined || !this.#isDialing) return;
     try {
       this.#stopProbing = this.#endpoint.probe({
-        goesOn: () => this.#goesOn(),
-        opened: (tookMs) => this.#tryAgain(tookMs),
+        shouldContinue: () => this.#shouldContinue(),
+        onConnected: (tookMs) => this.#tryAgain(tookMs),
       });
     } catch (error) {
-      this.#giveUp(error);
+      this.#failOnInvalidAddress(error);
     }
   }
 
   /** Returns whether a stream is still needed. If not, running attempts may finish, but no new one starts. */
-  #goesOn(): boolean {
+  #shouldContinue(): boolean {
     if (this.#hooks.isWanted()) return true;
-    this.#rest();
-    if (this.#attempts.length === 0) this.#turn(false);
+    this.#cancelRetry();
+    if (this.#attempts.length === 0) this.#setDialing(false);
     return false;
   }
 
   /** Called when the address accepts connections. `tookMs` is the latest connect latency. */
   #tryAgain(tookMs: number): void {
     const nowMs = this.#options.clock.now();
-    if (nowMs < this.#quietUntilMs || !this.#goesOn()) return;
+    if (nowMs < this.#quietUntilMs || !this.#shouldContinue()) return;
     const [oldest, other] = this.#attempts;
     const last = other ?? oldest;
     if (last !== undefined) {
       const ageMs = nowMs - last.startedAtMs;
-      const timeoutMs = Math.max(greetingMs, greetingFactor * tookMs);
+      const timeoutMs = Math.max(handshakeWaitMs, handshakeWaitFactor * tookMs);
       if (last.hasConnected && ageMs < timeoutMs) {
         // The network path works. Until the last attempt is overdue, more connections would only load the peer.
-        this.#rest();
+        this.#cancelRetry();
         return this.#after(timeoutMs - ageMs, () => this.#probe());
       }
       // An unconnected attempt is overdue once a probe that started after it has connected.
@@ -207,47 +207,47 @@ export class Dialer {
 
   #open(): void {
     const hooks = this.#hooks;
-    const timeoutMs = this.#options.limits.handshakeMs * 2 ** Math.min(this.#silences, doublingsMax);
+    const timeoutMs = this.#options.limits.handshakeMs * 2 ** Math.min(this.#timeouts, doublingsMax);
     try {
       const attempt = this.#endpoint.open(timeoutMs, {
-        greeted: (stream, hello) => {
+        onHandshake: (stream, hello) => {
           this.#attempts = this.#attempts.filter((other) => other !== stream);
           this.#failures = 0;
-          this.#silences = 0;
-          this.#rest();
-          hooks.greeted(stream, hello);
+          this.#timeouts = 0;
+          this.#cancelRetry();
+          hooks.onHandshake(stream, hello);
           this.#endAttempts("another connection attempt succeeded");
-          this.#turn(false);
+          this.#setDialing(false);
         },
-        received: (stream, bytes) => hooks.received(stream, bytes),
-        ended: (stream, end) => {
-          if (!this.#attempts.includes(stream)) return hooks.ended(stream, end);
-          if (2 * (this.#options.clock.now() - stream.startedAtMs) > timeoutMs) this.#silences++;
-          this.#failed(stream, end);
+        onReceived: (stream, bytes) => hooks.onReceived(stream, bytes),
+        onEnded: (stream, end) => {
+          if (!this.#attempts.includes(stream)) return hooks.onEnded(stream, end);
+          if (2 * (this.#options.clock.now() - stream.startedAtMs) > timeoutMs) this.#timeouts++;
+          this.#onAttemptFailed(stream, end);
         },
       });
       this.#attempts = [...this.#attempts, attempt];
-      if (!this.#isSeeking) this.#after(aloneMs, () => this.#probe());
+      if (!this.#isRetryPending) this.#after(probeDelayMs, () => this.#probe());
     } catch (error) {
-      this.#giveUp(error);
+      this.#failOnInvalidAddress(error);
     }
   }
 
-  #failed(stream: PeerStream, end: End): void {
+  #onAttemptFailed(stream: PeerStream, end: StreamEnd): void {
     const { clock, limits, random } = this.#options;
     this.#attempts = this.#attempts.filter((other) => other !== stream);
     this.#failures++;
     const pauseMs = backoffMs(this.#failures, limits, random);
-    this.#quietUntilMs = clock.now() + (end.kind === "refused" ? pauseMs : Math.min(pauseMostMs, pauseMs));
-    this.#hooks.failed(end);
-    if (!this.#goesOn() || this.#stopProbing !== undefined) return;
+    this.#quietUntilMs = clock.now() + (end.kind === "refused" ? pauseMs : Math.min(networkPauseMaxMs, pauseMs));
+    this.#hooks.onAttemptFailed(end);
+    if (!this.#shouldContinue() || this.#stopProbing !== undefined) return;
     this.#cancelPause?.();
     this.#after(this.#quietUntilMs - clock.now(), () => this.#probe());
   }
 
   /** Stops dialing because the address is invalid. */
-  #giveUp(error: unknown): void {
-    this.#hooks.failed({ kind: "peer-down", reason: reasonOf(error) });
+  #failOnInvalidAddress(error: unknown): void {
+    this.#hooks.onAttemptFailed({ kind: "peer-down", reason: reasonOf(error) });
     this.stop("the peer address is invalid");
   }
 }

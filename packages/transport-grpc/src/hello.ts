@@ -27,7 +27,7 @@ const helloKey = "quorate-hello-bin";
 /**
  * Builds this node's handshake. Release 0.1.0 rejects any other base version, so the highest one is sent separately.
  */
-export function greetingOf(identity: PeerIdentity): Metadata {
+export function handshakeMetadataOf(identity: PeerIdentity): Metadata {
   return helloMetadata({ ...identity, protocol: leastPeerProtocol, speaks: peerProtocol });
 }
 
@@ -43,24 +43,24 @@ export function helloMetadata({ cluster, speaks, ...hello }: Hello): Metadata {
   return metadata;
 }
 
-export type Greeting =
+export type HandshakeResult =
   | { readonly kind: "greeted"; readonly hello: Hello }
   /** The handshake was rejected. `reason` is written for the operator. */
   | { readonly kind: "refused"; readonly reason: string };
 
 /** The highest peer protocol version that the sender of the handshake supports. */
-export function spokenBy({ protocol, speaks }: Hello): number {
+export function highestProtocolOf({ protocol, speaks }: Hello): number {
   return Math.max(protocol, speaks ?? protocol);
 }
 
 /** The sender's store ID, or null if its store is still opening. */
-export function storeIn({ store }: Hello): StoreId | null {
+export function storeIdOf({ store }: Hello): StoreId | null {
   return store === "" ? null : store;
 }
 
 /** Parses and validates the peer's handshake metadata. */
-export function readHello(metadata: Metadata): Greeting {
-  const hello = helloIn(metadata);
+export function readHello(metadata: Metadata): HandshakeResult {
+  const hello = parseHello(metadata);
   if (hello === undefined) {
     return { kind: "refused", reason: `the peer did not send a valid ${helloKey} header` };
   }
@@ -69,7 +69,7 @@ export function readHello(metadata: Metadata): Greeting {
   return { kind: "refused", reason: `${versions}: run the same release of quorate on both` };
 }
 
-function helloIn(metadata: Metadata): Hello | undefined {
+function parseHello(metadata: Metadata): Hello | undefined {
   const bytes = metadata.get(helloKey)[0];
   if (!Buffer.isBuffer(bytes)) return undefined;
   try {

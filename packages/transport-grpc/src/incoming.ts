@@ -1,10 +1,10 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import type { Frame, PeerConnection, StoreId } from "@quorate/replica";
-import { type Hello, greetingOf, readHello, spokenBy, storeIn } from "./hello.ts";
+import { type Hello, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
-import { encodeWithin, reasonOf } from "./codec/split.ts";
+import { encodeWithinLimit, reasonOf } from "./codec/split.ts";
 
 /** A stream opened by a peer. Responses use the stream on which the request arrived. */
 export class IncomingLink implements PeerConnection {
@@ -26,14 +26,15 @@ export class IncomingLink implements PeerConnection {
     onEnded: (link: IncomingLink) => void,
   ) {
     this.address = call.getPeer();
-    this.protocol = spokenBy(hello);
-    this.store = storeIn(hello);
+    this.protocol = highestProtocolOf(hello);
+    this.store = storeIdOf(hello);
     this.#call = call;
     this.#options = options;
     this.#onEnded = onEnded;
-    const onDropped = (frames: number): void => this.#dropped(frames, "the peer is disconnected or reads too slowly");
+    const onDropped = (frames: number): void =>
+      this.#reportDropped(frames, "the peer is disconnected or reads too slowly");
     const { clock, limits } = options;
-    this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: false });
+    this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, resendsUnanswered: false });
     this.#queue.attach(call);
     // Without a listener, a stream error would crash the process.
     call.on("error", (error) => this.#end(reasonOf(error)));
@@ -46,7 +47,9 @@ export class IncomingLink implements PeerConnection {
 
   send(frame: Frame): void {
     if (!this.#isUp) return;
-    const encoded = encodeWithin(frame, this.#options.limits.frameBytesMax, (reason) => this.#dropped(1, reason));
+    const encoded = encodeWithinLimit(frame, this.#options.limits.frameBytesMax, (reason) =>
+      this.#reportDropped(1, reason),
+    );
     for (const bytes of encoded) this.#queue.push(bytes);
   }
 
@@ -57,7 +60,7 @@ export class IncomingLink implements PeerConnection {
 
   /** Ends the stream of a peer that is no longer trusted. Frames that still arrive are dropped. */
   revoke(reason: string): void {
-    refuse(this.#call, status.UNAUTHENTICATED, "UNAUTHENTICATED", reason);
+    rejectCall(this.#call, status.UNAUTHENTICATED, "UNAUTHENTICATED", reason);
   }
 
   #end(reason: string): void {
@@ -69,31 +72,36 @@ export class IncomingLink implements PeerConnection {
     this.#onEnded(this);
   }
 
-  #dropped(frames: number, reason: string): void {
+  #reportDropped(frames: number, reason: string): void {
     this.#options.onEvent({ kind: "dropped", address: this.address, frames, reason });
   }
 }
 
 /** Performs the handshake on an incoming stream. Returns the peer's handshake, or undefined if it was rejected. */
-export function greet(
+export function acceptHandshake(
   call: ServerDuplexStream<Buffer, Buffer>,
   { identity, onEvent }: GrpcTransportOptions,
 ): Hello | undefined {
-  const greeting = readHello(call.metadata);
+  const handshake = readHello(call.metadata);
   const address = call.getPeer();
   // Sent even on rejection, so that the peer can log which node it reached.
-  call.sendMetadata(greetingOf(identity()));
-  if (greeting.kind === "greeted") {
-    onEvent({ kind: "peer-up", direction: "incoming", address, hello: greeting.hello });
-    return greeting.hello;
+  call.sendMetadata(handshakeMetadataOf(identity()));
+  if (handshake.kind === "greeted") {
+    onEvent({ kind: "peer-up", direction: "incoming", address, hello: handshake.hello });
+    return handshake.hello;
   }
-  onEvent({ kind: "refused", direction: "incoming", address, reason: greeting.reason });
-  refuse(call, status.FAILED_PRECONDITION, "PROTOCOL_MISMATCH", greeting.reason);
+  onEvent({ kind: "refused", direction: "incoming", address, reason: handshake.reason });
+  rejectCall(call, status.FAILED_PRECONDITION, "PROTOCOL_MISMATCH", handshake.reason);
   return undefined;
 }
 
 /** Ends a stream with a status and a reason. */
-export function refuse(call: ServerDuplexStream<Buffer, Buffer>, code: status, reason: string, details: string): void {
+export function rejectCall(
+  call: ServerDuplexStream<Buffer, Buffer>,
+  code: status,
+  reason: string,
+  details: string,
+): void {
   const metadata = new Metadata();
   metadata.set("quorate-reason", reason);
   call.on("error", () => undefined);

@@ -1,11 +1,11 @@
 import type { Frame, PeerConnection, Message, StoreId } from "@quorate/replica";
-import { Dialer, endpointOf } from "./dialer.ts";
-import { type Hello, spokenBy, storeIn } from "./hello.ts";
+import { Dialer, createEndpoint } from "./dialer.ts";
+import { type Hello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
-import type { End, PeerStream } from "./peer-stream.ts";
+import type { StreamEnd, PeerStream } from "./peer-stream.ts";
 import { SendQueue } from "./send-queue.ts";
 import { StallDetector } from "./stall-detector.ts";
-import { encodeWithin } from "./codec/split.ts";
+import { encodeWithinLimit } from "./codec/split.ts";
 
 /** A link's callbacks to its transport. */
 export interface LinkHooks {
@@ -16,7 +16,7 @@ export interface LinkHooks {
 }
 
 /** How long a stalled stream has to respond once a replacement is ready. */
-const lastWordMs = 50;
+const replaceGraceMs = 50;
 
 /** How long frames from a replaced stream are still received. */
 const lingerMs = 3_000;
@@ -39,14 +39,14 @@ export class OutgoingLink implements PeerConnection {
   /** The stream that frames are sent on. */
   #stream: PeerStream | undefined;
   /** Set while the stream is suspected of having stalled. */
-  #cancelDoubt: (() => void) | undefined;
+  #cancelStallTimeout: (() => void) | undefined;
   /** A stream that completed its handshake while the current one is suspected. */
-  #rival: { readonly stream: PeerStream; readonly hello: Hello; readonly cancel: () => void } | undefined;
+  #replacement: { readonly stream: PeerStream; readonly hello: Hello; readonly cancel: () => void } | undefined;
   /** Replaced streams that are not closed yet. */
   readonly #replaced = new Set<PeerStream>();
   #peer: Hello | undefined;
   /** The last event reported for the peer, to suppress repeats. */
-  #reported: "peer-up" | End["kind"] | undefined;
+  #reported: "peer-up" | StreamEnd["kind"] | undefined;
   #onEnded: (() => void) | undefined;
   #isClosed = false;
 
@@ -55,25 +55,29 @@ export class OutgoingLink implements PeerConnection {
     this.#options = options;
     this.#hooks = hooks;
     const { clock, limits } = options;
-    const onDropped = (frames: number): void => this.#dropped(frames, "the peer is unreachable or reads too slowly");
-    this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: true });
-    this.#stallDetector = new StallDetector(clock, () => this.#doubt());
-    this.#dialer = new Dialer(endpointOf(address, options), options, {
+    const onDropped = (frames: number): void =>
+      this.#reportDropped(frames, "the peer is unreachable or reads too slowly");
+    this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, resendsUnanswered: true });
+    this.#stallDetector = new StallDetector(clock, () => this.#suspectStall());
+    this.#dialer = new Dialer(createEndpoint(address, options), options, {
       isWanted: () => this.#isWanted(),
-      greeted: (stream, hello) => this.#greeted(stream, hello),
-      received: (stream, bytes) => this.#received(stream, bytes),
-      ended: (stream, end) => this.#ended(stream, end),
-      failed: (end) => this.#report(end),
-      turned: (isOn) => (isOn ? hooks.opened(this) : this.#settle()),
+      onHandshake: (stream, hello) => this.#onHandshake(stream, hello),
+      onReceived: (stream, bytes) => this.#onReceived(stream, bytes),
+      onEnded: (stream, end) => this.#onStreamEnded(stream, end),
+      onAttemptFailed: (end) => this.#reportEnd(end),
+      onDialingChanged: (isDialing) => (isDialing ? hooks.opened(this) : this.#notifyIfIdle()),
     });
   }
 
   send(frame: Frame): void {
     if (this.#isClosed) return;
-    const encoded = encodeWithin(frame, this.#options.limits.frameBytesMax, (reason) => this.#dropped(1, reason));
+    const encoded = encodeWithinLimit(frame, this.#options.limits.frameBytesMax, (reason) =>
+      this.#reportDropped(1, reason),
+    );
     for (const bytes of encoded) {
       this.#queue.push(bytes);
-      if (this.#stream !== undefined && frame.messages.some(isAnswered)) this.#stallDetector.asked(bytes.length);
+      if (this.#stream !== undefined && frame.messages.some(expectsResponse))
+        this.#stallDetector.recordRequest(bytes.length);
     }
     if (this.#stream === undefined && !this.#queue.isEmpty) this.#dialer.begin();
   }
@@ -84,29 +88,29 @@ export class OutgoingLink implements PeerConnection {
   }
 
   /** Called when a peer opens a stream to this node. If it is this link's peer, it is known to be up. */
-  heardOf(hello: Hello): void {
+  onPeerConnected(hello: Hello): void {
     const isSame = hello.store !== "" && hello.store === this.#peer?.store;
     if (this.#isClosed || !isSame) return;
-    if (this.#stream === undefined) this.#dialer.hurry();
+    if (this.#stream === undefined) this.#dialer.retryNow();
     // The process at the other end of the stream has exited.
-    else if (hello.process !== this.#peer?.process) this.#doubt();
+    else if (hello.process !== this.#peer?.process) this.#suspectStall();
   }
 
   /** Ends the streams that were opened with an earlier credential. A new one opens if there is something to send. */
   reopen(): void {
     if (this.#isClosed) return;
-    this.#calm();
-    this.#dialer.hurry();
-    for (const stream of [...this.#replaced, this.#stream]) stream?.end(outdated);
+    this.#clearSuspicion();
+    this.#dialer.retryNow();
+    for (const stream of [...this.#replaced, this.#stream]) stream?.end(credentialsChanged);
   }
 
   /** Ends the stream and resolves when the peer has ended it too. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#calm();
-    for (const stream of this.#replaced) stream.end(leaving);
+    this.#clearSuspicion();
+    for (const stream of this.#replaced) stream.end(noLongerNeeded);
     const stream = this.#stream;
-    if (stream === undefined) return this.#dialer.stop(leaving.reason);
+    if (stream === undefined) return this.#dialer.stop(noLongerNeeded.reason);
     await new Promise<void>((resolve) => {
       this.#onEnded = resolve;
       stream.finish();
@@ -116,40 +120,44 @@ export class OutgoingLink implements PeerConnection {
   /** Closes all streams immediately, without sending queued frames. */
   abort(reason: string): void {
     this.#isClosed = true;
-    this.#calm();
+    this.#clearSuspicion();
     for (const stream of [...this.#replaced, this.#stream]) stream?.end({ kind: "peer-down", reason });
     this.#dialer.stop(reason);
   }
 
   get #isBusy(): boolean {
-    return this.#stream !== undefined || this.#dialer.isOn || this.#replaced.size > 0;
+    return this.#stream !== undefined || this.#dialer.isDialing || this.#replaced.size > 0;
   }
 
   #isWanted(): boolean {
     if (this.#isClosed) return false;
-    if (this.#stream !== undefined) return this.#cancelDoubt !== undefined;
-    this.#expire();
+    if (this.#stream !== undefined) return this.#cancelStallTimeout !== undefined;
+    this.#dropStaleFrames();
     return !this.#queue.isEmpty;
   }
 
   /** Drops stale frames. The first frames wait for the first connection attempt, however long it takes. */
-  #expire(): void {
+  #dropStaleFrames(): void {
     if (this.#reported !== undefined) this.#queue.expire();
   }
 
-  #greeted(stream: PeerStream, hello: Hello): void {
-    if (this.#isClosed) return stream.end(leaving);
-    if (this.#stream === undefined) return this.#take(stream, hello);
-    this.#rival = { stream, hello, cancel: this.#options.clock.after(lastWordMs, () => this.#replace()) };
+  #onHandshake(stream: PeerStream, hello: Hello): void {
+    if (this.#isClosed) return stream.end(noLongerNeeded);
+    if (this.#stream === undefined) return this.#useStream(stream, hello);
+    this.#replacement = {
+      stream,
+      hello,
+      cancel: this.#options.clock.after(replaceGraceMs, () => this.#switchToReplacement()),
+    };
   }
 
-  #take(stream: PeerStream, hello: Hello): void {
+  #useStream(stream: PeerStream, hello: Hello): void {
     this.#queue.detach();
-    this.#expire();
+    this.#dropStaleFrames();
     this.#stream = stream;
     this.#peer = hello;
-    this.protocol = spokenBy(hello);
-    this.store = storeIn(hello);
+    this.protocol = highestProtocolOf(hello);
+    this.store = storeIdOf(hello);
     if (this.#reported !== "peer-up") {
       this.#options.onEvent({ kind: "peer-up", direction: "outgoing", address: this.address, hello });
     }
@@ -158,97 +166,97 @@ export class OutgoingLink implements PeerConnection {
   }
 
   /** Switches to the new stream. Unanswered frames are resent, and frames from the old stream are still received. */
-  #replace(): void {
-    const [old, rival] = [this.#stream, this.#rival];
-    if (rival === undefined) return;
-    this.#rival = undefined;
-    rival.cancel();
-    this.#calm();
+  #switchToReplacement(): void {
+    const [old, replacement] = [this.#stream, this.#replacement];
+    if (replacement === undefined) return;
+    this.#replacement = undefined;
+    replacement.cancel();
+    this.#clearSuspicion();
     this.#stallDetector.stop();
     if (old !== undefined) {
       this.#replaced.add(old);
-      this.#options.clock.after(lingerMs, () => old.end(leaving));
+      this.#options.clock.after(lingerMs, () => old.end(noLongerNeeded));
     }
-    this.#take(rival.stream, rival.hello);
+    this.#useStream(replacement.stream, replacement.hello);
   }
 
-  #received(stream: PeerStream, bytes: Buffer): void {
+  #onReceived(stream: PeerStream, bytes: Buffer): void {
     if (stream === this.#stream) {
-      this.#stallDetector.heard();
-      this.#queue.answered();
-      if (this.#cancelDoubt !== undefined) this.#calm();
+      this.#stallDetector.recordResponse();
+      this.#queue.clearUnanswered();
+      if (this.#cancelStallTimeout !== undefined) this.#clearSuspicion();
     }
     this.#hooks.receive(bytes, this);
   }
 
   /** Called when the stream may have stalled. */
-  #doubt(): void {
+  #suspectStall(): void {
     const stream = this.#stream;
-    if (stream === undefined || this.#cancelDoubt !== undefined || this.#isClosed) return;
+    if (stream === undefined || this.#cancelStallTimeout !== undefined || this.#isClosed) return;
     const { clock, limits } = this.#options;
-    this.#cancelDoubt = clock.after(limits.handshakeMs, () => {
+    this.#cancelStallTimeout = clock.after(limits.handshakeMs, () => {
       stream.end({ kind: "peer-down", reason: `no response from the peer within ${limits.handshakeMs} ms` });
     });
-    stream.askForLife(() => {
-      if (stream !== this.#stream || this.#cancelDoubt === undefined) return;
-      this.#stallDetector.heard();
-      this.#calm();
+    stream.sendHealthCheck(() => {
+      if (stream !== this.#stream || this.#cancelStallTimeout === undefined) return;
+      this.#stallDetector.recordResponse();
+      this.#clearSuspicion();
     });
     this.#dialer.begin(true);
   }
 
   /** Clears the suspicion, because the stream responded or was closed. */
-  #calm(): void {
-    this.#cancelDoubt?.();
-    this.#cancelDoubt = undefined;
-    const rival = this.#rival;
-    this.#rival = undefined;
-    rival?.cancel();
-    rival?.stream.end(leaving);
+  #clearSuspicion(): void {
+    this.#cancelStallTimeout?.();
+    this.#cancelStallTimeout = undefined;
+    const replacement = this.#replacement;
+    this.#replacement = undefined;
+    replacement?.cancel();
+    replacement?.stream.end(noLongerNeeded);
     if (this.#stream !== undefined) this.#dialer.stop("the existing stream is still working");
   }
 
-  #ended(stream: PeerStream, end: End): void {
-    if (stream === this.#rival?.stream) {
-      this.#rival.cancel();
-      this.#rival = undefined;
+  #onStreamEnded(stream: PeerStream, end: StreamEnd): void {
+    if (stream === this.#replacement?.stream) {
+      this.#replacement.cancel();
+      this.#replacement = undefined;
     } else if (stream === this.#stream) {
       this.#stream = undefined;
       this.store = null;
-      this.#cancelDoubt?.();
-      this.#cancelDoubt = undefined;
+      this.#cancelStallTimeout?.();
+      this.#cancelStallTimeout = undefined;
       this.#stallDetector.stop();
       this.#queue.detach();
-      if (this.#rival !== undefined) return this.#replace();
-      this.#report(end);
+      if (this.#replacement !== undefined) return this.#switchToReplacement();
+      this.#reportEnd(end);
       if (this.#isWanted()) this.#dialer.begin(true);
     } else this.#replaced.delete(stream);
-    this.#settle();
+    this.#notifyIfIdle();
   }
 
   /** Notifies callers that are waiting for all streams to end. */
-  #settle(): void {
+  #notifyIfIdle(): void {
     if (this.#isBusy) return;
     this.#queue.reset();
     this.#onEnded?.();
     this.#hooks.ended(this);
   }
 
-  #report({ kind, reason }: End): void {
+  #reportEnd({ kind, reason }: StreamEnd): void {
     if (this.#reported !== kind) this.#options.onEvent({ kind, direction: "outgoing", address: this.address, reason });
     this.#reported = kind;
   }
 
-  #dropped(frames: number, reason: string): void {
+  #reportDropped(frames: number, reason: string): void {
     if (this.#isClosed) return;
     this.#options.onEvent({ kind: "dropped", address: this.address, frames, reason });
   }
 }
 
-const leaving: End = { kind: "peer-down", reason: "the stream is no longer needed" };
-const outdated: End = { kind: "peer-down", reason: "this node's credentials have changed" };
+const noLongerNeeded: StreamEnd = { kind: "peer-down", reason: "the stream is no longer needed" };
+const credentialsChanged: StreamEnd = { kind: "peer-down", reason: "this node's credentials have changed" };
 
 /** Whether the message gets a prompt response on the same stream. */
-function isAnswered({ kind, body }: Message): boolean {
+function expectsResponse({ kind, body }: Message): boolean {
   return kind === "question" && body.kind !== "forward" && body.kind !== "relay";
 }

@@ -2,7 +2,7 @@ import { Client, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { withCredential } from "./authentication.ts";
-import { type Hello, greetingOf, readHello } from "./hello.ts";
+import { type Hello, handshakeMetadataOf, readHello } from "./hello.ts";
 import { channelOptions } from "./options.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { PeerCredentials } from "./peer-credentials.ts";
@@ -11,22 +11,22 @@ import { reasonOf } from "./codec/split.ts";
 import { placeOf, targetOf } from "./target.ts";
 
 /** Why a stream ended, and whether one end rejected the other. */
-export interface End {
+export interface StreamEnd {
   readonly kind: "peer-down" | "refused";
   readonly reason: string;
 }
 
 /** A stream's callbacks to its link. None is called after `onEnded`. */
 export interface StreamHooks {
-  greeted(stream: PeerStream, hello: Hello): void;
-  received(stream: PeerStream, bytes: Buffer): void;
-  ended(stream: PeerStream, end: End): void;
+  onHandshake(stream: PeerStream, hello: Hello): void;
+  onReceived(stream: PeerStream, bytes: Buffer): void;
+  onEnded(stream: PeerStream, end: StreamEnd): void;
 }
 
 /** Every node serves this method. Any other gRPC server responds with a status that also proves it is reachable. */
-const lifeSignPath = "/grpc.health.v1.Health/Check";
-const lifeSigns: ReadonlySet<status> = new Set([status.UNIMPLEMENTED, status.NOT_FOUND]);
-const lifeSignMs = 3_000;
+const healthCheckPath = "/grpc.health.v1.Health/Check";
+const reachableStatuses: ReadonlySet<status> = new Set([status.UNIMPLEMENTED, status.NOT_FOUND]);
+const healthCheckTimeoutMs = 3_000;
 
 /** One stream to a peer and its dedicated connection, from the connection attempt until it ends. */
 export class PeerStream implements FrameSink {
@@ -36,8 +36,8 @@ export class PeerStream implements FrameSink {
   readonly #stream: ClientDuplexStream<Buffer, Buffer>;
   readonly #hooks: StreamHooks;
   readonly #cancelHandshake: () => void;
-  #hasGreeted = false;
-  #isOver = false;
+  #hasHandshake = false;
+  #hasEnded = false;
 
   /** Throws if the address is invalid. The peer must complete the handshake within `timeoutMs`. */
   constructor(
@@ -51,7 +51,7 @@ export class PeerStream implements FrameSink {
     this.#credentials = new PeerCredentials(placeOf(address), encrypt);
     this.#client = new Client(targetOf(address), this.#credentials, channelOptions(limits));
     const { path, requestSerialize, responseDeserialize } = exchangeMethod;
-    const hello = withCredential(greetingOf(identity()), authentication?.credential());
+    const hello = withCredential(handshakeMetadataOf(identity()), authentication?.credential());
     const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, hello);
     this.#stream = stream;
     this.#cancelHandshake = clock.after(timeoutMs, () => {
@@ -61,13 +61,13 @@ export class PeerStream implements FrameSink {
     stream.on("error", (error: ServiceError) => {
       // A revoked stream is reopened immediately, because this node has usually just learned the new credential, or is
       // about to.
-      const isRefused = error.code === status.UNAUTHENTICATED && !this.#hasGreeted;
-      this.end({ kind: isRefused ? "refused" : "peer-down", reason: reasonOf(error) });
+      const isRejected = error.code === status.UNAUTHENTICATED && !this.#hasHandshake;
+      this.end({ kind: isRejected ? "refused" : "peer-down", reason: reasonOf(error) });
     });
     stream.on("end", () => this.end({ kind: "peer-down", reason: "the peer ended the stream" }));
-    stream.on("metadata", (metadata) => this.#greeted(metadata));
+    stream.on("metadata", (metadata) => this.#onHandshake(metadata));
     stream.on("data", (bytes: Buffer) => {
-      if (!this.#isOver && this.#hasGreeted) hooks.received(this, bytes);
+      if (!this.#hasEnded && this.#hasHandshake) hooks.onReceived(this, bytes);
     });
   }
 
@@ -83,14 +83,22 @@ export class PeerStream implements FrameSink {
   /**
    * Sends a health check on the same connection and calls `onAlive` on a response, even if the stream is backlogged.
    */
-  askForLife(onAlive: () => void): void {
+  sendHealthCheck(onAlive: () => void): void {
     const empty = Buffer.alloc(0);
-    const same = (bytes: Buffer): Buffer => bytes;
-    const answered = (error: ServiceError | null): void => {
-      if (!this.#isOver && (error === null || lifeSigns.has(error.code))) onAlive();
+    const identityCodec = (bytes: Buffer): Buffer => bytes;
+    const onResponse = (error: ServiceError | null): void => {
+      if (!this.#hasEnded && (error === null || reachableStatuses.has(error.code))) onAlive();
     };
-    const options = { deadline: Date.now() + lifeSignMs };
-    this.#client.makeUnaryRequest(lifeSignPath, same, same, empty, new Metadata(), options, answered);
+    const options = { deadline: Date.now() + healthCheckTimeoutMs };
+    this.#client.makeUnaryRequest(
+      healthCheckPath,
+      identityCodec,
+      identityCodec,
+      empty,
+      new Metadata(),
+      options,
+      onResponse,
+    );
   }
 
   /** Half-closes the stream. The peer then ends it. */
@@ -99,22 +107,22 @@ export class PeerStream implements FrameSink {
   }
 
   /** Closes the stream and its connection immediately, and notifies the link. */
-  end(end: End): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+  end(end: StreamEnd): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
     this.#cancelHandshake();
     this.#stream.cancel();
     this.#client.close();
     this.#credentials.breakConnections();
-    this.#hooks.ended(this, end);
+    this.#hooks.onEnded(this, end);
   }
 
-  #greeted(metadata: Metadata): void {
-    if (this.#isOver) return;
-    const greeting = readHello(metadata);
-    if (greeting.kind === "refused") return this.end(greeting);
+  #onHandshake(metadata: Metadata): void {
+    if (this.#hasEnded) return;
+    const handshake = readHello(metadata);
+    if (handshake.kind === "refused") return this.end(handshake);
     this.#cancelHandshake();
-    this.#hasGreeted = true;
-    this.#hooks.greeted(this, greeting.hello);
+    this.#hasHandshake = true;
+    this.#hooks.onHandshake(this, handshake.hello);
   }
 }

@@ -4,7 +4,7 @@ import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grp
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
-import { GrpcBed, type GrpcPeer, listen } from "./bed.test-support.ts";
+import { GrpcTestbed, type GrpcPeer, listen } from "./bed.test-support.ts";
 import { type Hello, helloMetadata } from "./hello.ts";
 
 export const hello: Hello = {
@@ -33,14 +33,14 @@ export async function cleanUp(): Promise<void> {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 }
 
-export function openBed(): GrpcBed {
-  const bed = new GrpcBed();
+export function openTestbed(): GrpcTestbed {
+  const bed = new GrpcTestbed();
   cleanups.push(() => bed.stop());
   return bed;
 }
 
 /** Opens a stream of raw bytes to a peer, as a faulty or incompatible node would. */
-export function openRaw({ address }: GrpcPeer, metadata: Metadata): ClientDuplexStream<Buffer, Buffer> {
+export function openRawStream({ address }: GrpcPeer, metadata: Metadata): ClientDuplexStream<Buffer, Buffer> {
   const client = new Client(new URL(address).host, credentials.createInsecure());
   cleanups.push(() => client.close());
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -50,13 +50,13 @@ export function openRaw({ address }: GrpcPeer, metadata: Metadata): ClientDuplex
   return stream;
 }
 
-export function messageOf(number: number, value: Uint8Array): Message {
+export function acceptMessage(number: number, value: Uint8Array): Message {
   const ballot = { epoch: 1, counter: 1, proposer: hello.process };
   return { kind: "question", attempt: number, body: { kind: "accept", key: "k", ballot, value, next: undefined } };
 }
 
-export function question(number: number, value: Uint8Array = new Uint8Array(0)): Frame {
-  return frameWith([messageOf(number, value)], number);
+export function requestFrame(number: number, value: Uint8Array = new Uint8Array(0)): Frame {
+  return frameWith([acceptMessage(number, value)], number);
 }
 
 /** Collects received frames, and lets a test wait until they satisfy a predicate. */
@@ -88,12 +88,12 @@ export function isKind(kind: EventKind): (event: { readonly kind: EventKind }) =
   return (event) => event.kind === kind;
 }
 
-export function up(peer: GrpcPeer, direction: "incoming" | "outgoing"): Promise<unknown> {
+export function waitForPeerUp(peer: GrpcPeer, direction: "incoming" | "outgoing"): Promise<unknown> {
   return peer.event((event) => event.kind === "peer-up" && event.direction === direction);
 }
 
 /** Repeats `act` until `done` returns true. Throws after 5 seconds. */
-export async function insist(act: () => void, done: () => boolean): Promise<void> {
+export async function repeatUntil(act: () => void, done: () => boolean): Promise<void> {
   const deadline = performance.now() + 5_000;
   while (!done()) {
     if (performance.now() > deadline) throw new Error("it did not happen within 5 s");
@@ -103,7 +103,7 @@ export async function insist(act: () => void, done: () => boolean): Promise<void
 }
 
 /** Starts a server that accepts connections but never sends anything. */
-export async function openSilent() {
+export async function openSilentServer() {
   let connections = 0;
   let closed = 0;
   const server = createServer((socket) => {
@@ -117,7 +117,7 @@ export async function openSilent() {
     address,
     connections: () => connections,
     untilClosed: (count: number) =>
-      insist(
+      repeatUntil(
         () => undefined,
         () => closed >= count,
       ),
@@ -128,7 +128,7 @@ export async function openSilent() {
  * Starts a TCP proxy in front of a peer. `freeze` keeps the existing connections open but stops forwarding on them.
  * `hold` also does so for new connections, and `release` resumes forwarding for connections opened afterwards.
  */
-export async function openRelay(target: string) {
+export async function openTcpProxy(target: string) {
   const sockets = new Set<Socket>();
   const { hostname, port } = new URL(target);
   let isHolding = false;
@@ -184,24 +184,24 @@ async function listenTcp(server: TcpServer, sockets: Set<Socket>): Promise<strin
  * Starts a server that responds to each stream with `peerHello` after `handshakeDelayMs`, and passes the stream to
  * `serve`. It responds to health checks, and calls `onHealthCheck` for each.
  */
-export async function openForeign(
-  says: Hello,
+export async function openFakePeer(
+  peerHello: Hello,
   serve: (call: ServerDuplexStream<Buffer, Buffer>) => void,
-  onAsked: () => void = () => undefined,
-  greetingMs: number = 0,
+  onHealthCheck: () => void = () => undefined,
+  handshakeDelayMs: number = 0,
 ): Promise<string> {
   const server = new Server();
   cleanups.push(() => server.forceShutdown());
   const Exchange = (call: ServerDuplexStream<Buffer, Buffer>): void => {
     call.on("error", () => undefined);
-    const greet = (): void => call.sendMetadata(helloMetadata(says));
-    if (greetingMs === 0) greet();
-    else setTimeout(greet, greetingMs);
+    const sendHello = (): void => call.sendMetadata(helloMetadata(peerHello));
+    if (handshakeDelayMs === 0) sendHello();
+    else setTimeout(sendHello, handshakeDelayMs);
     serve(call);
   };
-  const Check = (_call: unknown, answer: sendUnaryData<Buffer>): void => {
-    onAsked();
-    answer(null, Buffer.alloc(0));
+  const Check = (_call: unknown, respond: sendUnaryData<Buffer>): void => {
+    onHealthCheck();
+    respond(null, Buffer.alloc(0));
   };
   server.addService({ Exchange: exchangeMethod, Check: healthMethod }, { Exchange, Check });
   return `http://127.0.0.1:${await listen(server, "127.0.0.1:0")}`;

@@ -26,7 +26,7 @@ export interface SendQueueOptions {
   readonly clock: { now(): number };
   readonly onDropped: (frames: number) => void;
   /** Whether frames that got no response on one stream are resent on the next one. */
-  readonly repeats: boolean;
+  readonly resendsUnanswered: boolean;
 }
 
 /**
@@ -53,14 +53,14 @@ export class SendQueue {
     let dropped = 0;
     while (this.#waitingBytes + this.#inFlightBytes > bytesMax && this.#shift() !== undefined) dropped++;
     if (dropped > 0) onDropped(dropped);
-    this.#pump();
+    this.#flush();
   }
 
   /** Attaches a newly opened stream. Frames that the previous stream left unanswered are sent first. */
   attach(sink: FrameSink): void {
     this.detach();
     this.#sink = sink;
-    this.#pump();
+    this.#flush();
   }
 
   /** Detaches the stream and requeues its unanswered frames. */
@@ -69,11 +69,11 @@ export class SendQueue {
     this.#inFlightBytes = 0;
     this.#waiting = [...this.#unanswered, ...this.#waiting];
     this.#waitingBytes += this.#unansweredBytes;
-    this.answered();
+    this.clearUnanswered();
   }
 
   /** Called when the peer responds: the stream works, so sent frames need not be kept. */
-  answered(): void {
+  clearUnanswered(): void {
     if (this.#unanswered.length === 0) return;
     this.#unanswered = [];
     this.#unansweredBytes = 0;
@@ -101,7 +101,7 @@ export class SendQueue {
     return this.#waiting.length === 0;
   }
 
-  #pump(): void {
+  #flush(): void {
     const sink = this.#sink;
     if (sink === undefined) return;
     while (this.#inFlightBytes < inFlightBytesMax) {
@@ -109,20 +109,20 @@ export class SendQueue {
       if (entry === undefined) return;
       const weight = weightOf(entry.frame);
       this.#inFlightBytes += weight;
-      if (this.#options.repeats) this.#keep(entry, weight);
+      if (this.#options.resendsUnanswered) this.#trackUnanswered(entry, weight);
       sink.write(entry.frame, () => {
         // Ignore a late callback from a previous stream.
         if (this.#sink !== sink) return;
         this.#inFlightBytes -= weight;
-        this.#pump();
+        this.#flush();
       });
     }
   }
 
-  #keep(entry: Entry, weight: number): void {
+  #trackUnanswered(entry: Entry, weight: number): void {
     // A large frame is slow to transfer anyway, and resending it would double the delay.
     if (weight > unansweredBytesMax / 4) return;
-    if (this.#unansweredBytes + weight > unansweredBytesMax) this.answered();
+    if (this.#unansweredBytes + weight > unansweredBytesMax) this.clearUnanswered();
     this.#unanswered.push(entry);
     this.#unansweredBytes += weight;
   }

@@ -20,7 +20,7 @@ function write(payload: Uint8Array): Change<undefined> {
   return () => ({ kind: "write", payload, output: undefined });
 }
 
-function names({ replica }: ServedReplica): readonly string[] {
+function memberNamesOf({ replica }: ServedReplica): readonly string[] {
   const { configuration } = replica.status();
   return configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).toSorted() : [];
 }
@@ -34,7 +34,7 @@ it("copies a value larger than the default frame size to a new member", async ()
   await removeMember(a.replica, "a", deadline());
   await a.close();
   expect((await b.replica.read("key", deadline()))?.payload.length).toBe(limits.payloadBytesMax);
-  expect(names(b)).toEqual(["b"]);
+  expect(memberNamesOf(b)).toEqual(["b"]);
 });
 
 it("rejects invalid member additions and removals with the matching reason", async () => {
@@ -55,7 +55,7 @@ it("keeps every member whose addition succeeded when additions race", async () =
   const results = await Promise.allSettled([b, c].map((member) => addMember(a.replica, member, deadline())));
   const added = ["b", "c"].filter((_, index) => results[index]?.status === "fulfilled");
   expect(added).not.toEqual([]);
-  expect(names(a)).toEqual(["a", ...added]);
+  expect(memberNamesOf(a)).toEqual(["a", ...added]);
 });
 
 it("calls onFatal when the store fails", async () => {

@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-function listen() {
+function createDetector() {
   let noticed = 0;
   let pausedMs = 0;
   const clock = {
@@ -29,11 +29,11 @@ function listen() {
 
 describe("StallDetector", () => {
   it("reports an unanswered request once, and nothing while no request is outstanding", () => {
-    const { stallDetector, noticed } = listen();
+    const { stallDetector, noticed } = createDetector();
     vi.advanceTimersByTime(10_000);
     expect(noticed()).toBe(0);
-    stallDetector.asked(100);
-    stallDetector.asked(100);
+    stallDetector.recordRequest(100);
+    stallDetector.recordRequest(100);
     vi.advanceTimersByTime(400);
     expect(noticed()).toBe(1);
     vi.advanceTimersByTime(10_000);
@@ -41,11 +41,11 @@ describe("StallDetector", () => {
   });
 
   it("extends its timeout according to the peer's recent latency", () => {
-    const { stallDetector, noticed } = listen();
-    stallDetector.asked(100);
+    const { stallDetector, noticed } = createDetector();
+    stallDetector.recordRequest(100);
     vi.advanceTimersByTime(200);
-    stallDetector.heard();
-    stallDetector.asked(100);
+    stallDetector.recordResponse();
+    stallDetector.recordRequest(100);
     vi.advanceTimersByTime(500);
     expect(noticed()).toBe(0);
     vi.advanceTimersByTime(500);
@@ -53,13 +53,13 @@ describe("StallDetector", () => {
   });
 
   it("does not count a pause of the local process toward the timeout", () => {
-    const { stallDetector, pause, noticed } = listen();
-    stallDetector.asked(100);
+    const { stallDetector, pause, noticed } = createDetector();
+    stallDetector.recordRequest(100);
     pause(5_000);
     // The timer fires late, before the responses that arrived during the pause have been read.
     vi.advanceTimersByTime(260);
     expect(noticed()).toBe(0);
-    stallDetector.heard();
+    stallDetector.recordResponse();
     vi.advanceTimersByTime(10_000);
     expect(noticed()).toBe(0);
   });

@@ -9,7 +9,7 @@ afterEach(() => {
 });
 
 /** Blocks the event loop, so that its cached time is stale. */
-function work(): void {
+function blockEventLoop(): void {
   const untilMs = performance.now() + busyMs;
   while (performance.now() < untilMs);
 }
@@ -17,7 +17,7 @@ function work(): void {
 test("a timer does not fire before its delay has elapsed, even if the event loop's cached time is stale", async () => {
   const startedAtMs = await new Promise<number>((resolve) => {
     setImmediate(() => {
-      work();
+      blockEventLoop();
       resolve(systemClock.now());
     });
   });

@@ -9,7 +9,7 @@ const { clearTimeout, setImmediate, setTimeout } = globalThis;
 const now = performance.now.bind(performance);
 
 /** Callers pass the time left until a deadline, which may be past or far away. Node.js warns outside this range. */
-function clamped(delayMs: number): number {
+function clampDelay(delayMs: number): number {
   return Math.min(Math.max(0, delayMs), 2 ** 31 - 1);
 }
 
@@ -21,10 +21,10 @@ export const systemClock: Clock = {
     const run = (): void => {
       // Timers count whole milliseconds from the event loop's cached time, so they can fire early.
       const earlyMs = dueAtMs - now();
-      if (earlyMs > 0) timer = setTimeout(run, clamped(Math.ceil(earlyMs)));
+      if (earlyMs > 0) timer = setTimeout(run, clampDelay(Math.ceil(earlyMs)));
       else task();
     };
-    let timer = setTimeout(run, clamped(delayMs));
+    let timer = setTimeout(run, clampDelay(delayMs));
     return () => clearTimeout(timer);
   },
   wall: () => Date.now(),

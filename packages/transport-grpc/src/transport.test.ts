@@ -4,37 +4,37 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { type PeerConnection, leastPeerProtocol, peerProtocol } from "@quorate/replica";
 import { frameWith, transportSuite } from "@quorate/replica/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { GrpcBed } from "./bed.test-support.ts";
+import { GrpcTestbed } from "./bed.test-support.ts";
 import { encodeFrame } from "./codec/encode.ts";
 import { helloMetadata } from "./hello.ts";
 import {
   cleanUp,
   hello,
-  insist,
+  repeatUntil,
   isKind,
-  messageOf,
-  openBed,
-  openForeign,
+  acceptMessage,
+  openTestbed,
+  openFakePeer,
   openInbox,
-  openRaw,
-  openRelay,
-  question,
-  up,
+  openRawStream,
+  openTcpProxy,
+  requestFrame,
+  waitForPeerUp,
 } from "./peers.test-support.ts";
 
 transportSuite({ describe, it }, async () => {
-  const bed = new GrpcBed();
+  const testbed = new GrpcTestbed();
   return {
-    clock: bed.clock,
-    start: (receive, address) => bed.start(address === undefined ? { receive } : { receive, address }),
-    stop: () => bed.stop(),
+    clock: testbed.clock,
+    start: (receive, address) => testbed.start(address === undefined ? { receive } : { receive, address }),
+    stop: () => testbed.stop(),
   };
 });
 
 afterEach(cleanUp);
 
 it("raises the HTTP/2 flow control windows of an incoming peer connection to 1 MiB", async () => {
-  const peer = await openBed().start();
+  const peer = await openTestbed().start();
   const connection = connect(peer.address);
   try {
     const { path } = exchangeMethod;
@@ -53,9 +53,9 @@ it("raises the HTTP/2 flow control windows of an incoming peer connection to 1 M
 
 describe("the handshake", () => {
   it("gives each end the other's identity", async () => {
-    const bed = openBed();
-    const [a, b] = [await bed.start({ node: "a" }), await bed.start({ node: "b" })];
-    a.transport.connect(b.address).send(question(1));
+    const testbed = openTestbed();
+    const [a, b] = [await testbed.start({ node: "a" }), await testbed.start({ node: "b" })];
+    a.transport.connect(b.address).send(requestFrame(1));
     const [atA, atB] = await Promise.all([a.event(isKind("peer-up")), b.event(isKind("peer-up"))]);
     const common = { protocol: leastPeerProtocol, cluster: "c1" };
     expect(atA).toMatchObject({ direction: "outgoing", hello: { ...common, node: "b", store: "store-b" } });
@@ -63,26 +63,29 @@ describe("the handshake", () => {
   });
 
   it("exchanges the highest supported protocol version, and treats a peer that sends none as release 0.1.0", async () => {
-    const bed = openBed();
+    const testbed = openTestbed();
     const links: PeerConnection[] = [];
-    const [a, b] = [await bed.start({ node: "a" }), await bed.start({ receive: (_, from) => links.push(from) })];
+    const [a, b] = [
+      await testbed.start({ node: "a" }),
+      await testbed.start({ receive: (_, from) => links.push(from) }),
+    ];
     const link = a.transport.connect(b.address);
     expect(link.protocol).toBeUndefined();
-    link.send(question(1));
+    link.send(requestFrame(1));
     await vi.waitFor(() => expect(links.map(({ protocol }) => protocol)).toEqual([peerProtocol]));
-    await up(a, "outgoing");
+    await waitForPeerUp(a, "outgoing");
     expect(link.protocol).toBe(peerProtocol);
-    openRaw(b, helloMetadata(hello)).write(encodeFrame(question(1)));
+    openRawStream(b, helloMetadata(hello)).write(encodeFrame(requestFrame(1)));
     await vi.waitFor(() => expect(links.map(({ protocol }) => protocol)).toEqual([peerProtocol, 3]));
-    const old = a.transport.connect(await openForeign(hello, () => undefined));
-    old.send(question(1));
+    const old = a.transport.connect(await openFakePeer(hello, () => undefined));
+    old.send(requestFrame(1));
     await vi.waitFor(() => expect(old.protocol).toBe(3));
     expect(hello.protocol).toBe(3);
   });
 
   it("rejects a peer with a different base protocol version, and reports the reason to it", async () => {
-    const peer = await openBed().start({ node: "a" });
-    const stream = openRaw(peer, helloMetadata({ ...hello, protocol: 99 }));
+    const peer = await openTestbed().start({ node: "a" });
+    const stream = openRawStream(peer, helloMetadata({ ...hello, protocol: 99 }));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(error.details).toContain("raw uses version 99");
@@ -91,11 +94,11 @@ describe("the handshake", () => {
   });
 
   it("rejects a stream whose handshake header is missing or undecodable", async () => {
-    const peer = await openBed().start();
+    const peer = await openTestbed().start();
     const broken = new Metadata();
     broken.set("quorate-hello-bin", Buffer.of(0xff, 0xff));
     for (const metadata of [new Metadata(), broken]) {
-      const stream = openRaw(peer, metadata);
+      const stream = openRawStream(peer, metadata);
       const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
       expect(error.details).toContain("did not send a valid");
     }
@@ -103,17 +106,17 @@ describe("the handshake", () => {
   });
 
   it("sends no frames to a server with a different base protocol version, and reports it once", async () => {
-    const bed = openBed();
-    const a = await bed.start({ limits: { backoffMaxMs: 20 } });
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: { backoffMaxMs: 20 } });
     let streams = 0;
     let frames = 0;
-    const address = await openForeign({ ...hello, protocol: hello.protocol + 1 }, (call) => {
+    const address = await openFakePeer({ ...hello, protocol: hello.protocol + 1 }, (call) => {
       streams++;
       call.on("data", () => frames++);
     });
     const link = a.transport.connect(address);
-    await insist(
-      () => link.send(question(1)),
+    await repeatUntil(
+      () => link.send(requestFrame(1)),
       () => streams >= 3,
     );
     expect(frames).toBe(0);
@@ -125,36 +128,36 @@ describe("the handshake", () => {
 describe("malformed frames", () => {
   it("are dropped and reported without ending the stream", async () => {
     const inbox = openInbox();
-    const peer = await openBed().start({ receive: inbox.receive });
-    const stream = openRaw(peer, helloMetadata(hello));
+    const peer = await openTestbed().start({ receive: inbox.receive });
+    const stream = openRawStream(peer, helloMetadata(hello));
     stream.write(Buffer.of(0xff, 0xff, 0xff));
-    stream.write(encodeFrame(question(1)).subarray(0, -3));
-    stream.write(encodeFrame(question(2)));
+    stream.write(encodeFrame(requestFrame(1)).subarray(0, -3));
+    stream.write(encodeFrame(requestFrame(2)));
     await inbox.until((frames) => frames.length > 0);
-    expect(inbox.frames).toEqual([question(2)]);
+    expect(inbox.frames).toEqual([requestFrame(2)]);
     expect(peer.events.filter(isKind("malformed"))).toHaveLength(2);
   });
 
   it("end only their own stream if they exceed the size limit", async () => {
     const inbox = openInbox();
-    const peer = await openBed().start({ receive: inbox.receive, limits: { frameBytesMax: 1_000 } });
-    const large = openRaw(peer, helloMetadata(hello));
-    large.write(encodeFrame(question(1, new Uint8Array(100_000))));
+    const peer = await openTestbed().start({ receive: inbox.receive, limits: { frameBytesMax: 1_000 } });
+    const large = openRawStream(peer, helloMetadata(hello));
+    large.write(encodeFrame(requestFrame(1, new Uint8Array(100_000))));
     const error = await new Promise<ServiceError>((resolve) => large.on("error", resolve));
     expect(error.code).toBe(status.RESOURCE_EXHAUSTED);
-    openRaw(peer, helloMetadata(hello)).write(encodeFrame(question(2)));
+    openRawStream(peer, helloMetadata(hello)).write(encodeFrame(requestFrame(2)));
     await inbox.until((frames) => frames.length > 0);
-    expect(inbox.frames).toEqual([question(2)]);
+    expect(inbox.frames).toEqual([requestFrame(2)]);
   });
 });
 
 describe("large frames", () => {
   it("are split, and arrive in order", async () => {
     const inbox = openInbox();
-    const bed = openBed();
-    const a = await bed.start({ limits: { frameBytesMax: 2_000 } });
-    const b = await bed.start({ receive: inbox.receive });
-    const messages = Array.from({ length: 50 }, (_, index) => messageOf(index, new Uint8Array(300)));
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: { frameBytesMax: 2_000 } });
+    const b = await testbed.start({ receive: inbox.receive });
+    const messages = Array.from({ length: 50 }, (_, index) => acceptMessage(index, new Uint8Array(300)));
     a.transport.connect(b.address).send(frameWith(messages));
     await inbox.until((frames) => frames.flatMap((frame) => frame.messages).length === 50);
     expect(inbox.frames.flatMap((frame) => frame.messages)).toEqual(messages);
@@ -164,10 +167,10 @@ describe("large frames", () => {
 
   it("drop and report a single oversized message, and deliver the other messages", async () => {
     const inbox = openInbox();
-    const bed = openBed();
-    const a = await bed.start({ limits: { frameBytesMax: 2_000 } });
-    const b = await bed.start({ receive: inbox.receive });
-    const [small, large] = [messageOf(1, new Uint8Array(0)), messageOf(2, new Uint8Array(3_000))];
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: { frameBytesMax: 2_000 } });
+    const b = await testbed.start({ receive: inbox.receive });
+    const [small, large] = [acceptMessage(1, new Uint8Array(0)), acceptMessage(2, new Uint8Array(3_000))];
     a.transport.connect(b.address).send(frameWith([large, small]));
     await inbox.until((frames) => frames.length > 0);
     expect(inbox.frames).toEqual([frameWith([small])]);
@@ -175,20 +178,20 @@ describe("large frames", () => {
   });
 
   it("are dropped and reported, without throwing, if they contain a number that cannot be encoded", async () => {
-    const bed = openBed();
-    const [a, b] = [await bed.start(), await bed.start()];
-    a.transport.connect(b.address).send({ ...question(1), epoch: 2 ** 53 });
+    const testbed = openTestbed();
+    const [a, b] = [await testbed.start(), await testbed.start()];
+    a.transport.connect(b.address).send({ ...requestFrame(1), epoch: 2 ** 53 });
     expect(a.events).toMatchObject([{ kind: "dropped", reason: expect.stringContaining("9007199254740992") }]);
   });
 });
 
 describe("closing the transport", () => {
   it("ends all streams, and both ends report peer-down", async () => {
-    const bed = openBed();
-    const [a, b] = [await bed.start({ node: "a" }), await bed.start({ node: "b" })];
-    a.transport.connect(b.address).send(question(1));
-    b.transport.connect(a.address).send(question(1));
-    await Promise.all([a, b].flatMap((peer) => [up(peer, "incoming"), up(peer, "outgoing")]));
+    const testbed = openTestbed();
+    const [a, b] = [await testbed.start({ node: "a" }), await testbed.start({ node: "b" })];
+    a.transport.connect(b.address).send(requestFrame(1));
+    b.transport.connect(a.address).send(requestFrame(1));
+    await Promise.all([a, b].flatMap((peer) => [waitForPeerUp(peer, "incoming"), waitForPeerUp(peer, "outgoing")]));
     await a.transport.close();
     expect(a.events.filter(isKind("peer-down"))).toHaveLength(2);
     await Promise.all(
@@ -199,22 +202,22 @@ describe("closing the transport", () => {
   });
 
   it("finishes within its timeout if a peer does not respond", async () => {
-    const bed = openBed();
-    const a = await bed.start({ limits: { closeMs: 100 } });
-    const b = await bed.start();
-    const relay = await openRelay(b.address);
-    a.transport.connect(relay.address).send(question(1));
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: { closeMs: 100 } });
+    const b = await testbed.start();
+    const proxy = await openTcpProxy(b.address);
+    a.transport.connect(proxy.address).send(requestFrame(1));
     await a.event(isKind("peer-up"));
-    relay.freeze();
+    proxy.freeze();
     const started = performance.now();
     await a.transport.close();
     expect(performance.now() - started).toBeLessThan(1_000);
   });
 
   it("makes it reject new streams with UNAVAILABLE", async () => {
-    const peer = await openBed().start();
+    const peer = await openTestbed().start();
     await peer.transport.close();
-    const stream = openRaw(peer, helloMetadata(hello));
+    const stream = openRawStream(peer, helloMetadata(hello));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
     expect(error.code).toBe(status.UNAVAILABLE);
   });

@@ -4,7 +4,7 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import { type PeerCaller, callerOf } from "./authentication.ts";
 import { decodeFrame } from "./codec/decode.ts";
-import { IncomingLink, greet, refuse } from "./incoming.ts";
+import { IncomingLink, acceptHandshake, rejectCall } from "./incoming.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { type LinkHooks, OutgoingLink } from "./outgoing.ts";
 import { widenServerWindows } from "./server-window.ts";
@@ -60,12 +60,12 @@ class PeerTransport implements GrpcTransport {
     ended: (link) => this.#outgoing.delete(link),
   };
   #isClosed = false;
-  readonly #leaveWindows: () => void;
+  readonly #stopWideningWindows: () => void;
 
   constructor(options: GrpcTransportOptions) {
     this.#options = options;
     this.#credential = options.authentication?.credential();
-    this.#leaveWindows = widenServerWindows(exchangeMethod.path);
+    this.#stopWideningWindows = widenServerWindows(exchangeMethod.path);
   }
 
   listen(receive: FrameReceiver): void {
@@ -75,7 +75,7 @@ class PeerTransport implements GrpcTransport {
   connect(address: string): PeerConnection {
     const known = this.#links.get(address);
     if (known !== undefined) return known;
-    if (this.#links.size >= linksMax) this.#forgetIdle();
+    if (this.#links.size >= linksMax) this.#evictIdleLinks();
     const link = new OutgoingLink(address, this.#options, this.#hooks);
     this.#links.set(address, link);
     if (this.#isClosed) link.abort(closing);
@@ -90,8 +90,8 @@ class PeerTransport implements GrpcTransport {
   reauthenticate(): void {
     const { authentication } = this.#options;
     for (const [link, caller] of this.#incoming) {
-      const refusal = authentication?.refusalOf(caller);
-      if (refusal !== undefined) link.revoke(refusal);
+      const rejection = authentication?.refusalOf(caller);
+      if (rejection !== undefined) link.revoke(rejection);
     }
     const credential = authentication?.credential();
     if (credential === this.#credential) return;
@@ -102,7 +102,7 @@ class PeerTransport implements GrpcTransport {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#leaveWindows();
+    this.#stopWideningWindows();
     const { clock, limits } = this.#options;
     for (const link of this.#incoming.keys()) link.close();
     const ended = Promise.all([...new Set([...this.#links.values(), ...this.#outgoing])].map((link) => link.close()));
@@ -118,18 +118,18 @@ class PeerTransport implements GrpcTransport {
 
   #accept(call: ServerDuplexStream<Buffer, Buffer>): void {
     if (this.#isClosed || this.#receiver === undefined) {
-      refuse(call, status.UNAVAILABLE, "NOT_READY", "this node is not accepting peer connections");
+      rejectCall(call, status.UNAVAILABLE, "NOT_READY", "this node is not accepting peer connections");
       return;
     }
     const { authentication } = this.#options;
     const caller = callerOf(call);
-    const refusal = authentication?.refusalOf(caller);
+    const rejection = authentication?.refusalOf(caller);
     // Authenticate before the handshake, which reveals the cluster and store IDs.
-    if (refusal !== undefined) return refuse(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", refusal);
-    const hello = greet(call, this.#options);
+    if (rejection !== undefined) return rejectCall(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", rejection);
+    const hello = acceptHandshake(call, this.#options);
     if (hello === undefined) return;
     authentication?.accepted(caller, hello.cluster);
-    for (const link of this.#links.values()) link.heardOf(hello);
+    for (const link of this.#links.values()) link.onPeerConnected(hello);
     const link = new IncomingLink(
       call,
       hello,
@@ -152,7 +152,7 @@ class PeerTransport implements GrpcTransport {
     if (!this.#isClosed) this.#receiver?.(frame, from);
   }
 
-  #forgetIdle(): void {
+  #evictIdleLinks(): void {
     for (const [address, link] of this.#links) if (link.isIdle) this.#links.delete(address);
   }
 }

@@ -4,40 +4,40 @@ import { decodeFrame } from "./codec/decode.ts";
 import {
   cleanUp,
   hello,
-  insist,
+  repeatUntil,
   isKind,
-  openBed,
-  openForeign,
+  openTestbed,
+  openFakePeer,
   openInbox,
-  openRelay,
-  openSilent,
-  question,
-  up,
+  openTcpProxy,
+  openSilentServer,
+  requestFrame,
+  waitForPeerUp,
 } from "./peers.test-support.ts";
 
 afterEach(cleanUp);
 
 /** Timeouts that are longer than any test, so that a test cannot pass by waiting for one of them. */
-const patient = { handshakeMs: 60_000, backoffMinMs: 60_000, backoffMaxMs: 60_000, keepaliveMs: 60_000 };
+const longTimeouts = { handshakeMs: 60_000, backoffMinMs: 60_000, backoffMaxMs: 60_000, keepaliveMs: 60_000 };
 
 describe("transport with a slow or unreachable peer", () => {
   it("bounds the queue of a peer that does not read, drops its oldest frames, and delays no other peer", async () => {
-    const bed = openBed();
+    const testbed = openTestbed();
     const queueBytesMax = 4 * 1024 * 1024;
-    const a = await bed.start({ limits: { queueBytesMax } });
+    const a = await testbed.start({ limits: { queueBytesMax } });
     const stuck: ServerDuplexStream<Buffer, Buffer>[] = [];
-    const link = a.transport.connect(await openForeign(hello, (call) => stuck.push(call)));
-    link.send(question(0));
+    const link = a.transport.connect(await openFakePeer(hello, (call) => stuck.push(call)));
+    link.send(requestFrame(0));
     await a.event(isKind("peer-up"));
     const frames = 2_000;
     const value = new Uint8Array(10_000);
     for (let number = 1; number <= frames; number++) {
-      link.send(question(number, value));
+      link.send(requestFrame(number, value));
       if (number % 50 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
     const inbox = openInbox();
-    const b = await bed.start({ receive: inbox.receive });
-    a.transport.connect(b.address).send(question(1));
+    const b = await testbed.start({ receive: inbox.receive });
+    a.transport.connect(b.address).send(requestFrame(1));
     await inbox.until((arrived) => arrived.length === 1);
     const dropped = a.events.reduce((sum, event) => sum + (event.kind === "dropped" ? event.frames : 0), 0);
     // Frames that were neither dropped nor queued are in socket buffers and flow control windows.
@@ -61,133 +61,133 @@ describe("transport with a slow or unreachable peer", () => {
   });
 
   it("reports peer-down after the handshake timeout if the peer accepts the connection but sends nothing", async () => {
-    const a = await openBed().start({ limits: { handshakeMs: 50 } });
-    const silent = await openSilent();
-    a.transport.connect(silent.address).send(question(1));
+    const a = await openTestbed().start({ limits: { handshakeMs: 50 } });
+    const silent = await openSilentServer();
+    a.transport.connect(silent.address).send(requestFrame(1));
     const down = await a.event(isKind("peer-down"));
     expect(down).toMatchObject({ address: silent.address, reason: "no answer within 50 ms" });
     await silent.untilClosed(1);
   });
 
   it("detects a silently dead outgoing connection by keepalive", async () => {
-    const bed = openBed();
-    const a = await bed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
-    const b = await bed.start();
-    const relay = await openRelay(b.address);
-    a.transport.connect(relay.address).send(question(1));
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
+    const b = await testbed.start();
+    const proxy = await openTcpProxy(b.address);
+    a.transport.connect(proxy.address).send(requestFrame(1));
     await a.event(isKind("peer-up"));
-    relay.freeze();
+    proxy.freeze();
     const started = performance.now();
-    expect(await a.event(isKind("peer-down"))).toMatchObject({ direction: "outgoing", address: relay.address });
+    expect(await a.event(isKind("peer-down"))).toMatchObject({ direction: "outgoing", address: proxy.address });
     expect(performance.now() - started).toBeLessThan(3_000);
   });
 
   it("resends on a new connection if the old one stalls, without reporting peer-down", async () => {
-    const bed = openBed();
+    const testbed = openTestbed();
     const inbox = openInbox();
-    const a = await bed.start({ limits: patient });
-    const b = await bed.start({ receive: inbox.receive });
-    const relay = await openRelay(b.address);
-    const link = a.transport.connect(relay.address);
-    link.send(question(1));
+    const a = await testbed.start({ limits: longTimeouts });
+    const b = await testbed.start({ receive: inbox.receive });
+    const proxy = await openTcpProxy(b.address);
+    const link = a.transport.connect(proxy.address);
+    link.send(requestFrame(1));
     await inbox.until((frames) => frames.length === 1);
-    relay.freeze();
-    link.send(question(2));
+    proxy.freeze();
+    link.send(requestFrame(2));
     await inbox.until((frames) => frames.some(({ durable }) => durable === 2));
     expect(a.events.filter(({ kind }) => kind !== "peer-up")).toEqual([]);
   });
 
   it("delivers frames as soon as a partition heals, despite connection attempts stuck from before", async () => {
-    const bed = openBed();
+    const testbed = openTestbed();
     const inbox = openInbox();
-    const a = await bed.start({ limits: patient });
-    const b = await bed.start({ receive: inbox.receive });
-    const relay = await openRelay(b.address);
-    const link = a.transport.connect(relay.address);
-    link.send(question(1));
+    const a = await testbed.start({ limits: longTimeouts });
+    const b = await testbed.start({ receive: inbox.receive });
+    const proxy = await openTcpProxy(b.address);
+    const link = a.transport.connect(proxy.address);
+    link.send(requestFrame(1));
     await inbox.until((frames) => frames.length === 1);
-    relay.hold();
-    await insist(
-      () => link.send(question(2)),
-      () => relay.held() > 1,
+    proxy.hold();
+    await repeatUntil(
+      () => link.send(requestFrame(2)),
+      () => proxy.held() > 1,
     );
-    relay.release();
-    await insist(
-      () => link.send(question(3)),
+    proxy.release();
+    await repeatUntil(
+      () => link.send(requestFrame(3)),
       () => inbox.frames.some(({ durable }) => durable === 3),
     );
   });
 
   it("redials a peer that restarted and connected to this node, even with nothing to send", async () => {
-    const bed = openBed();
-    const a = await bed.start({ node: "n1", limits: patient });
-    const b = await bed.start({ node: "n2", limits: patient });
-    const relay = await openRelay(b.address);
-    a.transport.connect(relay.address).send(question(1));
-    await up(a, "outgoing");
-    relay.freeze();
-    const again = await bed.start({ node: "n2", process: "another" });
-    again.transport.connect(a.address).send(question(1));
-    await insist(
+    const testbed = openTestbed();
+    const a = await testbed.start({ node: "n1", limits: longTimeouts });
+    const b = await testbed.start({ node: "n2", limits: longTimeouts });
+    const proxy = await openTcpProxy(b.address);
+    a.transport.connect(proxy.address).send(requestFrame(1));
+    await waitForPeerUp(a, "outgoing");
+    proxy.freeze();
+    const again = await testbed.start({ node: "n2", process: "another" });
+    again.transport.connect(a.address).send(requestFrame(1));
+    await repeatUntil(
       () => undefined,
       () => b.events.filter(isKind("peer-up")).length === 2,
     );
   });
 
   it("keeps the stream of a peer that is slow but responds to health checks", async () => {
-    const a = await openBed().start({ limits: patient });
-    let [ended, asked] = [0, 0];
-    const address = await openForeign(
+    const a = await openTestbed().start({ limits: longTimeouts });
+    let [ended, healthChecks] = [0, 0];
+    const address = await openFakePeer(
       hello,
       (call) => call.on("cancelled", () => ended++),
-      () => asked++,
+      () => healthChecks++,
     );
     const link = a.transport.connect(address);
-    await insist(
-      () => link.send(question(1)),
-      () => asked === 3,
+    await repeatUntil(
+      () => link.send(requestFrame(1)),
+      () => healthChecks === 3,
     );
     expect(ended).toBe(0);
   });
 
   it("reaches a peer that accepts connections immediately but completes the handshake late", async () => {
-    const a = await openBed().start({ limits: patient });
-    const nothing = (): void => undefined;
-    const link = a.transport.connect(await openForeign(hello, nothing, nothing, 1_300));
-    await insist(
-      () => link.send(question(1)),
+    const a = await openTestbed().start({ limits: longTimeouts });
+    const noop = (): void => undefined;
+    const link = a.transport.connect(await openFakePeer(hello, noop, noop, 1_300));
+    await repeatUntil(
+      () => link.send(requestFrame(1)),
       () => a.events.some(isKind("peer-up")),
     );
   });
 
   it("detects a silently dead incoming connection by the server's keepalive", async () => {
-    const bed = openBed();
-    const a = await bed.start();
-    const b = await bed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
-    const relay = await openRelay(b.address);
-    a.transport.connect(relay.address).send(question(1));
+    const testbed = openTestbed();
+    const a = await testbed.start();
+    const b = await testbed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
+    const proxy = await openTcpProxy(b.address);
+    a.transport.connect(proxy.address).send(requestFrame(1));
     await b.event(isKind("peer-up"));
-    relay.freeze();
+    proxy.freeze();
     expect(await b.event(isKind("peer-down"))).toMatchObject({ direction: "incoming" });
   });
 
   it("reports peer-down once despite repeated attempts, and peer-up when the peer returns", async () => {
-    const bed = openBed();
-    const a = await bed.start();
-    const b = await bed.start();
+    const testbed = openTestbed();
+    const a = await testbed.start();
+    const b = await testbed.start();
     const link = a.transport.connect(b.address);
-    link.send(question(1));
+    link.send(requestFrame(1));
     await a.event(isKind("peer-up"));
     await b.stop();
     await a.event(isKind("peer-down"));
-    await insist(
-      () => link.send(question(2)),
+    await repeatUntil(
+      () => link.send(requestFrame(2)),
       () => a.events.filter(isKind("dropped")).length >= 3,
     );
     const inbox = openInbox();
-    await bed.start({ address: b.address, receive: inbox.receive });
-    await insist(
-      () => link.send(question(3)),
+    await testbed.start({ address: b.address, receive: inbox.receive });
+    await repeatUntil(
+      () => link.send(requestFrame(3)),
       () => inbox.frames.length > 0,
     );
     const changes = a.events.map(({ kind }) => kind).filter((kind) => kind !== "dropped");
@@ -196,24 +196,24 @@ describe("transport with a slow or unreachable peer", () => {
 
   it("delivers frames that were queued shortly before the peer came up", async () => {
     const inbox = openInbox();
-    const bed = openBed();
-    const a = await bed.start({ limits: patient });
-    const b = await bed.start();
+    const testbed = openTestbed();
+    const a = await testbed.start({ limits: longTimeouts });
+    const b = await testbed.start();
     await b.stop();
     const link = a.transport.connect(b.address);
-    link.send(question(1));
+    link.send(requestFrame(1));
     await a.event(isKind("peer-down"));
-    await bed.start({ address: b.address, receive: inbox.receive });
-    link.send(question(2));
+    await testbed.start({ address: b.address, receive: inbox.receive });
+    link.send(requestFrame(2));
     await inbox.until((frames) => frames.length > 1);
-    expect(inbox.frames).toEqual([question(1), question(2)]);
+    expect(inbox.frames).toEqual([requestFrame(1), requestFrame(2)]);
   });
 
   it("stops dialing once all queued frames have expired", async () => {
-    const a = await openBed().start({ limits: { handshakeMs: 20, backoffMaxMs: 20 } });
-    const silent = await openSilent();
+    const a = await openTestbed().start({ limits: { handshakeMs: 20, backoffMaxMs: 20 } });
+    const silent = await openSilentServer();
     a.transport.connect(silent.address);
-    a.transport.connect(silent.address).send(question(1));
+    a.transport.connect(silent.address).send(requestFrame(1));
     await a.event(isKind("dropped"));
     const tried = silent.connections();
     // Wait for several times the maximum backoff, so that any further connection attempt would be seen.
@@ -222,9 +222,9 @@ describe("transport with a slow or unreachable peer", () => {
   });
 
   it("reports peer-down with the reason if the address is not a valid URL", async () => {
-    const a = await openBed().start();
+    const a = await openTestbed().start();
     for (const address of ["", "nonsense", "ftp://127.0.0.1:1", "http://127.0.0.1:1/path"]) {
-      a.transport.connect(address).send(question(1));
+      a.transport.connect(address).send(requestFrame(1));
       expect(await a.event((event) => event.kind === "peer-down" && event.address === address)).toMatchObject({
         reason: expect.stringContaining("must be a URL"),
       });

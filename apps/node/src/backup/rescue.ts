@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { hasWitness, levelOf } from "@quorate/membership";
-import { type Survey, Settling, mergedRegisters, surveyOf } from "@quorate/replica";
+import { type Survey, BackupResolver, mergeStoreRegisters, surveyStores } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
 import { standard } from "./files.ts";
@@ -50,7 +50,7 @@ export async function rescue(wanted: Rescue, target: BackupTarget): Promise<Resc
       const writtenAt = await lastWriteIn(directory);
       stores.push({ directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(index)))) });
     }
-    const survey = surveyOf(stores);
+    const survey = surveyStores(stores);
     if (typeof survey === "string") {
       throw new BackupError("BACKUPS_APART", survey, "pass data directories of members of the same cluster");
     }
@@ -74,8 +74,8 @@ async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTar
     rescued: doubtsOf(survey),
   };
   const writer = await BackupWriter.begin(target, about, wanted.passphrase, levelOf(configuration));
-  const settling = new Settling();
-  for await (const page of mergedRegisters(members.map(({ store }) => store))) {
+  const settling = new BackupResolver();
+  for await (const page of mergeStoreRegisters(members.map(({ store }) => store))) {
     await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []).map(withoutPeerKeys));
     wanted.onProgress(writer.count);
   }

@@ -8,7 +8,7 @@ import {
   credentials,
   status,
 } from "@grpc/grpc-js";
-import { type Configuration, type Link, enterJoint } from "@quorate/membership";
+import { type Configuration, type ConfigurationEntry, enterJoint } from "@quorate/membership";
 import { OperationError, type Reason } from "@quorate/replica";
 import {
   type ChangeProgressReceived,
@@ -374,7 +374,7 @@ describe("aborting a membership change", () => {
   it("returns the resulting epoch and members, even if the node's own configuration is still joint", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = enterJoint(stableOf(["n1"], 3), [memberNamed("n2")], "c2" as Configuration["id"]);
-    const ballot = { epoch: 4, counter: 1, proposer: "p" } as Link["ballot"];
+    const ballot = { epoch: 4, counter: 1, proposer: "p" } as ConfigurationEntry["ballot"];
     replica.abort = async () => ({ configuration: stableOf(["n1"], 5), ballot });
     const { abort } = await serve(memoryNode(replica));
     expect(await abort({})).toMatchObject({ header: { epoch: "5", member: "n1" }, members: [{ name: "n1" }] });

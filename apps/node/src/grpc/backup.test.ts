@@ -3,9 +3,9 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import {
   type BackupSnapshot,
   type BackupSnapshotEntry,
-  type Kept,
+  type BackupEntry,
   OperationError,
-  foundCluster,
+  restoreCluster,
 } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { pino } from "pino";
@@ -34,12 +34,12 @@ beforeEach(async () => {
 });
 
 /** Returns the entries of a store that was restored from these contents. */
-async function stored(contents: readonly Kept[]): Promise<readonly BackupSnapshotEntry[]> {
+async function stored(contents: readonly BackupEntry[]): Promise<readonly BackupSnapshotEntry[]> {
   const disk = createMemoryDisk();
   let drawn = 0;
   const { node, address } = memberNamed("n1");
   const options = { node, address, store: createMemoryStore(disk), random: { uint32: () => ++drawn } };
-  await foundCluster(
+  await restoreCluster(
     options,
     (async function* () {
       yield contents;
@@ -68,7 +68,7 @@ function cutOf(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>): {
 }
 
 it("a backup stream delivers all entries, with the time, epoch and members of the snapshot", async () => {
-  const contents = ["a", "b", "c"].map((key): Kept => {
+  const contents = ["a", "b", "c"].map((key): BackupEntry => {
     return { key: `kv/${key}`, payload: Buffer.from(key), version: 7, tag: key === "b" ? "lease" : undefined };
   });
   const entries = await stored(contents);

@@ -1,4 +1,4 @@
-import { type Configuration, type Member, memberWith, suspendedIn, votersOf } from "@quorate/membership";
+import { type Configuration, type Member, findMember, suspendedIn, votersOf } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
 
 /** Counts and logs failovers, and logs the end of each suspension. */
@@ -21,7 +21,7 @@ export class FailoverWatch {
     const [before, suspended] = [this.#suspended, suspendedIn(configuration)];
     const { epoch } = configuration;
     if (before !== undefined && before.store !== suspended?.store) {
-      const end = memberWith(configuration, before.store) === undefined ? "was removed" : "is a voter again";
+      const end = findMember(configuration, before.store) === undefined ? "was removed" : "is a voter again";
       this.#log.info({ epoch }, `the suspended voter ${before.node} ${end}`);
     }
     if (suspended !== undefined && before?.store !== suspended.store) {

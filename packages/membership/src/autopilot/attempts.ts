@@ -1,4 +1,4 @@
-import { type Configuration, type NodeId, memberWith } from "../configuration.ts";
+import { type Configuration, type NodeId, findMember } from "../configuration.ts";
 import type { AutopilotAttempt, AutopilotView } from "./types.ts";
 
 const backoffMsMax = 15 * 60_000;
@@ -16,8 +16,8 @@ export function attemptOutcomeOf(
   ageMs: number,
 ): AutopilotAttempt["outcome"] {
   if (configuration.kind === "joint" || configuration.epoch < epoch) return "running";
-  const isAdded = add === undefined || memberWith(configuration, add.store) !== undefined;
-  const isRemoved = remove === undefined || memberWith(configuration, remove.store) === undefined;
+  const isAdded = add === undefined || findMember(configuration, add.store) !== undefined;
+  const isRemoved = remove === undefined || findMember(configuration, remove.store) === undefined;
   if (isAdded && isRemoved) return "done";
   return (configuration.since ?? 0) > epoch || ageMs > startMsMax ? "failed" : "running";
 }
@@ -25,15 +25,15 @@ export function attemptOutcomeOf(
 /** Returns how long a standby must wait after failed promotions. The backoff doubles with each consecutive failure (G6). */
 export function candidateBackoffMs({ attempts, settings }: AutopilotView, node: NodeId): number {
   const own = attempts.filter(({ action }) => action.add?.node === node);
-  return remainingMs(own, Math.min(settings.replaceAfterMs, 10_000));
+  return remainingBackoffMs(own, Math.min(settings.replaceAfterMs, 10_000));
 }
 
 /** Returns how long any action must wait after consecutive failures, whose cause may not be the standby. */
 export function clusterBackoffMs({ attempts }: AutopilotView): number {
-  return remainingMs(attempts, 250);
+  return remainingBackoffMs(attempts, 250);
 }
 
-function remainingMs(attempts: AutopilotView["attempts"], firstMs: number): number {
+function remainingBackoffMs(attempts: AutopilotView["attempts"], firstMs: number): number {
   const failures = attempts.length - 1 - attempts.findLastIndex(({ outcome }) => outcome !== "failed");
   const last = attempts.at(-1);
   if (last === undefined || failures === 0) return 0;

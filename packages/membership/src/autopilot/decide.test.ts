@@ -5,28 +5,28 @@ import { type ConfigurationId, enterJoint, membersOf } from "../configuration.ts
 import { attemptOutcomeOf } from "./attempts.ts";
 import { autopilotRequestOf, decideAutopilot } from "./decide.ts";
 import type { AutopilotAction, AutopilotView } from "./types.ts";
-import { type TestNode, candidateOf, nodeOf, replaceAfterMs, viewOf } from "./view.test-support.ts";
+import { type TestNode, candidateOf, parseNode, replaceAfterMs, viewOf } from "./view.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 
-const dead = (text: string, silentMs = replaceAfterMs): TestNode => ({ ...nodeOf(text), silentMs });
+const deadNode = (text: string, unreachableMs = replaceAfterMs): TestNode => ({ ...parseNode(text), unreachableMs });
 const stores = (...names: readonly string[]) => names as readonly StoreId[];
 const witness: TestNode = { name: "w", role: "witness", zone: "c" };
 
-function summaryOf(view: AutopilotView): string {
+function summarizeDecision(view: AutopilotView): string {
   const decision = decideAutopilot(view);
   const { cause, add, remove } = decision.next ?? {};
   const words = decision.state === "ready" ? [] : [decision.reason, decision.waitMs];
   return [...words, cause, remove && `-${remove.node}`, add && `+${add.node}`].filter(Boolean).join(" ");
 }
 
-function failed(node: string, ageMs: number): AutopilotView["attempts"][number] {
+function failedAttempt(node: string, ageMs: number): AutopilotView["attempts"][number] {
   return { action: { cause: "dead", add: candidateOf({ name: node }) }, epoch: 1, outcome: "failed", ageMs };
 }
 
 describe("autopilot decisions", () => {
   const three = ["n1", "n2", "n3"];
-  const broken = ["n1", "n2", dead("n3")];
+  const broken = ["n1", "n2", deadNode("n3")];
   const shrink = { settings: { mayShrink: true } };
   it.each<[string, AutopilotView, string]>([
     ["does nothing in a healthy cluster", viewOf(three, ["s1"]), "healthy"],
@@ -34,17 +34,17 @@ describe("autopilot decisions", () => {
     ["replaces a dead voter", viewOf(broken, ["s1"]), "dead -n3 +s1"],
     [
       "does not replace a voter that has been unreachable for less than replaceAfterMs",
-      viewOf(["n1", "n2", dead("n3", 59_000)], ["s1"]),
+      viewOf(["n1", "n2", deadNode("n3", 59_000)], ["s1"]),
       "voter-unreachable 1000 dead -n3 +s1",
     ],
     [
       "does not replace a voter that only a minority cannot reach",
-      viewOf(["n1", "n2", { ...dead("n3"), missedBy: ["n1"] }], ["s1"]),
+      viewOf(["n1", "n2", { ...deadNode("n3"), unreachableFrom: ["n1"] }], ["s1"]),
       "degraded",
     ],
     [
       "does nothing while a majority of the voters is down",
-      viewOf(["n1", dead("n2"), dead("n3")], ["s1"]),
+      viewOf(["n1", deadNode("n2"), deadNode("n3")], ["s1"]),
       "observing",
     ],
     ["keeps a dead voter if no standby is available", viewOf(broken, []), "no-standby dead -n3"],
@@ -55,7 +55,7 @@ describe("autopilot decisions", () => {
     ],
     [
       "skips a standby that a majority cannot reach",
-      viewOf(broken, [{ ...dead("s1"), missedBy: ["n2"] }, "s2"]),
+      viewOf(broken, [{ ...deadNode("s1"), unreachableFrom: ["n2"] }, "s2"]),
       "dead -n3 +s2",
     ],
     [
@@ -75,22 +75,22 @@ describe("autopilot decisions", () => {
     ],
     [
       "prefers a standby in a zone that has no voter",
-      viewOf(["n1@a", "n2@b", dead("n3@c")], ["s1@a", "s2", "s3@d"]),
+      viewOf(["n1@a", "n2@b", deadNode("n3@c")], ["s1@a", "s2", "s3@d"]),
       "dead -n3 +s3",
     ],
     [
       "doubles the backoff after each consecutive failed promotion",
-      viewOf(broken, ["s1"], { attempts: [failed("s1", 1e6), failed("s1", 1_000)] }),
+      viewOf(broken, ["s1"], { attempts: [failedAttempt("s1", 1e6), failedAttempt("s1", 1_000)] }),
       "backoff 19000 dead -n3",
     ],
     [
       "tries another standby after a failed promotion",
-      viewOf(broken, ["s1", "s2"], { attempts: [failed("s1", 1_000)] }),
+      viewOf(broken, ["s1", "s2"], { attempts: [failedAttempt("s1", 1_000)] }),
       "dead -n3 +s2",
     ],
     [
       "backs off after consecutive failures with different standbys",
-      viewOf(broken, ["s3"], { attempts: [failed("s1", 1e6), failed("s2", 100)] }),
+      viewOf(broken, ["s3"], { attempts: [failedAttempt("s1", 1e6), failedAttempt("s2", 100)] }),
       "backoff 400 dead -n3 +s3",
     ],
     [
@@ -127,26 +127,26 @@ describe("autopilot decisions", () => {
     ],
     [
       "avoids promoting a standby in the witness's zone",
-      viewOf(["n1@a", { ...dead("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
+      viewOf(["n1@a", { ...deadNode("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
       "dead -n2 +s2",
     ],
     [
       "never replaces the only active voter",
-      viewOf([dead("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
+      viewOf([deadNode("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
       "degraded",
     ],
     [
       "skips a standby that the remaining voter cannot reach",
-      viewOf(["n1", "n2", witness], [{ ...dead("s1"), missedBy: ["n1"] }, "s2"], { leaving: stores("n2") }),
+      viewOf(["n1", "n2", witness], [{ ...deadNode("s1"), unreachableFrom: ["n1"] }, "s2"], { leaving: stores("n2") }),
       "leaving -n2 +s2",
     ],
     [
       "reports an unreachable witness",
-      viewOf(["n1", "n2", { ...witness, silentMs: 1e6 }], ["s1"]),
+      viewOf(["n1", "n2", { ...witness, unreachableMs: 1e6 }], ["s1"]),
       "witness-unreachable",
     ],
   ])("%s", (_, view, expected) => {
-    expect(summaryOf(view)).toBe(expected);
+    expect(summarizeDecision(view)).toBe(expected);
   });
 
   it("starts no change while another one is in progress", () => {
@@ -156,8 +156,8 @@ describe("autopilot decisions", () => {
       membersOf(view.configuration).slice(1),
       "j" as ConfigurationId,
     );
-    expect(summaryOf({ ...view, configuration: joint })).toBe("change-in-progress");
-    expect(summaryOf({ ...view, attempts: [{ ...failed("s2", 0), outcome: "running" }] })).toBe(
+    expect(summarizeDecision({ ...view, configuration: joint })).toBe("change-in-progress");
+    expect(summarizeDecision({ ...view, attempts: [{ ...failedAttempt("s2", 0), outcome: "running" }] })).toBe(
       "change-in-progress dead +s2",
     );
   });
@@ -170,7 +170,7 @@ describe("autopilot decisions", () => {
   });
 
   it("derives an attempt's outcome from the configuration if its coordinator recorded none", () => {
-    const attempt = { ...failed("s1", 0), outcome: "running" } as const;
+    const attempt = { ...failedAttempt("s1", 0), outcome: "running" } as const;
     const [before, after] = [viewOf(three, []).configuration, viewOf(["n1", "s1"], []).configuration];
     expect(attemptOutcomeOf(attempt, before, 1_000)).toBe("running");
     expect(attemptOutcomeOf(attempt, before, 20_000)).toBe("failed");
@@ -184,18 +184,22 @@ describe("autopilot on randomly generated clusters", () => {
     zone: fc.constantFrom("a", "a", "b", "c", undefined),
     silentMs: fc.constantFrom(undefined, undefined, undefined, undefined, 1_000, replaceAfterMs),
   });
-  const named = (prefix: string, minLength: number, maxLength: number) =>
+  const arbitraryNodes = (prefix: string, minLength: number, maxLength: number) =>
     fc
       .array(node, { minLength, maxLength })
       .map((nodes) => nodes.map((each, at): TestNode => ({ ...each, name: prefix + at })));
   const clusters = fc.record({
-    members: named("n", 1, 7),
-    standbys: named("s", 0, 6),
+    members: arbitraryNodes("n", 1, 7),
+    standbys: arbitraryNodes("s", 0, 6),
     settings: fc.record({ voters: fc.integer({ min: 1, max: 7 }), mayShrink: fc.boolean() }),
   });
 
   /** Applies decisions until there is none. A removed voter becomes a standby, so that it could be promoted again. */
-  function settle({ members, standbys, settings }: typeof clusters extends fc.Arbitrary<infer Value> ? Value : never) {
+  function applyUntilStable({
+    members,
+    standbys,
+    settings,
+  }: typeof clusters extends fc.Arbitrary<infer Value> ? Value : never) {
     const steps: { action: AutopilotAction; before: readonly TestNode[]; after: readonly TestNode[] }[] = [];
     const all = [...members, ...standbys];
     for (let voters: readonly TestNode[] = members; steps.length < 30; ) {
@@ -212,14 +216,16 @@ describe("autopilot on randomly generated clusters", () => {
     throw new Error(`the voters oscillate: ${JSON.stringify(steps.slice(-2))}`);
   }
 
-  const check = (property: (cluster: Parameters<typeof settle>[0], end: ReturnType<typeof settle>) => void): void =>
+  const checkProperty = (
+    property: (cluster: Parameters<typeof applyUntilStable>[0], end: ReturnType<typeof applyUntilStable>) => void,
+  ): void =>
     fc.assert(
-      fc.property(clusters, (cluster) => property(cluster, settle(cluster))),
+      fc.property(clusters, (cluster) => property(cluster, applyUntilStable(cluster))),
       { seed, numRuns: 400 },
     );
 
   it("reduces the number of voters only if the target was lowered, and never below it", () => {
-    check(({ settings }, { steps }) => {
+    checkProperty(({ settings }, { steps }) => {
       for (const { before, after } of steps) {
         const mayShrink = settings.mayShrink && before.length > settings.voters;
         expect(after.length).toBeGreaterThanOrEqual(before.length - (mayShrink ? 1 : 0));
@@ -228,21 +234,23 @@ describe("autopilot on randomly generated clusters", () => {
   });
 
   it("acts only with a quorum, adds only live nodes, and removes no voter that may be rebooting", () => {
-    check((_, { steps }) => {
+    checkProperty((_, { steps }) => {
       for (const { before, after } of steps) {
-        expect(2 * before.filter(({ silentMs }) => silentMs === undefined).length).toBeGreaterThan(before.length);
-        expect(after.filter((each) => !before.includes(each) && each.silentMs !== undefined)).toEqual([]);
-        expect(before.filter((each) => !after.includes(each) && each.silentMs === 1_000)).toEqual([]);
+        expect(2 * before.filter(({ unreachableMs }) => unreachableMs === undefined).length).toBeGreaterThan(
+          before.length,
+        );
+        expect(after.filter((each) => !before.includes(each) && each.unreachableMs !== undefined)).toEqual([]);
+        expect(before.filter((each) => !after.includes(each) && each.unreachableMs === 1_000)).toEqual([]);
       }
     });
   });
 
   it("converges, leaving no zone with two more voters than a zone that has a standby", () => {
-    check((_, { voters, others, reason }) => {
+    checkProperty((_, { voters, others, reason }) => {
       if (reason !== "healthy") return;
       const sizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;
       const largest = Math.max(0, ...voters.filter(({ zone }) => zone !== undefined).map(sizeOf));
-      const usable = others.filter(({ zone, silentMs }) => zone !== undefined && silentMs === undefined);
+      const usable = others.filter(({ zone, unreachableMs }) => zone !== undefined && unreachableMs === undefined);
       expect(usable.filter((standby) => sizeOf(standby) + 2 <= largest)).toEqual([]);
     });
   });

@@ -3,7 +3,7 @@ import type { Configuration, Member } from "../configuration.ts";
 import { decidersOf, hasWitness, suspendedIn } from "../roles.ts";
 import { clusterBackoffMs } from "./attempts.ts";
 import { nodeHealthOf, hasReached } from "./observations.ts";
-import { betterSpread, obstacleTo, rankCandidates, rankVoters } from "./placement.ts";
+import { findZoneSpreadSwap, findPromotionObstacle, rankCandidates, rankVoters } from "./placement.ts";
 import type { AutopilotAction, AutopilotDecision, AutopilotReason, AutopilotView } from "./types.ts";
 
 /**
@@ -15,9 +15,9 @@ export function decideAutopilot(view: AutopilotView): AutopilotDecision {
   if (running !== undefined || view.configuration.kind === "joint") {
     return { state: "changing", reason: "change-in-progress", next: running?.action };
   }
-  const decision = plan(view, view.configuration.members);
+  const decision = planNextAction(view, view.configuration.members);
   if (view.settings.isPaused) return { state: "paused", reason: "paused", next: decision.next };
-  return after(clusterBackoffMs(view), "backoff", decision);
+  return postponeFor(clusterBackoffMs(view), "backoff", decision);
 }
 
 /**
@@ -41,37 +41,37 @@ export function voterCountOf(configuration: Configuration): number {
   return decidersOf(configuration).filter(({ role }) => role !== "witness").length;
 }
 
-function plan(view: AutopilotView, members: readonly Member[]): AutopilotDecision {
+function planNextAction(view: AutopilotView, members: readonly Member[]): AutopilotDecision {
   const { configuration, settings } = view;
   const voters = members.filter(({ role }) => role !== "witness");
   // A cluster with a witness always has two voters. Only an operator can change that layout.
   const target = hasWitness(configuration) ? 2 : settings.voters;
   const shrinks = settings.mayShrink && voters.length > target;
-  const removals = voters.flatMap((voter) => removalOf(view, voter, shrinks) ?? []);
+  const removals = voters.flatMap((voter) => planRemoval(view, voter, shrinks) ?? []);
   const removal =
     removals.find(({ state, next }) => state === "ready" && next?.cause === "dead") ??
     removals.find(({ state }) => state === "ready") ??
     removals[0];
   if (removal !== undefined) return removal;
 
-  const unhealthy = whyUnhealthy(view, members);
+  const unhealthy = checkClusterHealth(view, members);
   if (unhealthy !== undefined) return unhealthy;
   const [crowded] = rankVoters(view, members);
   if (shrinks && crowded !== undefined) return { state: "ready", next: { cause: "shrink", remove: crowded } };
-  if (voters.length < target) return growth(view, members, voters.length % 2 === 1 && voters.length + 1 < target);
+  if (voters.length < target) return planGrowth(view, members, voters.length % 2 === 1 && voters.length + 1 < target);
 
-  const swap = betterSpread(view, members);
+  const swap = findZoneSpreadSwap(view, members);
   if (swap === undefined) return { state: "idle", reason: voters.length > target ? "above-target" : "healthy" };
   // A zone that has just recovered may fail again.
   const steadyMs = Math.min(view.settledMs, nodeHealthOf(view, swap.add.store).forMs);
-  return after(settings.replaceAfterMs - steadyMs, "rate-limited", {
+  return postponeFor(settings.replaceAfterMs - steadyMs, "rate-limited", {
     state: "ready",
     next: { cause: "spread", ...swap },
   });
 }
 
 /** Plans the removal of a voter that is unreachable or leaving. Returns undefined for any other voter. */
-function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): AutopilotDecision | undefined {
+function planRemoval(view: AutopilotView, remove: Member, shrinks: boolean): AutopilotDecision | undefined {
   const { configuration, settings } = view;
   const health = nodeHealthOf(view, remove.store);
   const isLeaving = view.leaving.includes(remove.store);
@@ -83,20 +83,20 @@ function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): Autop
   const remaining = decidersOf(configuration).filter((member) => member !== remove);
   const decision: AutopilotDecision = shrinks
     ? { state: "ready", next: { cause: "shrink", remove } }
-    : promotion(view, remaining, { cause, remove });
+    : planPromotion(view, remaining, { cause, remove });
   // A sole voter cannot hand over before its suspended peer is replaced, and would leave with the only copy.
   const blocksHandover = remove.role === "suspended" && remaining.some(({ store }) => view.leaving.includes(store));
   if (isLeaving || blocksHandover) return decision;
   const waitMs = settings.replaceAfterMs - health.forMs;
   if (waitMs > 0) return { state: "waiting", reason: "voter-unreachable", next: decision.next, waitMs };
-  return after(settings.replaceAfterMs - view.settledMs, "rate-limited", decision);
+  return postponeFor(settings.replaceAfterMs - view.settledMs, "rate-limited", decision);
 }
 
 /**
  * Returns the reason to postpone an optional change, if any. Only a failure or a departure justifies a change while
  * some members cannot reach each other.
  */
-function whyUnhealthy(view: AutopilotView, members: readonly Member[]): AutopilotDecision | undefined {
+function checkClusterHealth(view: AutopilotView, members: readonly Member[]): AutopilotDecision | undefined {
   const states = members.map(({ store }) => nodeHealthOf(view, store).state);
   if (members.some(({ role }, index) => role === "witness" && states[index] === "unreachable")) {
     return { state: "blocked", reason: "witness-unreachable" };
@@ -115,17 +115,17 @@ function whyUnhealthy(view: AutopilotView, members: readonly Member[]): Autopilo
  * Plans the addition of a voter. An even number of voters tolerates no more failures than one voter fewer, so growing
  * to an even number requires a second standby for the following step.
  */
-function growth(view: AutopilotView, members: readonly Member[], needsTwo: boolean): AutopilotDecision {
-  const decision = promotion(view, members, { cause: "grow" });
+function planGrowth(view: AutopilotView, members: readonly Member[], needsTwo: boolean): AutopilotDecision {
+  const decision = planPromotion(view, members, { cause: "grow" });
   if (decision.state !== "ready" || !needsTwo || rankCandidates(view, members).length > 1) return decision;
   return { state: "blocked", reason: "too-few-standbys", next: decision.next };
 }
 
 /** Completes an action with the best standby. Without one, the action waits: a voter is never simply removed (G5). */
-function promotion(view: AutopilotView, remaining: readonly Member[], next: AutopilotAction): AutopilotDecision {
+function planPromotion(view: AutopilotView, remaining: readonly Member[], next: AutopilotAction): AutopilotDecision {
   const [add] = rankCandidates(view, remaining);
   if (add !== undefined) return { state: "ready", next: { ...next, add } };
-  const obstacles = view.candidates.map((candidate) => obstacleTo(view, candidate, remaining));
+  const obstacles = view.candidates.map((candidate) => findPromotionObstacle(view, candidate, remaining));
   const waitMs = Math.min(...obstacles.map((each) => (each?.kind === "backoff" ? each.waitMs : Infinity)));
   if (waitMs < Infinity) return { state: "waiting", reason: "backoff", next, waitMs };
   if (obstacles.some((each) => each?.kind === "unobserved")) return { state: "waiting", reason: "observing", next };
@@ -133,7 +133,7 @@ function promotion(view: AutopilotView, remaining: readonly Member[], next: Auto
 }
 
 /** Postpones a decision to act while `waitMs` is positive. */
-function after(waitMs: number, reason: AutopilotReason, decision: AutopilotDecision): AutopilotDecision {
+function postponeFor(waitMs: number, reason: AutopilotReason, decision: AutopilotDecision): AutopilotDecision {
   return decision.state === "ready" && waitMs > 0
     ? { state: "waiting", reason, next: decision.next, waitMs }
     : decision;

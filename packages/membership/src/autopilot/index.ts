@@ -9,7 +9,7 @@ export {
   recordSurvey,
   surveyIntervalMs,
 } from "./observations.ts";
-export { type Obstacle, obstacleTo } from "./placement.ts";
+export { type Obstacle, findPromotionObstacle } from "./placement.ts";
 export type {
   AutopilotAction,
   AutopilotAttempt,

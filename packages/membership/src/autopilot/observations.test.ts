@@ -8,7 +8,7 @@ const [observer, target] = ["n1", "n3"] as [StoreId, StoreId];
  * Returns the target's recorded downtime after surveys with a timeout of 1 s. Each survey is given by its time, and by
  * default fails to reach the target.
  */
-function silenceAfter(
+function downtimeAfter(
   ...surveys: readonly (number | { atMs: number; process?: string; isReached?: true })[]
 ): number | undefined {
   let observations: readonly Observation[] = [];
@@ -21,19 +21,19 @@ function silenceAfter(
 }
 
 it("counts a store's downtime from the first failed probe, and resets it on any response", () => {
-  expect(silenceAfter(0, 1_000, 2_000)).toBe(2_000);
-  expect(silenceAfter(0, 1_000, { atMs: 2_000, isReached: true }, 3_000, 4_000)).toBe(1_000);
+  expect(downtimeAfter(0, 1_000, 2_000)).toBe(2_000);
+  expect(downtimeAfter(0, 1_000, { atMs: 2_000, isReached: true }, 3_000, 4_000)).toBe(1_000);
 });
 
 it("counts at most one probe timeout of downtime per survey", () => {
-  expect(silenceAfter(0, 3_000, 6_000)).toBe(2_000);
-  expect(silenceAfter(0, 100, 200)).toBe(200);
+  expect(downtimeAfter(0, 3_000, 6_000)).toBe(2_000);
+  expect(downtimeAfter(0, 100, 200)).toBe(200);
 });
 
 it("resets a store's downtime after the observer was paused", () => {
-  expect(silenceAfter(0, 1_000, 2_000, 60_000, 61_000)).toBe(1_000);
+  expect(downtimeAfter(0, 1_000, 2_000, 60_000, 61_000)).toBe(1_000);
 });
 
 it("resets a store's downtime after the observer restarts", () => {
-  expect(silenceAfter(0, 1_000, { atMs: 2_000, process: "second" })).toBe(0);
+  expect(downtimeAfter(0, 1_000, { atMs: 2_000, process: "second" })).toBe(0);
 });

@@ -13,7 +13,7 @@ export type Obstacle =
   | { readonly kind: "backoff"; readonly waitMs: number };
 
 /** Returns why a standby cannot join the members that remain; undefined if it can. */
-export function obstacleTo(
+export function findPromotionObstacle(
   view: AutopilotView,
   candidate: Candidate,
   remaining: readonly Member[],
@@ -31,8 +31,8 @@ export function obstacleTo(
   // One of the remaining voters coordinates the change, so it must reach the standby. With a witness, the majority that
   // reaches the standby need not include such a voter.
   const coordinators = remaining.filter(({ role }) => role === undefined);
-  const isMissed = ({ store }: Member): boolean => !hasReached(view.observations, store, candidate.store);
-  if (coordinators.length > 0 && coordinators.every(isMissed)) return { kind: "unreachable" };
+  const cannotReachCandidate = ({ store }: Member): boolean => !hasReached(view.observations, store, candidate.store);
+  if (coordinators.length > 0 && coordinators.every(cannotReachCandidate)) return { kind: "unreachable" };
   const waitMs = candidateBackoffMs(view, candidate.node);
   return waitMs > 0 ? { kind: "backoff", waitMs } : undefined;
 }
@@ -43,25 +43,26 @@ export function obstacleTo(
  */
 export function rankCandidates(view: AutopilotView, remaining: readonly Member[]): readonly Candidate[] {
   // A standby without a zone may be in any zone, so it ranks behind one in an empty zone.
-  const crowding = ({ zone }: Candidate): number => countIn(view, remaining, zone) + (zone === undefined ? 0.5 : 0);
+  const zoneSizeOf = ({ zone }: Candidate): number =>
+    countMembersInZone(view, remaining, zone) + (zone === undefined ? 0.5 : 0);
   return view.candidates
-    .filter((candidate) => obstacleTo(view, candidate, remaining) === undefined)
-    .toSorted((a, b) => crowding(a) - crowding(b) || compareByCodePoint(a.node, b.node));
+    .filter((candidate) => findPromotionObstacle(view, candidate, remaining) === undefined)
+    .toSorted((a, b) => zoneSizeOf(a) - zoneSizeOf(b) || compareByCodePoint(a.node, b.node));
 }
 
 /** Returns the voters, those in the most crowded zone first. */
 export function rankVoters(view: AutopilotView, members: readonly Member[]): readonly Member[] {
-  const crowding = ({ node }: Member): number => countIn(view, members, view.zones.get(node));
+  const zoneSizeOf = ({ node }: Member): number => countMembersInZone(view, members, view.zones.get(node));
   return members
     .filter(({ role }) => role === undefined)
-    .toSorted((a, b) => crowding(b) - crowding(a) || compareByCodePoint(b.node, a.node));
+    .toSorted((a, b) => zoneSizeOf(b) - zoneSizeOf(a) || compareByCodePoint(b.node, a.node));
 }
 
 /**
  * Returns a swap that strictly improves the spread over zones, if there is one (G7). Each such swap lowers the sum of the
  * squared zone sizes, so voters cannot oscillate. Nodes without a zone are never moved for this reason.
  */
-export function betterSpread(
+export function findZoneSpreadSwap(
   view: AutopilotView,
   members: readonly Member[],
 ): { readonly add: Candidate; readonly remove: Member } | undefined {
@@ -70,11 +71,12 @@ export function betterSpread(
     const remaining = members.filter((member) => member !== remove);
     const add = rankCandidates(view, remaining).find(({ zone }) => zone !== undefined);
     if (from === undefined || add === undefined) continue;
-    if (countIn(view, remaining, add.zone) < countIn(view, remaining, from)) return { add, remove };
+    if (countMembersInZone(view, remaining, add.zone) < countMembersInZone(view, remaining, from))
+      return { add, remove };
   }
   return undefined;
 }
 
-function countIn({ zones }: AutopilotView, members: readonly Member[], zone: string | undefined): number {
+function countMembersInZone({ zones }: AutopilotView, members: readonly Member[], zone: string | undefined): number {
   return members.filter(({ node }) => zones.get(node) === zone).length;
 }

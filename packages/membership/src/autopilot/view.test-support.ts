@@ -1,5 +1,5 @@
 import type { StoreId } from "@quorate/synod";
-import { type ConfigurationId, type Member, type NodeId, formed } from "../configuration.ts";
+import { type ConfigurationId, type Member, type NodeId, initialConfiguration } from "../configuration.ts";
 import type { Role } from "../roles.ts";
 import type { AutopilotView, Candidate } from "./types.ts";
 
@@ -11,13 +11,13 @@ export interface TestNode {
   readonly zone?: string | undefined;
   readonly role?: Exclude<Role, "voter">;
   /** How long the node has been unreachable from every live member. */
-  readonly silentMs?: number | undefined;
+  readonly unreachableMs?: number | undefined;
   /** If set, the node is unreachable only from these members. */
-  readonly missedBy?: readonly string[] | undefined;
+  readonly unreachableFrom?: readonly string[] | undefined;
 }
 
 /** Parses `n1@a` as the node n1 in zone a. */
-export function nodeOf(text: string | TestNode): TestNode {
+export function parseNode(text: string | TestNode): TestNode {
   if (typeof text !== "string") return text;
   const [name = "", zone] = text.split("@");
   return { name, zone };
@@ -40,13 +40,15 @@ export function viewOf(
     ...changes
   }: Partial<Omit<AutopilotView, "settings">> & { settings?: Partial<AutopilotView["settings"]> } = {},
 ): AutopilotView {
-  const [members, standbys] = [memberList.map(nodeOf), standbyList.map(nodeOf)];
-  const first = formed(identityOf({ name: "first" }), "c" as ConfigurationId);
-  const observers = members.filter(({ silentMs, missedBy }) => silentMs === undefined || missedBy !== undefined);
+  const [members, standbys] = [memberList.map(parseNode), standbyList.map(parseNode)];
+  const first = initialConfiguration(identityOf({ name: "first" }), "c" as ConfigurationId);
+  const observers = members.filter(
+    ({ unreachableMs, unreachableFrom }) => unreachableMs === undefined || unreachableFrom !== undefined,
+  );
   const observations = observers.map(({ name: observer }) => {
-    const contacts = [...members, ...standbys].map(({ name, silentMs, missedBy }) => {
-      const isReachable = silentMs === undefined || missedBy?.includes(observer) === false;
-      return [name as StoreId, { isReachable, forMs: isReachable ? replaceAfterMs : silentMs }] as const;
+    const contacts = [...members, ...standbys].map(({ name, unreachableMs, unreachableFrom }) => {
+      const isReachable = unreachableMs === undefined || unreachableFrom?.includes(observer) === false;
+      return [name as StoreId, { isReachable, forMs: isReachable ? replaceAfterMs : unreachableMs }] as const;
     });
     return { observer: observer as StoreId, process: observer, atMs: 0, contacts: new Map(contacts) };
   });

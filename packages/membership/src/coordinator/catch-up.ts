@@ -1,7 +1,7 @@
 import { isQuorum } from "@quorate/synod";
 import type { ChangeEvent, Effect, Page } from "../change.ts";
 import { type ChangeState, type InJoint, type JointTask, beginCommitting } from "./change-state.ts";
-import { type Joint, type Member, memberWith, storesIn } from "../configuration.ts";
+import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 
@@ -13,7 +13,7 @@ type Copying = JointTask & { readonly kind: "copy" };
 
 /** Starts an epoch's catch-up from the first key (R9). */
 export function beginCatchUp(stage: InJoint): InJoint {
-  return { ...stage, keysDone: 0, task: listing(undefined) };
+  return { ...stage, keysDone: 0, task: startListing(undefined) };
 }
 
 /** Handles a page or a copied key. Events for other ranges and stores are ignored (R5). */
@@ -22,7 +22,7 @@ export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind
   if (event.kind === "paged") {
     if (task.kind !== "list" || event.after !== task.cursor || task.pages.has(event.store)) return stage;
     if (!storesIn(votersIn(stage.link.configuration.old)).includes(event.store)) return stage;
-    if (!isSoundPage(event.page, task.cursor)) return stage;
+    if (!isValidPage(event.page, task.cursor)) return stage;
     const keysTotal = Math.max(stage.keysTotal, event.page.total);
     return { ...stage, keysTotal, task: { ...task, pages: new Map(task.pages).set(event.store, event.page) } };
   }
@@ -37,12 +37,12 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "list") {
     const listed = isQuorum(majorityOfVoters(votersIn(stage.link.configuration.old)), [...task.pages.keys()]);
-    return listed ? { ...stage, task: merged(task) } : stage;
+    return listed ? { ...stage, task: mergeKeyPages(task) } : stage;
   }
   if (task.kind !== "copy" || task.copying.size > 0) return stage;
   const keysDone = stage.keysDone + task.batch;
   const keysTotal = Math.max(stage.keysTotal, keysDone);
-  return { ...stage, keysDone, keysTotal, task: afterBatch(state, task) };
+  return { ...stage, keysDone, keysTotal, task: taskAfterBatch(state, task) };
 }
 
 /** Returns the page requests to the old voters, or the identity rounds for the listed keys. */
@@ -60,7 +60,7 @@ export function catchUpEffects(
         kind: "list",
         epoch,
         // A member whose address is changing is already at its new address.
-        member: memberWith(configuration, member.store) ?? member,
+        member: findMember(configuration, member.store) ?? member,
         after: task.cursor,
       }),
     );
@@ -70,12 +70,12 @@ export function catchUpEffects(
  * Merges the pages of a majority of the old set, up to the lowest end of any page. The keys beyond it are not covered
  * by a majority (R5).
  */
-function merged({ cursor, pages }: Listing): JointTask {
+function mergeKeyPages({ cursor, pages }: Listing): JointTask {
   const ends = [...pages.values()].flatMap(({ keys, last }) => (last ? [] : keys.slice(-1)));
   const bound = ends.toSorted(compareByCodePoint)[0];
   const named = new Set([...pages.values()].flatMap(({ keys }) => keys));
   const keys = [...named].filter((key) => bound === undefined || compareByCodePoint(key, bound) <= 0);
-  return batched({
+  return startNextBatch({
     kind: "copy",
     cursor,
     bound,
@@ -85,22 +85,22 @@ function merged({ cursor, pages }: Listing): JointTask {
   });
 }
 
-function afterBatch(state: ChangeState, task: Copying): JointTask {
-  if (task.waiting.length > 0) return batched(task);
-  return task.bound === undefined ? beginCommitting(state) : listing(task.bound);
+function taskAfterBatch(state: ChangeState, task: Copying): JointTask {
+  if (task.waiting.length > 0) return startNextBatch(task);
+  return task.bound === undefined ? beginCommitting(state) : startListing(task.bound);
 }
 
-function batched(task: Copying): Copying {
+function startNextBatch(task: Copying): Copying {
   const copying = new Set(task.waiting.slice(0, copyKeysMax));
   return { ...task, waiting: task.waiting.slice(copyKeysMax), copying, batch: copying.size };
 }
 
-function listing(cursor: string | undefined): Listing {
+function startListing(cursor: string | undefined): Listing {
   return { kind: "list", cursor, pages: new Map() };
 }
 
 /** Validates a page: its keys must be sorted and above the cursor, and only the last page may be empty. */
-function isSoundPage({ keys, last, total }: Page, cursor: string | undefined): boolean {
+function isValidPage({ keys, last, total }: Page, cursor: string | undefined): boolean {
   if (!Number.isSafeInteger(total) || total < 0) return false;
   const isAbove = (key: string, below: string | undefined): boolean =>
     below === undefined || compareByCodePoint(key, below) > 0;

@@ -1,7 +1,7 @@
 import { type StoreId, assert } from "@quorate/synod";
-import { follows } from "../chain.ts";
+import { isValidSuccessor } from "../chain.ts";
 import type { ChangeStage, ChangeState, InJoint, JointTask } from "./change-state.ts";
-import { type Configuration, checked, memberWith } from "../configuration.ts";
+import { type Configuration, assertValidConfiguration, findMember } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
 import { checkUpgrading } from "./upgrading.ts";
 
@@ -16,34 +16,34 @@ export function checkState(before: ChangeState, after: ChangeState): void {
 function checkStage(stage: ChangeStage): void {
   switch (stage.kind) {
     case "probing":
-      checked(stage.current.configuration);
-      return checkNamed(stage.current.configuration, stage.reached, "a store that answered a probe");
+      assertValidConfiguration(stage.current.configuration);
+      return assertAllMembers(stage.current.configuration, stage.reached, "a store that answered a probe");
     case "entering":
-      checked(stage.joint);
+      assertValidConfiguration(stage.joint);
       return assert(
-        follows(checked(stage.current.configuration), stage.joint),
+        isValidSuccessor(assertValidConfiguration(stage.current.configuration), stage.joint),
         "the joint configuration must follow the current one",
       );
     case "joint": {
       const { configuration } = stage.link;
-      checked(configuration);
-      checkNamed(configuration, stage.adopted, "a store that adopted the configuration");
-      checkNamed(configuration, stage.heardMs.keys(), "a store that responded");
+      assertValidConfiguration(configuration);
+      assertAllMembers(configuration, stage.adopted, "a store that adopted the configuration");
+      assertAllMembers(configuration, stage.heardMs.keys(), "a store that responded");
       return assert(stage.keysDone <= stage.keysTotal || stage.keysTotal === 0, "keysDone must not exceed keysTotal");
     }
     case "leaving": {
-      checked(stage.joint);
+      assertValidConfiguration(stage.joint);
       assert(
-        follows(stage.joint, checked(stage.link.configuration)),
+        isValidSuccessor(stage.joint, assertValidConfiguration(stage.link.configuration)),
         "the final configuration must follow the joint one",
       );
-      checkNamed(stage.joint, stage.installed, "a store that installed the configuration");
-      return checkNamed(stage.joint, stage.adopted, "a store that adopted the configuration");
+      assertAllMembers(stage.joint, stage.installed, "a store that installed the configuration");
+      return assertAllMembers(stage.joint, stage.adopted, "a store that adopted the configuration");
     }
     case "upgrading":
-      checked(stage.current.configuration);
+      assertValidConfiguration(stage.current.configuration);
       return assert(
-        follows(stage.current.configuration, stage.next),
+        isValidSuccessor(stage.current.configuration, stage.next),
         "the upgraded configuration must follow the current one",
       );
     case "finished":
@@ -76,6 +76,6 @@ function isBelow(a: string | undefined, b: string | undefined): boolean {
   return b !== undefined && (a === undefined || compareByCodePoint(a, b) < 0);
 }
 
-function checkNamed(configuration: Configuration, stores: Iterable<StoreId>, what: string): void {
-  for (const store of stores) assert(memberWith(configuration, store) !== undefined, `${what} must be a member`);
+function assertAllMembers(configuration: Configuration, stores: Iterable<StoreId>, what: string): void {
+  for (const store of stores) assert(findMember(configuration, store) !== undefined, `${what} must be a member`);
 }

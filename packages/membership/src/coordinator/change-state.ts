@@ -10,16 +10,23 @@ import type {
   Progress,
   ScanPage,
 } from "../change.ts";
-import { newcomersIn } from "../commit-rule.ts";
-import { type Joint, type Link, type Member, type NodeId, type Stable, storesIn } from "../configuration.ts";
+import { joiningMembersOf } from "../commit-rule.ts";
+import {
+  type Joint,
+  type ConfigurationEntry,
+  type Member,
+  type NodeId,
+  type Stable,
+  storesIn,
+} from "../configuration.ts";
 import { type PlanEntry, namesOf } from "../plan.ts";
 import { votersIn } from "../roles.ts";
 
 /** A chosen joint configuration. */
-export type JointLink = Link & { readonly configuration: Joint };
+export type JointEntry = ConfigurationEntry & { readonly configuration: Joint };
 
 /** A chosen stable configuration. */
-export type StableLink = Link & { readonly configuration: Stable };
+export type StableEntry = ConfigurationEntry & { readonly configuration: Stable };
 
 /**
  * The first stage of a change: identifying the new nodes and checking that the required majorities are reachable (R10).
@@ -27,7 +34,7 @@ export type StableLink = Link & { readonly configuration: Stable };
 export interface Probing {
   readonly kind: "probing";
   /** The configuration from which the change starts. */
-  readonly current: StableLink;
+  readonly current: StableEntry;
   /** The plan for each requested member. */
   readonly entries: readonly PlanEntry[];
   /** The cluster's id. */
@@ -52,7 +59,7 @@ export interface Probing {
 export interface Entering {
   readonly kind: "entering";
   /** The configuration from which the change starts. */
-  readonly current: StableLink;
+  readonly current: StableEntry;
   /** The proposed joint configuration. */
   readonly joint: Joint;
   /** Whether an abort was requested. The coordinator then only finds out whether the proposal was chosen. */
@@ -62,7 +69,7 @@ export interface Entering {
 }
 
 /** A batch of copies that is being sent to the new members. */
-export interface Batch {
+export interface CopyBatch {
   /** The batch's sequence number, which replies refer to. */
   readonly number: number;
   /** The values to copy. */
@@ -80,7 +87,7 @@ export interface Batch {
 }
 
 /** The state of a catch-up by copying. The next key range is scanned while earlier batches are still in flight. */
-export interface Filling {
+export interface BulkCopy {
   readonly kind: "fill";
   /** The key after which the current or next range starts. */
   readonly cursor: string | undefined;
@@ -93,7 +100,7 @@ export interface Filling {
   /** Stores that did not answer in time, and are therefore asked last. */
   readonly slow: ReadonlySet<StoreId>;
   /** The batches in flight. */
-  readonly batches: readonly Batch[];
+  readonly batches: readonly CopyBatch[];
   /** The keys whose identity round is still pending. */
   readonly rounds: ReadonlySet<string>;
   /** The number of identity rounds, both pending and finished. */
@@ -130,12 +137,12 @@ export type JointTask =
       /** The initial size of `copying`. */
       readonly batch: number;
     }
-  | Filling
+  | BulkCopy
   | Committing
   | { readonly kind: "abort"; readonly reason: string };
 
 /** The progress counters of a catch-up. */
-export interface Caught {
+export interface CatchUpCounters {
   /** The number of keys processed so far. */
   readonly keysDone: number;
   /** The estimated total number of keys. */
@@ -145,10 +152,10 @@ export interface Caught {
 }
 
 /** The stage between the choice of the joint configuration and the choice of its successor. */
-export interface InJoint extends Caught {
+export interface InJoint extends CatchUpCounters {
   readonly kind: "joint";
   /** The chosen joint configuration. */
-  readonly link: JointLink;
+  readonly link: JointEntry;
   /** The current task. */
   readonly task: JointTask;
   /** The stores that have adopted the joint configuration. */
@@ -167,12 +174,12 @@ export interface InJoint extends Caught {
 /**
  * The stage that distributes the successor of the joint configuration, whichever coordinator proposed it (R10, R11).
  */
-export interface Leaving extends Caught {
+export interface Leaving extends CatchUpCounters {
   readonly kind: "leaving";
   /** The joint configuration that is ending. */
   readonly joint: Joint;
   /** Its chosen successor. */
-  readonly link: StableLink;
+  readonly link: StableEntry;
   /** The reason for the abort, or undefined if the change was committed. */
   readonly aborted: string | undefined;
   /** The current step. */
@@ -213,7 +220,7 @@ export type UpgradeTask =
   | { readonly kind: "decide" }
   | {
       readonly kind: "adopt";
-      readonly link: StableLink;
+      readonly link: StableEntry;
       readonly adopted: ReadonlySet<StoreId>;
       /** When a majority had adopted the configuration, or undefined until then. */
       readonly majorityAtMs: number | undefined;
@@ -223,7 +230,7 @@ export type UpgradeTask =
 export interface Upgrading {
   readonly kind: "upgrading";
   /** The configuration from which the upgrade starts. */
-  readonly current: StableLink;
+  readonly current: StableEntry;
   /** The configuration to propose: the same members at the new level. */
   readonly next: Stable;
   /** Whether this is a dry run, which ends after the members have reported their levels. */
@@ -238,7 +245,7 @@ export interface Upgrading {
 export type ChangeStage = Probing | Entering | InJoint | Leaving | Upgrading | Finished;
 
 /** The retry state of an outstanding effect. */
-export interface Asked {
+export interface RetryState {
   /** When the effect was last emitted. */
   readonly atMs: number;
   /** How long to wait before emitting it again. */
@@ -263,7 +270,7 @@ export interface ChangeState {
   /** The latest time that the host passed in. */
   readonly nowMs: number;
   /** The retry state of each outstanding effect. */
-  readonly asked: ReadonlyMap<string, Asked>;
+  readonly asked: ReadonlyMap<string, RetryState>;
   /** The last progress that was reported, if any. */
   readonly reported: Progress | undefined;
 }
@@ -299,7 +306,7 @@ export function stepName({ stage }: ChangeState): StepName {
     case "entering":
       return stage.aborting ? "reconfig-consult" : "reconfig-decide-joint";
     case "joint":
-      if (stage.task.kind === "fill") return hasMerged(stage.task) ? "reconfig-copy" : "reconfig-list";
+      if (stage.task.kind === "fill") return hasMergedRange(stage.task) ? "reconfig-copy" : "reconfig-list";
       return jointSteps[stage.task.kind];
     case "leaving":
       if (stage.step === "retire") return "reconfig-retire";
@@ -316,22 +323,22 @@ export function stepName({ stage }: ChangeState): StepName {
 export function progressOf({ stage }: ChangeState): Progress {
   switch (stage.kind) {
     case "probing":
-      return at("PROBING", stage.current.configuration.epoch, namesOf(stage.entries), nothing);
+      return makeProgress("PROBING", stage.current.configuration.epoch, namesOf(stage.entries), zeroCounters);
     case "entering":
-      return at("JOINT", stage.joint.epoch, nodesIn(stage.joint.new), nothing);
+      return makeProgress("JOINT", stage.joint.epoch, nodeNamesOf(stage.joint.new), zeroCounters);
     case "joint":
-      return at(
+      return makeProgress(
         jointPhases[stage.task.kind],
         stage.link.configuration.epoch,
-        nodesIn(stage.link.configuration.new),
+        nodeNamesOf(stage.link.configuration.new),
         stage,
       );
     case "leaving":
-      return at("ADOPTING", stage.link.configuration.epoch, nodesIn(stage.joint.new), stage);
+      return makeProgress("ADOPTING", stage.link.configuration.epoch, nodeNamesOf(stage.joint.new), stage);
     case "upgrading": {
       const { current, next, task } = stage;
       const { epoch } = task.kind === "adopt" ? next : current.configuration;
-      return at(upgradePhases[task.kind], epoch, nodesIn(next.members), nothing);
+      return makeProgress(upgradePhases[task.kind], epoch, nodeNamesOf(next.members), zeroCounters);
     }
     case "finished":
       return stage.progress;
@@ -339,7 +346,7 @@ export function progressOf({ stage }: ChangeState): Progress {
 }
 
 /** Returns the numbers of the copy batches that are in flight. */
-export function batchesIn({ stage }: ChangeState): readonly number[] {
+export function inFlightBatchNumbers({ stage }: ChangeState): readonly number[] {
   return stage.kind === "joint" && stage.task.kind === "fill" ? stage.task.batches.map(({ number }) => number) : [];
 }
 
@@ -349,17 +356,17 @@ export function beginCommitting({ nowMs }: Pick<ChangeState, "nowMs">): Committi
 }
 
 /** Returns the added or returning voters that must have all data before the new set is committed (R31). */
-export function owedIn({ allowDegraded }: ChangeState, { link }: InJoint): readonly Member[] {
-  return allowDegraded ? [] : votersIn(newcomersIn(link.configuration));
+export function requiredCopyTargets({ allowDegraded }: ChangeState, { link }: InJoint): readonly Member[] {
+  return allowDegraded ? [] : votersIn(joiningMembersOf(link.configuration));
 }
 
 /** Returns the final stage of a change. */
-export function finished(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
+export function finishedStage(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
   return { kind: "finished", result, progress, farewell };
 }
 
 /** The members of the joint configuration that its successor leaves out. */
-export function leavers({ joint, link }: Leaving): readonly Member[] {
+export function leavingMembersOf({ joint, link }: Leaving): readonly Member[] {
   const staying = new Set(storesIn(link.configuration.members));
   return [...joint.old, ...joint.new].filter(({ store }) => !staying.has(store));
 }
@@ -392,22 +399,22 @@ const upgradePhases: Readonly<Record<UpgradeTask["kind"], Phase>> = {
 };
 
 /** The counters before a catch-up has started. */
-export const nothing: Caught = { keysDone: 0, keysTotal: 0, bytesDone: 0 };
+export const zeroCounters: CatchUpCounters = { keysDone: 0, keysTotal: 0, bytesDone: 0 };
 
 /** Whether at least one range was scanned and merged. */
-function hasMerged({ cursor, isScanned }: Filling): boolean {
+function hasMergedRange({ cursor, isScanned }: BulkCopy): boolean {
   return cursor !== undefined || isScanned;
 }
 
-function at(
+function makeProgress(
   phase: Phase,
   epoch: number,
   target: readonly NodeId[],
-  { keysDone, keysTotal, bytesDone }: Caught,
+  { keysDone, keysTotal, bytesDone }: CatchUpCounters,
 ): Progress {
   return { phase, epoch, keysDone, keysTotal, bytesDone, target };
 }
 
-function nodesIn(members: readonly Member[]): readonly NodeId[] {
+function nodeNamesOf(members: readonly Member[]): readonly NodeId[] {
   return members.map(({ node }) => node);
 }

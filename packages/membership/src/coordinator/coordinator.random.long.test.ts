@@ -3,9 +3,19 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ChangeEvent, ChangeResult, Effect, Page } from "../change.ts";
 import { type ChangeState, stepName } from "./change-state.ts";
-import { type Joint, type Link, storesIn } from "../configuration.ts";
+import { type Joint, type ConfigurationEntry, storesIn } from "../configuration.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
-import { World, ballot, cluster, idsOf, limits, member, members, request, stable } from "./world.test-support.ts";
+import {
+  FakeCluster,
+  ballot,
+  cluster,
+  configurationIds,
+  limits,
+  member,
+  members,
+  changeRequest,
+  stableEntry,
+} from "./world.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 
@@ -47,8 +57,8 @@ const actions: fc.Arbitrary<readonly Action[]> = fc.array(
 /**
  * Runs successive coordinators against a simulated cluster, and checks their effects against the events they received.
  */
-class Judge {
-  readonly #world: World;
+class CoordinatorChecker {
+  readonly #world: FakeCluster;
   #state: ChangeState;
   #nowMs = 0;
   #effects: Effect[] = [];
@@ -63,7 +73,7 @@ class Judge {
   #adopted = new Set<StoreId>();
   result: ChangeResult | undefined;
 
-  constructor(world: World, target: string) {
+  constructor(world: FakeCluster, target: string) {
     this.#world = world;
     const self = "s1" as StoreId;
     const current = world.register;
@@ -72,13 +82,13 @@ class Judge {
       self,
       cluster,
       limits,
-      request: request(target),
+      request: changeRequest(target),
       version: 1,
-      ids: idsOf("0"),
+      ids: configurationIds("0"),
       now: 0,
     });
     this.#state = step.state;
-    this.#take(step);
+    this.#recordStep(step);
   }
 
   act({ kind, pick }: Action): void {
@@ -86,7 +96,7 @@ class Judge {
     const event = this.#events[pick % Math.max(this.#events.length, 1)];
     switch (kind) {
       case "carry":
-        if (effect !== undefined) this.#carry(effect);
+        if (effect !== undefined) this.#performEffect(effect);
         return;
       case "deliver":
         if (event !== undefined) this.#deliver(event);
@@ -102,12 +112,12 @@ class Judge {
         this.tick(pick % (2 * limits.retryMs));
         return;
       case "toggle": {
-        const store = picked([...this.#world.stores.values()], pick);
+        const store = pickItem([...this.#world.stores.values()], pick);
         store.isUp = !store.isUp;
         return;
       }
       case "stray":
-        return this.#step(picked(strays, pick));
+        return this.#step(pickItem(strayEvents, pick));
       case "abort":
         return this.#step({ kind: "abort" });
       case "crash":
@@ -119,7 +129,7 @@ class Judge {
   finish(): void {
     for (const store of this.#world.stores.values()) store.isUp = true;
     for (let round = 0; round < 200 && this.result === undefined; round++) {
-      for (let event = this.#next(); event !== undefined; event = this.#next()) this.#deliver(event);
+      for (let event = this.#nextEvent(); event !== undefined; event = this.#nextEvent()) this.#deliver(event);
       this.tick(limits.retryMs);
     }
   }
@@ -129,18 +139,18 @@ class Judge {
     this.#step({ kind: "tick" });
   }
 
-  #next(): ChangeEvent | undefined {
+  #nextEvent(): ChangeEvent | undefined {
     while (this.#events.length === 0) {
       const effect = this.#effects[0];
       if (effect === undefined) return undefined;
-      this.#carry(effect);
+      this.#performEffect(effect);
     }
     return this.#events[0];
   }
 
-  #carry(effect: Effect): void {
+  #performEffect(effect: Effect): void {
     this.#effects = this.#effects.filter((each) => each !== effect);
-    this.#events.push(...this.#world.answers(effect));
+    this.#events.push(...this.#world.perform(effect));
   }
 
   #deliver(event: ChangeEvent): void {
@@ -166,32 +176,32 @@ class Judge {
     const stores = [...this.#world.stores.keys()];
     const step = resumeChange({
       joint: { configuration: this.#joint, ballot: ballot(7, 2) },
-      self: picked(stores, pick),
-      ids: idsOf(String(this.#coordinators)),
+      self: pickItem(stores, pick),
+      ids: configurationIds(String(this.#coordinators)),
       limits,
       now: this.#nowMs,
       abort: pick % 7 === 0,
     });
-    this.#take(step);
+    this.#recordStep(step);
   }
 
   #step(event: ChangeEvent): void {
     const step = stepChange(this.#state, event, this.#nowMs);
     if (this.result !== undefined) expect(step.effects).toEqual([]);
-    this.#take(step);
+    this.#recordStep(step);
   }
 
-  #take({ state, effects }: ChangeStep): void {
+  #recordStep({ state, effects }: ChangeStep): void {
     const entered = stepName(state) !== stepName(this.#state);
     this.#state = state;
-    for (const effect of effects) this.#judge(effect, entered);
+    for (const effect of effects) this.#checkEffect(effect, entered);
     this.#effects.push(...effects);
     const { configuration } = this.#world.register;
     // A member can resume a change only after it has learned that the joint configuration was chosen.
     if (configuration.kind === "joint") this.#joint = configuration;
   }
 
-  #judge(effect: Effect, entered: boolean): void {
+  #checkEffect(effect: Effect, entered: boolean): void {
     if (effect.kind === "adopt" || effect.kind === "install" || effect.kind === "probe") {
       const to =
         effect.kind === "probe" ? effect.target.address : `${effect.member.store} ${effect.link.configuration.id}`;
@@ -201,12 +211,12 @@ class Judge {
         expect(this.#nowMs - lastMs, `${identity} is repeated too early`).toBeGreaterThanOrEqual(limits.retryMs);
       this.#emittedMs.set(identity, this.#nowMs);
     }
-    if (effect.kind === "decide" && effect.to.id.startsWith("stable")) this.#judgeCommit();
-    if (effect.kind === "adopt" && effect.link.configuration.epoch === 9) this.#judgeSuccessor(effect.link);
+    if (effect.kind === "decide" && effect.to.id.startsWith("stable")) this.#checkCommit();
+    if (effect.kind === "adopt" && effect.link.configuration.epoch === 9) this.#checkSuccessor(effect.link);
     if (effect.kind === "finish") {
       this.result = effect.result;
       if (effect.result.kind === "done" && effect.result.link.configuration.epoch === 9) {
-        const stores = this.#new();
+        const stores = this.#newStores();
         expect(isQuorum(quorumOf(stores), [...this.#adopted]), "a majority adopted before success (R11)").toBe(true);
       }
     }
@@ -216,14 +226,14 @@ class Judge {
    * Checks the catch-up independently: a majority of the old set listed each key's range, and each chosen key was
    * copied.
    */
-  #judgeCommit(): void {
+  #checkCommit(): void {
     const old = storesIn(this.#joint!.old);
     for (const key of universe) {
       const covering = this.#pages.filter(
         ([store, after, page]) =>
           old.includes(store) &&
-          (after === undefined || utf8(after) < utf8(key)) &&
-          (page.last || utf8(page.keys.at(-1)!) >= utf8(key)),
+          (after === undefined || toUtf8Hex(after) < toUtf8Hex(key)) &&
+          (page.last || toUtf8Hex(page.keys.at(-1)!) >= toUtf8Hex(key)),
       );
       expect(
         new Set(covering.map(([store]) => store)).size,
@@ -235,34 +245,34 @@ class Judge {
     }
   }
 
-  #judgeSuccessor({ configuration }: Link): void {
+  #checkSuccessor({ configuration }: ConfigurationEntry): void {
     if (configuration.id.startsWith("aborted")) return;
-    const told = [...this.#installed, ...this.#adopted];
-    expect(isQuorum(quorumOf(this.#new()), told), "installed on a majority before adopted (R10)").toBe(true);
+    const notified = [...this.#installed, ...this.#adopted];
+    expect(isQuorum(quorumOf(this.#newStores()), notified), "installed on a majority before adopted (R10)").toBe(true);
   }
 
-  #new(): readonly StoreId[] {
+  #newStores(): readonly StoreId[] {
     return storesIn(this.#joint!.new);
   }
 }
 
-function picked<Item>(items: readonly Item[], pick: number): Item {
+function pickItem<Item>(items: readonly Item[], pick: number): Item {
   const item = items[pick % items.length];
   if (item === undefined) throw new Error("nothing to pick");
   return item;
 }
 
-function utf8(key: string): string {
+function toUtf8Hex(key: string): string {
   return Buffer.from(key).toString("hex");
 }
 
-const nowhere = "s99" as StoreId;
-const strays: readonly ChangeEvent[] = [
-  { kind: "reached", store: nowhere },
-  { kind: "installed", store: nowhere },
-  { kind: "adopted", store: nowhere, epoch: 9 },
+const unknownStore = "s99" as StoreId;
+const strayEvents: readonly ChangeEvent[] = [
+  { kind: "reached", store: unknownStore },
+  { kind: "installed", store: unknownStore },
+  { kind: "adopted", store: unknownStore, epoch: 9 },
   { kind: "adopted", store: "s1" as StoreId, epoch: 3 },
-  { kind: "paged", store: nowhere, after: undefined, page: { keys: [], last: true, total: 0 } },
+  { kind: "paged", store: unknownStore, after: undefined, page: { keys: [], last: true, total: 0 } },
   { kind: "paged", store: "s1" as StoreId, after: undefined, page: { keys: [], last: false, total: 0 } },
   { kind: "paged", store: "s1" as StoreId, after: undefined, page: { keys: ["h", "a"], last: true, total: 2 } },
   { kind: "paged", store: "s1" as StoreId, after: "b", page: { keys: ["b"], last: true, total: Number.NaN } },
@@ -270,37 +280,45 @@ const strays: readonly ChangeEvent[] = [
   { kind: "copied", key: "never listed" },
   { kind: "undecided", detail: "stray" },
   { kind: "unreachable", address: "http://n99", detail: "stray" },
-  { kind: "decided", link: stable("1 2 3") },
-  { kind: "decided", link: { ...stable("1"), configuration: { ...stable("1").configuration, epoch: Number.NaN } } },
+  { kind: "decided", link: stableEntry("1 2 3") },
+  {
+    kind: "decided",
+    link: { ...stableEntry("1"), configuration: { ...stableEntry("1").configuration, epoch: Number.NaN } },
+  },
   {
     kind: "probed",
     address: "http://n99",
-    answer: { node: member("9").node, store: nowhere, stage: "blank", cluster: undefined, version: 1 },
+    answer: { node: member("9").node, store: unknownStore, stage: "blank", cluster: undefined, version: 1 },
   },
 ];
 
 describe(`coordinator under random reordering, loss, duplication and crashes (seed ${seed})`, () => {
   it("never throws, commits only after a complete catch-up, and finishes once all stores respond", () => {
-    const ends = new Map<string, number>();
+    const outcomes = new Map<string, number>();
     const property = fc.property(
       fc.constantFrom(...shapes),
       fc.array(fc.subarray(universe), { minLength: 4, maxLength: 4 }),
       fc.integer({ min: 1, max: 4 }),
       actions,
       ([present, newcomers, target], keys, pageKeysMax, steps) => {
-        const world = new World(stable(present), newcomers === "" ? [] : members(newcomers), [], pageKeysMax);
+        const world = new FakeCluster(
+          stableEntry(present),
+          newcomers === "" ? [] : members(newcomers),
+          [],
+          pageKeysMax,
+        );
         for (const [index, store] of [...world.stores.values()].entries()) store.keys = keys[index] ?? [];
-        const judge = new Judge(world, target);
-        for (const step of steps) judge.act(step);
-        judge.finish();
-        expect(judge.result, "the change ends").toBeDefined();
-        const { result } = judge;
+        const checker = new CoordinatorChecker(world, target);
+        for (const step of steps) checker.act(step);
+        checker.finish();
+        expect(checker.result, "the change ends").toBeDefined();
+        const { result } = checker;
         const end = result?.kind === "refused" ? result.refusal.reason : (result?.kind ?? "");
-        ends.set(end, (ends.get(end) ?? 0) + 1);
+        outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
       },
     );
     fc.assert(property, { seed, numRuns: 1_000 });
     // Guards against a vacuous test: the runs must include both commits and aborts.
-    expect([...ends.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
+    expect([...outcomes.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
   });
 });

@@ -3,22 +3,28 @@ import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, Progress } from "../change.ts";
 import { checkState } from "./change-check.ts";
 import {
-  type Asked,
+  type RetryState,
   type ChangeStage,
   type ChangeState,
-  type JointLink,
-  type StableLink,
-  batchesIn,
-  finished,
-  nothing,
+  type JointEntry,
+  type StableEntry,
+  inFlightBatchNumbers,
+  finishedStage,
+  zeroCounters,
   progressOf,
 } from "./change-state.ts";
-import { type Configuration, type Link, checked, levelOf, membersOf } from "../configuration.ts";
+import {
+  type Configuration,
+  type ConfigurationEntry,
+  assertValidConfiguration,
+  levelOf,
+  membersOf,
+} from "../configuration.ts";
 import { advanceEntering, enteringEffects, stepEntering } from "./entering.ts";
 import { advanceJoint, beginJoint, jointEffects, stepJoint } from "./in-joint.ts";
 import { advanceLeaving, leavingEffects, stepLeaving } from "./leaving.ts";
 import { newestLevel } from "../level.ts";
-import { excused } from "./failure-detector.ts";
+import { discountCoordinatorPause } from "./failure-detector.ts";
 import { type PlanEntry, planChange } from "../plan.ts";
 import { suspendedIn } from "../roles.ts";
 import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
@@ -33,13 +39,13 @@ export interface ChangeStep {
 }
 
 /** A catch-up by copying requests more identity rounds each time this many have finished. */
-const roundsPart = copyKeysMax / 4;
+const roundsPerRefill = copyKeysMax / 4;
 
 /** A new batch's first retry interval, as a fraction of the longest one among the batches in flight. */
-const nextPauseShare = 0.75;
+const nextRetryIntervalRatio = 0.75;
 
 /** The options shared by {@link beginChange} and {@link resumeChange}. */
-interface Coordinator {
+interface CoordinatorOptions {
   /** The coordinator's own store. */
   readonly self: StoreId;
   /** Unused random ids for the configurations that this coordinator may propose. */
@@ -51,9 +57,9 @@ interface Coordinator {
 }
 
 /** Options for {@link beginChange}. */
-export interface BeginChange extends Coordinator {
+export interface BeginChange extends CoordinatorOptions {
   /** The latest configuration that the host has adopted. */
-  readonly current: Link;
+  readonly current: ConfigurationEntry;
   /** The first epoch with the members of `current`, which an upgrade records (T1). Default: the epoch of `current`. */
   readonly since?: number;
   /** The requested change. */
@@ -65,9 +71,9 @@ export interface BeginChange extends Coordinator {
 }
 
 /** Options for {@link resumeChange}. */
-export interface ResumeChange extends Coordinator {
+export interface ResumeChange extends CoordinatorOptions {
   /** The joint configuration that the host has adopted. */
-  readonly joint: Link;
+  readonly joint: ConfigurationEntry;
   /** Whether to abort the change instead of finishing it. */
   readonly abort: boolean;
   /**
@@ -82,38 +88,41 @@ export interface ResumeChange extends Coordinator {
  */
 export function beginChange(options: BeginChange): ChangeStep {
   const { current: link, request, cluster, version, now } = options;
-  const { configuration } = checkedLink(link);
+  const { configuration } = assertValidEntry(link);
   const plan = planChange(configuration, request);
   const target = request.target.map(({ node }) => node);
-  const progress: Progress = { phase: "PROBING", epoch: configuration.epoch, ...nothing, target };
+  const progress: Progress = { phase: "PROBING", epoch: configuration.epoch, ...zeroCounters, target };
   if (plan.kind === "refused") {
-    return started(options, finished({ kind: "refused", refusal: plan.refusal }, progress));
+    return startCoordinator(options, finishedStage({ kind: "refused", refusal: plan.refusal }, progress));
   }
   // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
   const onlyUpgrades = request.upgrade === true && listsCurrentMembers(configuration, plan.entries);
   if (onlyUpgrades && levelOf(configuration) >= newestLevel && suspendedIn(configuration) !== undefined) {
-    return started(options, finished({ kind: "done", link }, { ...progress, phase: "DONE" }));
+    return startCoordinator(options, finishedStage({ kind: "done", link }, { ...progress, phase: "DONE" }));
   }
-  const isInForce = plan.kind === "unchanged";
+  const isUnchanged = plan.kind === "unchanged";
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
     if (onlyUpgrades) {
-      const current: StableLink = { configuration, ballot: link.ballot };
-      return started(options, beginUpgrading(options, current, request.dryRun));
+      const current: StableEntry = { configuration, ballot: link.ballot };
+      return startCoordinator(options, beginUpgrading(options, current, request.dryRun));
     }
     const detail = "the format level and the members cannot change in the same request; change one, then the other";
-    return started(options, finished({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress));
+    return startCoordinator(
+      options,
+      finishedStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress),
+    );
   }
-  if ((isInForce && request.dryRun) || configuration.kind !== "stable") {
-    return started(options, finished({ kind: "done", link }, { ...progress, phase: "DONE" }));
+  if ((isUnchanged && request.dryRun) || configuration.kind !== "stable") {
+    return startCoordinator(options, finishedStage({ kind: "done", link }, { ...progress, phase: "DONE" }));
   }
-  const current: StableLink = { configuration, ballot: link.ballot };
-  return started(options, {
+  const current: StableEntry = { configuration, ballot: link.ballot };
+  return startCoordinator(options, {
     kind: "probing",
     current,
     entries: plan.entries,
     cluster,
     version,
-    probesOnly: isInForce || request.dryRun,
+    probesOnly: isUnchanged || request.dryRun,
     sinceMs: now,
     joining: new Map(),
     reached: new Set(),
@@ -128,11 +137,11 @@ function listsCurrentMembers(configuration: Configuration, entries: readonly Pla
 
 /** Takes over a change that another coordinator left in a joint configuration, to finish or abort it (R9). */
 export function resumeChange(options: ResumeChange): ChangeStep {
-  const { configuration } = checkedLink(options.joint);
+  const { configuration } = assertValidEntry(options.joint);
   assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
-  const link: JointLink = { configuration, ballot: options.joint.ballot };
+  const link: JointEntry = { configuration, ballot: options.joint.ballot };
   const abort = options.abort ? "on request" : undefined;
-  return started(options, beginJoint(options.now, link, { kind: "consult", abort }));
+  return startCoordinator(options, beginJoint(options.now, link, { kind: "consult", abort }));
 }
 
 /**
@@ -143,22 +152,26 @@ export function stepChange(state: ChangeState, event: ChangeEvent, now: number):
   if (state.stage.kind === "finished") return { state, effects: [] };
   checkState(state, state);
   const nowMs = Math.max(state.nowMs, now);
-  const at: ChangeState = { ...state, nowMs, stage: excused(state.stage, nowMs - state.nowMs, state.limits) };
-  const after = { ...at, stage: applied(at, event) };
+  const at: ChangeState = {
+    ...state,
+    nowMs,
+    stage: discountCoordinatorPause(state.stage, nowMs - state.nowMs, state.limits),
+  };
+  const after = { ...at, stage: applyEvent(at, event) };
   checkState(state, after);
-  return emitted(advanced(after));
+  return emitEffects(advance(after));
 }
 
-function started(options: BeginChange | ResumeChange, stage: ChangeStage): ChangeStep {
+function startCoordinator(options: BeginChange | ResumeChange, stage: ChangeStage): ChangeStep {
   const { self, ids, limits, now } = options;
   const { allowDegraded = false } = "request" in options ? options.request : options;
-  const asked = new Map<string, Asked>();
+  const asked = new Map<string, RetryState>();
   const state: ChangeState = { stage, self, ids, limits, allowDegraded, nowMs: now, asked, reported: undefined };
   checkState(state, state);
-  return emitted(advanced(state));
+  return emitEffects(advance(state));
 }
 
-function applied(state: ChangeState, event: ChangeEvent): ChangeStage {
+function applyEvent(state: ChangeState, event: ChangeEvent): ChangeStage {
   const { stage } = state;
   switch (stage.kind) {
     case "probing":
@@ -177,10 +190,10 @@ function applied(state: ChangeState, event: ChangeEvent): ChangeStage {
 }
 
 /** Advances through all steps that need no further event. */
-function advanced(state: ChangeState): ChangeState {
+function advance(state: ChangeState): ChangeState {
   let before = state;
   for (;;) {
-    const stage = advancedOnce(before);
+    const stage = advanceOnce(before);
     if (stage === before.stage) return before;
     const after = { ...before, stage };
     checkState(before, after);
@@ -188,7 +201,7 @@ function advanced(state: ChangeState): ChangeState {
   }
 }
 
-function advancedOnce(state: ChangeState): ChangeStage {
+function advanceOnce(state: ChangeState): ChangeStage {
   const { stage } = state;
   switch (stage.kind) {
     case "probing":
@@ -207,20 +220,20 @@ function advancedOnce(state: ChangeState): ChangeStage {
 }
 
 /** Emits a progress report if it changed, then the effects that are due, then the result if the change has finished. */
-function emitted(state: ChangeState): ChangeStep {
+function emitEffects(state: ChangeState): ChangeStep {
   const { stage, nowMs } = state;
   const effects: Effect[] = [];
   const progress = progressOf(state);
-  const isRefusal = stage.kind === "finished" && stage.result.kind !== "done" && progress.phase !== "ABORTED";
-  const reported = isRefusal || sameProgress(state.reported, progress) ? state.reported : progress;
+  const isRejection = stage.kind === "finished" && stage.result.kind !== "done" && progress.phase !== "ABORTED";
+  const reported = isRejection || sameProgress(state.reported, progress) ? state.reported : progress;
   if (reported !== state.reported) effects.push({ kind: "progress", progress });
-  const asked = new Map<string, Asked>();
-  for (const effect of wanted(state)) {
-    const identity = identityOf(state, effect);
+  const asked = new Map<string, RetryState>();
+  for (const effect of outstandingEffects(state)) {
+    const identity = effectKeyOf(state, effect);
     const last = state.asked.get(identity);
     const isDue = last === undefined || nowMs - last.atMs >= last.pauseMs;
     if (isDue) effects.push(effect);
-    asked.set(identity, isDue ? { atMs: nowMs, pauseMs: pauseMs(state, effect, last) } : last);
+    asked.set(identity, isDue ? { atMs: nowMs, pauseMs: retryIntervalMs(state, effect, last) } : last);
   }
   if (stage.kind === "finished") {
     if (stage.farewell !== undefined) effects.push(stage.farewell);
@@ -234,19 +247,21 @@ function emitted(state: ChangeState): ChangeStep {
  * interval doubles on each retry, and the next batch starts with a slightly shorter one. Most batches are then sent
  * once, and the interval recovers when the link does.
  */
-function pauseMs(state: ChangeState, effect: Effect, last: Asked | undefined): number {
+function retryIntervalMs(state: ChangeState, effect: Effect, last: RetryState | undefined): number {
   const { retryMs, reachMs } = state.limits;
   if (effect.kind !== "fill") return retryMs;
   if (last !== undefined) return Math.min(2 * last.pauseMs, Math.max(retryMs, reachMs));
-  const pausesMs = batchesIn(state).map((batch) => state.asked.get(fillIdentity(effect.member.store, batch))?.pauseMs);
-  return Math.max(retryMs, ...pausesMs.map((ms = 0) => nextPauseShare * ms));
+  const pausesMs = inFlightBatchNumbers(state).map(
+    (batch) => state.asked.get(fillEffectKey(effect.member.store, batch))?.pauseMs,
+  );
+  return Math.max(retryMs, ...pausesMs.map((ms = 0) => nextRetryIntervalRatio * ms));
 }
 
-function fillIdentity(store: StoreId, batch: number): string {
+function fillEffectKey(store: StoreId, batch: number): string {
   return `fill ${store} ${batch}`;
 }
 
-function wanted(state: ChangeState): readonly Effect[] {
+function outstandingEffects(state: ChangeState): readonly Effect[] {
   const { stage } = state;
   switch (stage.kind) {
     case "probing":
@@ -265,14 +280,14 @@ function wanted(state: ChangeState): readonly Effect[] {
 }
 
 /** Returns the key that identifies repeats of an effect. A repeat is emitted only after the retry interval. */
-function identityOf(state: ChangeState, effect: Effect): string {
+function effectKeyOf(state: ChangeState, effect: Effect): string {
   switch (effect.kind) {
     case "probe":
       return `probe ${effect.target.address}`;
     case "announce":
       // New progress is announced immediately, and a plain heartbeat only when it is due. Copying advances many times
       // per second, so its progress waits for the heartbeat.
-      return `announce ${effect.member.store} ${effect.member.address} ${effect.progress.phase} ${isFilling(state) ? "" : effect.progress.keysDone}`;
+      return `announce ${effect.member.store} ${effect.member.address} ${effect.progress.phase} ${isBulkCopying(state) ? "" : effect.progress.keysDone}`;
     case "consult":
       return `consult ${effect.epoch}`;
     case "decide":
@@ -284,11 +299,11 @@ function identityOf(state: ChangeState, effect: Effect): string {
     case "list":
       return `list ${effect.member.store} ${effect.after ?? ""}`;
     case "copy":
-      return `copy ${copiesAsked(state)}`;
+      return `copy ${copyEffectKey(state)}`;
     case "scan":
       return `scan ${effect.member.store} ${effect.values} ${effect.after ?? ""}`;
     case "fill":
-      return fillIdentity(effect.member.store, effect.batch);
+      return fillEffectKey(effect.member.store, effect.batch);
     case "note":
       return `note ${effect.member.store}`;
     case "wake":
@@ -304,14 +319,14 @@ function identityOf(state: ChangeState, effect: Effect): string {
  * changes when rounds are added and after every `roundsPerRefill` completions, so that new keys need not wait for
  * stragglers.
  */
-function copiesAsked(state: ChangeState): string {
+function copyEffectKey(state: ChangeState): string {
   const { stage } = state;
   if (stage.kind !== "joint" || stage.task.kind !== "fill") return `after ${progressOf(state).keysDone}`;
   const { rounds, roundsTotal } = stage.task;
-  return `of ${roundsTotal} after ${Math.floor((roundsTotal - rounds.size) / roundsPart)}`;
+  return `of ${roundsTotal} after ${Math.floor((roundsTotal - rounds.size) / roundsPerRefill)}`;
 }
 
-function isFilling({ stage }: ChangeState): boolean {
+function isBulkCopying({ stage }: ChangeState): boolean {
   return stage.kind === "joint" && stage.task.kind === "fill";
 }
 
@@ -326,7 +341,7 @@ function sameProgress(a: Progress | undefined, b: Progress): boolean {
   );
 }
 
-function checkedLink(link: Link): Link {
-  checked(link.configuration);
+function assertValidEntry(link: ConfigurationEntry): ConfigurationEntry {
+  assertValidConfiguration(link.configuration);
   return link;
 }

@@ -1,6 +1,6 @@
-import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
-import { type ChangeStage, type ChangeState, type Entering, finished, progressOf } from "./change-state.ts";
-import { type Link, configurationProblem } from "../configuration.ts";
+import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
+import { type ChangeStage, type ChangeState, type Entering, finishedStage, progressOf } from "./change-state.ts";
+import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
 
@@ -11,7 +11,7 @@ export function stepEntering(state: ChangeState, stage: Entering, event: ChangeE
       // The proposal may already have been accepted, so the register must be consulted.
       return { ...stage, aborting: true };
     case "decided":
-      return decided(state, stage, event.link);
+      return handleDecided(state, stage, event.link);
     default:
       return stage;
   }
@@ -26,7 +26,7 @@ export function advanceEntering(state: ChangeState, stage: Entering): ChangeStag
   const detail =
     `no majority of the current members accepted the membership change within ${state.limits.reachMs} ms; ` +
     `if configuration ${stage.joint.id} was chosen, another member will finish or abort the change`;
-  return end(state, { kind: "unknown", detail });
+  return finishChange(state, { kind: "unknown", detail });
 }
 
 /** Proposes the joint configuration or, after an abort request, only reads what was chosen. */
@@ -35,32 +35,39 @@ export function enteringEffects(stage: Entering): readonly Effect[] {
   return [stage.aborting ? { kind: "consult", epoch } : { kind: "decide", from: id, to: stage.joint }];
 }
 
-const onRequest = { kind: "abort", reason: "on request" } as const;
+const abortOnRequest = { kind: "abort", reason: "on request" } as const;
 
-function decided(state: ChangeState, stage: Entering, { configuration, ballot }: Link): ChangeStage {
-  if (configurationProblem(configuration) !== undefined) return stage;
+function handleDecided(
+  state: ChangeState,
+  stage: Entering,
+  { configuration, ballot }: ConfigurationEntry,
+): ChangeStage {
+  if (validateConfiguration(configuration) !== undefined) return stage;
   const { current, joint, aborting } = stage;
   if (configuration.epoch < current.configuration.epoch) return stage;
   if (configuration.id === current.configuration.id) {
     // The read used a higher ballot than the earlier rounds, so the proposal can no longer be chosen.
     const detail = "aborted on request; nothing was changed";
-    return aborting ? end(state, { kind: "aborted", link: current, detail }) : stage;
+    return aborting ? finishChange(state, { kind: "aborted", link: current, detail }) : stage;
   }
   if (configuration.id === joint.id && configuration.kind === "joint") {
-    return beginJoint(state.nowMs, { configuration: joint, ballot }, aborting ? onRequest : { kind: "adopt" });
+    return beginJoint(state.nowMs, { configuration: joint, ballot }, aborting ? abortOnRequest : { kind: "adopt" });
   }
   const successor = successorOf(joint, { configuration, ballot });
   if (successor !== undefined) return beginLeaving(joint, successor, "by another coordinator");
   // If the members have not changed since `current`, no joint configuration was chosen, however many epochs have passed.
   const hasSameMembers = configuration.since !== undefined && configuration.since <= current.configuration.epoch;
   if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) {
-    return end(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${configuration.epoch}` });
+    return finishChange(state, {
+      kind: "unknown",
+      detail: `the cluster has already advanced to epoch ${configuration.epoch}`,
+    });
   }
-  return refuse(state, lostTo(configuration));
+  return rejectChange(state, concurrentChangeRejection(configuration));
 }
 
 /** Returns the rejection for a change that lost to a concurrent one. */
-export function lostTo(configuration: Link["configuration"]): Refusal {
+export function concurrentChangeRejection(configuration: ConfigurationEntry["configuration"]): ChangeRejection {
   if (configuration.kind === "joint") {
     const target = configuration.new.map(({ node }) => node).join(", ");
     const detail = `a concurrent membership change to ${target} started first, at epoch ${configuration.epoch}`;
@@ -70,10 +77,10 @@ export function lostTo(configuration: Link["configuration"]): Refusal {
   return { reason: "EPOCH_MISMATCH", detail };
 }
 
-function refuse(state: ChangeState, refusal: Refusal): ChangeStage {
-  return end(state, { kind: "refused", refusal });
+function rejectChange(state: ChangeState, refusal: ChangeRejection): ChangeStage {
+  return finishChange(state, { kind: "refused", refusal });
 }
 
-function end(state: ChangeState, result: ChangeResult): ChangeStage {
-  return finished(result, progressOf(state));
+function finishChange(state: ChangeState, result: ChangeResult): ChangeStage {
+  return finishedStage(result, progressOf(state));
 }

@@ -1,10 +1,17 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, Copies, Effect } from "../change.ts";
-import { type Batch, type ChangeState, type Filling, type InJoint, beginCommitting, owedIn } from "./change-state.ts";
-import { type Joint, type Member, memberWith, storesIn } from "../configuration.ts";
+import {
+  type CopyBatch,
+  type ChangeState,
+  type BulkCopy,
+  type InJoint,
+  beginCommitting,
+  requiredCopyTargets,
+} from "./change-state.ts";
+import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
-import { isSoundScan, merge } from "./merge.ts";
+import { isValidScanPage, mergeScanPages } from "./merge.ts";
 
 /** The maximum number of batches in flight. Those that arrive during a sync are committed together. */
 const batchesMax = 4;
@@ -17,8 +24,8 @@ const roundsMax = 4 * copyKeysMax;
  * written to the new voters (R7). Keys that cannot be copied get an identity round. A witness takes no part, and a
  * suspended voter supplies no values (W7).
  */
-export function beginFilling({ nowMs }: ChangeState, stage: InJoint): InJoint {
-  const task: Filling = {
+export function beginBulkCopy({ nowMs }: ChangeState, stage: InJoint): InJoint {
+  const task: BulkCopy = {
     kind: "fill",
     cursor: undefined,
     pages: undefined,
@@ -34,7 +41,7 @@ export function beginFilling({ nowMs }: ChangeState, stage: InJoint): InJoint {
 }
 
 /** Handles a page, an acknowledgement or a finished round. Events for other ranges and batches are ignored (R5). */
-export function stepFilling(
+export function stepBulkCopy(
   stage: InJoint,
   event: ChangeEvent & { readonly kind: "scanned" | "filled" | "copied" },
 ): InJoint {
@@ -42,49 +49,54 @@ export function stepFilling(
   if (task.kind !== "fill") return stage;
   switch (event.kind) {
     case "scanned":
-      return scanned(stage, task, event);
+      return handleScanned(stage, task, event);
     case "filled":
-      return { ...stage, task: filled(task, event.store, event.batch, event.refused) };
+      return { ...stage, task: handleFilled(task, event.store, event.batch, event.refused) };
     case "copied":
-      return task.rounds.has(event.key) ? { ...counted(stage, 1, 0), task: rounded(task, event.key) } : stage;
+      return task.rounds.has(event.key) ? { ...addProgress(stage, 1, 0), task: completeRound(task, event.key) } : stage;
   }
 }
 
 /** Finishes a completed batch or range, and starts the next scan if the limits allow. */
-export function advanceFilling(state: ChangeState, stage: InJoint, task: Filling): InJoint {
-  const done = task.batches.find((batch) => isDone(state, stage, batch));
+export function advanceBulkCopy(state: ChangeState, stage: InJoint, task: BulkCopy): InJoint {
+  const done = task.batches.find((batch) => isBatchDone(state, stage, batch));
   if (done !== undefined) {
     const batches = task.batches.filter((batch) => batch !== done);
-    return { ...counted(stage, done.copies.keys.length - done.refused, done.bytes), task: { ...task, batches } };
+    return { ...addProgress(stage, done.copies.keys.length - done.refused, done.bytes), task: { ...task, batches } };
   }
-  if (task.pages !== undefined) return isListed(stage, task) ? merged(state, stage, task) : stage;
+  if (task.pages !== undefined) return isRangeScanned(stage, task) ? mergeScannedRange(state, stage, task) : stage;
   if (task.isScanned) {
     return task.batches.length === 0 && task.rounds.size === 0 ? { ...stage, task: beginCommitting(state) } : stage;
   }
-  if (!hasRoom(task) || state.nowMs < task.notBeforeMs) return stage;
+  if (!canScanMore(task) || state.nowMs < task.notBeforeMs) return stage;
   return { ...stage, task: { ...task, pages: new Map(), pagesSinceMs: state.nowMs } };
 }
 
 /** Returns the scans of old members, the copies to new members, and the identity rounds. */
-export function fillingEffects(state: ChangeState, stage: InJoint, task: Filling): readonly Effect[] {
+export function bulkCopyEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readonly Effect[] {
   const { epoch } = stage.link.configuration;
   const effects: Effect[] = [];
-  for (const batch of task.batches) effects.push(...fills(state, stage, batch));
+  for (const batch of task.batches) effects.push(...fillEffects(state, stage, batch));
   if (task.rounds.size > 0) {
-    effects.push({ kind: "copy", epoch, keys: firstOf(task.rounds, copyKeysMax), holders: owedIn(state, stage) });
+    effects.push({
+      kind: "copy",
+      epoch,
+      keys: takeFirst(task.rounds, copyKeysMax),
+      holders: requiredCopyTargets(state, stage),
+    });
   }
-  if (task.pages !== undefined) effects.push(...scans(state, stage, task));
-  else if (!task.isScanned && hasRoom(task)) effects.push({ kind: "wake", atMs: task.notBeforeMs });
+  if (task.pages !== undefined) effects.push(...scanEffects(state, stage, task));
+  else if (!task.isScanned && canScanMore(task)) effects.push({ kind: "wake", atMs: task.notBeforeMs });
   return effects;
 }
 
-function scanned(stage: InJoint, task: Filling, event: ChangeEvent & { readonly kind: "scanned" }): InJoint {
+function handleScanned(stage: InJoint, task: BulkCopy, event: ChangeEvent & { readonly kind: "scanned" }): InJoint {
   const { store, after, page } = event;
   const { old, epoch } = stage.link.configuration;
   if (task.pages === undefined || after !== task.cursor || !storesIn(votersIn(old)).includes(store)) return stage;
   const before = task.pages.get(store);
   if (before !== undefined && (before.values !== undefined || page.values === undefined)) return stage;
-  if (!isSoundScan(page, after, epoch)) return stage;
+  if (!isValidScanPage(page, after, epoch)) return stage;
   const keysTotal = Math.max(stage.keysTotal, page.total);
   const slow = new Set(task.slow);
   slow.delete(store);
@@ -92,53 +104,53 @@ function scanned(stage: InJoint, task: Filling, event: ChangeEvent & { readonly 
 }
 
 /** Keys that a store rejected need an identity round, because it may have overwritten the only scanned copy (R7). */
-function filled(task: Filling, store: StoreId, number: number, refused: readonly string[]): Filling {
+function handleFilled(task: BulkCopy, store: StoreId, number: number, refused: readonly string[]): BulkCopy {
   const batch = task.batches.find((each) => each.number === number);
   if (batch === undefined || batch.holders.has(store)) return task;
   const known = refused.length === 0 ? undefined : new Set(batch.copies.keys);
-  const news = refused.filter((key) => known?.has(key) === true && !task.rounds.has(key));
+  const newKeys = refused.filter((key) => known?.has(key) === true && !task.rounds.has(key));
   const holders = new Set(batch.holders).add(store);
-  const after = { ...batch, holders, refused: batch.refused + news.length };
+  const after = { ...batch, holders, refused: batch.refused + newKeys.length };
   const batches = task.batches.map((each) => (each === batch ? after : each));
-  return withRounds({ ...task, batches }, news);
+  return withRounds({ ...task, batches }, newKeys);
 }
 
-function rounded(task: Filling, key: string): Filling {
+function completeRound(task: BulkCopy, key: string): BulkCopy {
   const rounds = new Set(task.rounds);
   rounds.delete(key);
   return { ...task, rounds };
 }
 
-function withRounds(task: Filling, keys: readonly string[]): Filling {
+function withRounds(task: BulkCopy, keys: readonly string[]): BulkCopy {
   if (keys.length === 0) return task;
   return { ...task, rounds: new Set([...task.rounds, ...keys]), roundsTotal: task.roundsTotal + keys.length };
 }
 
 /** Whether a majority of the old voters has returned the range (R5), at least one of them with values. */
-function isListed({ link }: InJoint, task: Filling): boolean {
+function isRangeScanned({ link }: InJoint, task: BulkCopy): boolean {
   const pages = task.pages ?? new Map();
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
   return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);
 }
 
-function merged(state: ChangeState, stage: InJoint, task: Filling): InJoint {
+function mergeScannedRange(state: ChangeState, stage: InJoint, task: BulkCopy): InJoint {
   const { nowMs, limits } = state;
   const pages = task.pages ?? new Map();
-  const { bound, copies, lacking, rounds, bytes } = merge(pages);
+  const { bound, copies, lacking, rounds, bytes } = mergeScanPages(pages);
   const { copyKeysPerSecond, copyBytesPerSecond } = limits;
   const paceMs = 1_000 * Math.max((copies.keys.length + rounds.length) / copyKeysPerSecond, bytes / copyBytesPerSecond);
-  const after: Filling = {
+  const after: BulkCopy = {
     ...task,
     cursor: bound ?? task.cursor,
     pages: undefined,
     isScanned: bound === undefined,
-    slow: new Set([...task.slow, ...whomToScan(state, stage, task).filter((store) => !pages.has(store))]),
+    slow: new Set([...task.slow, ...selectStoresToScan(state, stage, task).filter((store) => !pages.has(store))]),
     notBeforeMs: Math.max(task.notBeforeMs, task.pagesSinceMs) + paceMs,
   };
   const rest = withRounds(after, rounds);
   if (copies.keys.length === 0) return { ...stage, task: rest };
   const number = stage.batchesTotal;
-  const batch = batchOf(stage.link.configuration, { number, copies, bytes, sinceMs: nowMs }, lacking);
+  const batch = createBatch(stage.link.configuration, { number, copies, bytes, sinceMs: nowMs }, lacking);
   return { ...stage, batchesTotal: number + 1, task: { ...rest, batches: [...task.batches, batch] } };
 }
 
@@ -147,15 +159,15 @@ function merged(state: ChangeState, stage: InJoint, task: Filling): InJoint {
  * it adopted this epoch before replying (R5), replied after its last sync (R18), and never replaces a value with a
  * lower ballot's.
  */
-function batchOf(
+function createBatch(
   { new: members }: Joint,
-  batch: Pick<Batch, "number" | "copies" | "bytes" | "sinceMs">,
-  shown: ReadonlyMap<StoreId, Copies>,
-): Batch {
+  batch: Pick<CopyBatch, "number" | "copies" | "bytes" | "sinceMs">,
+  missingByStore: ReadonlyMap<StoreId, Copies>,
+): CopyBatch {
   const lacking = new Map<StoreId, Copies>();
   const holders = new Set<StoreId>();
   for (const { store } of votersIn(members)) {
-    const lacks = shown.get(store);
+    const lacks = missingByStore.get(store);
     if (lacks === undefined) lacking.set(store, batch.copies);
     else if (lacks.keys.length === 0) holders.add(store);
     else lacking.set(store, lacks);
@@ -167,15 +179,15 @@ function batchOf(
  * A batch is done once a majority of the new voters (R6) and every added member (R31) have it. Other stores that it was
  * sent to are awaited while they respond.
  */
-function isDone(state: ChangeState, stage: InJoint, batch: Batch): boolean {
+function isBatchDone(state: ChangeState, stage: InJoint, batch: CopyBatch): boolean {
   const { configuration } = stage.link;
   if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;
-  return whomToFill(state, stage, batch).every(({ store }) => batch.holders.has(store));
+  return batchRecipients(state, stage, batch).every(({ store }) => batch.holders.has(store));
 }
 
-function fills(state: ChangeState, stage: InJoint, batch: Batch): readonly Effect[] {
+function fillEffects(state: ChangeState, stage: InJoint, batch: CopyBatch): readonly Effect[] {
   const { epoch } = stage.link.configuration;
-  return whomToFill(state, stage, batch).flatMap((member): Effect[] => {
+  return batchRecipients(state, stage, batch).flatMap((member): Effect[] => {
     const copies = batch.lacking.get(member.store);
     if (copies === undefined || batch.holders.has(member.store)) return [];
     return [{ kind: "fill", epoch, member, batch: batch.number, copies }];
@@ -186,7 +198,7 @@ function fills(state: ChangeState, stage: InJoint, batch: Batch): readonly Effec
  * Returns the recipients of a batch: added members until they have it (R31), and responsive stores whose page was
  * missing part of it. Unscanned members of both sets are included only if they are needed for a majority.
  */
-function whomToFill(state: ChangeState, stage: InJoint, batch: Batch): readonly Member[] {
+function batchRecipients(state: ChangeState, stage: InJoint, batch: CopyBatch): readonly Member[] {
   const { nowMs, limits } = state;
   const members = votersIn(stage.link.configuration.new);
   const quorum = majorityOfVoters(members);
@@ -194,32 +206,32 @@ function whomToFill(state: ChangeState, stage: InJoint, batch: Batch): readonly 
   const ageMs = nowMs - batch.sinceMs;
   const isSpare = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
   const isAlive = (store: StoreId) => nowMs - (stage.heardMs.get(store) ?? stage.sinceMs) < limits.graceMs;
-  const owed = new Set(storesIn(owedIn(state, stage)));
-  const asked = members.filter(({ store }) => batch.lacking.has(store) && !isSpare(store));
-  const living = asked.filter(({ store }) => isAlive(store));
+  const required = new Set(storesIn(requiredCopyTargets(state, stage)));
+  const selected = members.filter(({ store }) => batch.lacking.has(store) && !isSpare(store));
+  const responsive = selected.filter(({ store }) => isAlive(store));
   if (isQuorum(quorum, [...batch.holders])) {
-    const isWaitedFor = (store: StoreId) => owed.has(store) || (ageMs < limits.reachMs && isAlive(store));
-    return asked.filter(({ store }) => isWaitedFor(store));
+    const isWaitedFor = (store: StoreId) => required.has(store) || (ageMs < limits.reachMs && isAlive(store));
+    return selected.filter(({ store }) => isWaitedFor(store));
   }
-  const isReachable = isQuorum(quorum, [...batch.holders, ...storesIn(living)]);
-  if (isReachable && ageMs < limits.retryMs) return asked;
+  const isReachable = isQuorum(quorum, [...batch.holders, ...storesIn(responsive)]);
+  if (isReachable && ageMs < limits.retryMs) return selected;
   return members.filter(({ store }) => batch.lacking.has(store));
 }
 
-function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effect[] {
+function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readonly Effect[] {
   const { configuration } = stage.link;
   const pages = task.pages ?? new Map();
-  const asked = whomToScan(state, stage, task);
+  const selected = selectStoresToScan(state, stage, task);
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
-  const whom = isLate ? storesIn(votersIn(configuration.old)) : asked;
-  return whom.flatMap((store): Effect[] => {
+  const targets = isLate ? storesIn(votersIn(configuration.old)) : selected;
+  return targets.flatMap((store): Effect[] => {
     // One page with values is enough. If its store does not answer, ask the others.
-    const values = !hasValues && (isLate || store === asked[0]);
+    const values = !hasValues && (isLate || store === selected[0]);
     const has = pages.get(store);
     if (has !== undefined && !(values && has.values === undefined)) return [];
     // A member whose address is changing is already at its new address.
-    const member = memberWith(configuration, store);
+    const member = findMember(configuration, store);
     return member === undefined
       ? []
       : [{ kind: "scan", epoch: configuration.epoch, member, after: task.cursor, values }];
@@ -230,7 +242,7 @@ function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effe
  * Selects a minimal majority of the old voters to scan, preferring the local store, then those that stay. Slow stores
  * come last.
  */
-function whomToScan({ self }: ChangeState, { link }: InJoint, task: Filling): readonly StoreId[] {
+function selectStoresToScan({ self }: ChangeState, { link }: InJoint, task: BulkCopy): readonly StoreId[] {
   const old = votersIn(link.configuration.old);
   const staying = new Set(storesIn(link.configuration.new));
   const rank = (store: StoreId): number =>
@@ -241,11 +253,11 @@ function whomToScan({ self }: ChangeState, { link }: InJoint, task: Filling): re
   return stores.slice(0, count);
 }
 
-function hasRoom({ batches, rounds }: Filling): boolean {
+function canScanMore({ batches, rounds }: BulkCopy): boolean {
   return batches.length < batchesMax && rounds.size < roundsMax;
 }
 
-function counted<Stage extends InJoint>(stage: Stage, keys: number, bytes: number): Stage {
+function addProgress<Stage extends InJoint>(stage: Stage, keys: number, bytes: number): Stage {
   const keysDone = stage.keysDone + keys;
   return {
     ...stage,
@@ -255,7 +267,7 @@ function counted<Stage extends InJoint>(stage: Stage, keys: number, bytes: numbe
   };
 }
 
-function firstOf<Item>(items: Iterable<Item>, max: number): Item[] {
+function takeFirst<Item>(items: Iterable<Item>, max: number): Item[] {
   const first: Item[] = [];
   for (const item of items) {
     if (first.length === max) break;

@@ -5,21 +5,28 @@ import {
   type ChangeStage,
   type ChangeState,
   type InJoint,
-  type JointLink,
+  type JointEntry,
   type JointTask,
-  finished,
+  finishedStage,
   jointPhases,
-  nothing,
-  owedIn,
+  zeroCounters,
+  requiredCopyTargets,
   progressOf,
 } from "./change-state.ts";
-import { advanceFilling, beginFilling, fillingEffects, stepFilling } from "./filling.ts";
-import { type Link, abortJoint, dataQuorum, leaveJoint, memberWith, membersOf } from "../configuration.ts";
+import { advanceBulkCopy, beginBulkCopy, bulkCopyEffects, stepBulkCopy } from "./filling.ts";
+import {
+  type ConfigurationEntry,
+  abortJoint,
+  dataQuorum,
+  leaveJoint,
+  findMember,
+  membersOf,
+} from "../configuration.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
-import { awaited, heard, reasonToAbandon } from "./failure-detector.ts";
+import { awaitedMembers, recordResponse, findAbortReason } from "./failure-detector.ts";
 
 /** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
-export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJoint {
+export function beginJoint(nowMs: number, link: JointEntry, task: JointTask): InJoint {
   return {
     kind: "joint",
     link,
@@ -28,7 +35,7 @@ export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJ
     heardMs: new Map(),
     sinceMs: nowMs,
     batchesTotal: 0,
-    ...nothing,
+    ...zeroCounters,
   };
 }
 
@@ -36,20 +43,20 @@ export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJ
 export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      return { ...stage, task: abandoned(stage.task, event.reason ?? "on request") };
+      return { ...stage, task: taskAfterAbortRequest(stage.task, event.reason ?? "on request") };
     case "decided":
-      return decided(state, stage, event.link);
+      return handleDecided(state, stage, event.link);
     case "adopted":
-      return adopted(heard(state, stage, event.store), event.store, event.epoch);
+      return handleAdopted(recordResponse(state, stage, event.store), event.store, event.epoch);
     case "reached":
-      return answered(heard(state, stage, event.store), event);
+      return handleHeartbeatResponse(recordResponse(state, stage, event.store), event);
     case "paged":
-      return stepCatchUp(heard(state, stage, event.store), event);
+      return stepCatchUp(recordResponse(state, stage, event.store), event);
     case "copied":
-      return stage.task.kind === "fill" ? stepFilling(stage, event) : stepCatchUp(stage, event);
+      return stage.task.kind === "fill" ? stepBulkCopy(stage, event) : stepCatchUp(stage, event);
     case "scanned":
     case "filled":
-      return stepFilling(heard(state, stage, event.store), event);
+      return stepBulkCopy(recordResponse(state, stage, event.store), event);
     default:
       return stage;
   }
@@ -59,13 +66,13 @@ export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent
 export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "abort" || task.kind === "consult") return stage;
-  const reason = reasonToAbandon(state, stage);
+  const reason = findAbortReason(state, stage);
   if (reason !== undefined) return { ...stage, task: { kind: "abort", reason } };
   if (task.kind === "adopt") {
-    if (!isAdopted(state, stage)) return stage;
-    return state.limits.catchUp === "copy" ? beginFilling(state, stage) : beginCatchUp(stage);
+    if (!isAdoptedByQuorum(state, stage)) return stage;
+    return state.limits.catchUp === "copy" ? beginBulkCopy(state, stage) : beginCatchUp(stage);
   }
-  if (task.kind === "fill") return advanceFilling(state, stage, task);
+  if (task.kind === "fill") return advanceBulkCopy(state, stage, task);
   return task.kind === "commit" ? stage : advanceCatchUp(state, stage);
 }
 
@@ -94,11 +101,11 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
       return [];
     case "list":
     case "copy":
-      return catchUpEffects(configuration, task, owedIn(state, stage));
+      return catchUpEffects(configuration, task, requiredCopyTargets(state, stage));
     case "fill":
-      return fillingEffects(state, stage, task);
+      return bulkCopyEffects(state, stage, task);
     case "commit":
-      if (awaited(state, stage).length > 0) return [];
+      if (awaitedMembers(state, stage).length > 0) return [];
       return [{ kind: "decide", from: configuration.id, to: leaveJoint(configuration, ids.stable) }];
     case "abort":
       return [{ kind: "decide", from: configuration.id, to: abortJoint(configuration, ids.aborted) }];
@@ -106,7 +113,7 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
 }
 
 /** An abort may be requested during a commit, because the configuration register decides between them. */
-function abandoned(task: JointTask, reason: string): JointTask {
+function taskAfterAbortRequest(task: JointTask, reason: string): JointTask {
   const abort = abortReason(task) ?? reason;
   return task.kind === "consult" ? { kind: "consult", abort } : { kind: "abort", reason: abort };
 }
@@ -116,7 +123,7 @@ function abortReason(task: JointTask): string | undefined {
   return task.kind === "abort" ? task.reason : undefined;
 }
 
-function decided(state: ChangeState, stage: InJoint, link: Link): ChangeStage {
+function handleDecided(state: ChangeState, stage: InJoint, link: ConfigurationEntry): ChangeStage {
   const { configuration } = stage.link;
   const successor = successorOf(configuration, link);
   if (successor !== undefined) {
@@ -125,16 +132,16 @@ function decided(state: ChangeState, stage: InJoint, link: Link): ChangeStage {
   }
   if (link.configuration.epoch > configuration.epoch + 1) {
     const detail = `the cluster has already advanced to epoch ${link.configuration.epoch}`;
-    return finished({ kind: "unknown", detail }, progressOf(state));
+    return finishedStage({ kind: "unknown", detail }, progressOf(state));
   }
   if (stage.task.kind !== "consult" || link.configuration.id !== configuration.id) return stage;
   const { abort } = stage.task;
   return { ...stage, task: abort === undefined ? { kind: "adopt" } : { kind: "abort", reason: abort } };
 }
 
-function adopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
+function handleAdopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
   const { configuration } = stage.link;
-  if (memberWith(configuration, store) === undefined || epoch < configuration.epoch) return stage;
+  if (findMember(configuration, store) === undefined || epoch < configuration.epoch) return stage;
   if (epoch > configuration.epoch) {
     // Another coordinator chose the successor. Find out which one, and discard the pages read so far (R5, R9).
     return { ...stage, task: { kind: "consult", abort: abortReason(stage.task) } };
@@ -145,15 +152,18 @@ function adopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
 /**
  * For the commit, a member counts as healthy only if it answers a heartbeat sent after the catch-up completed (R31).
  */
-function answered(stage: InJoint, { store, phase }: ChangeEvent & { readonly kind: "reached" }): InJoint {
+function handleHeartbeatResponse(
+  stage: InJoint,
+  { store, phase }: ChangeEvent & { readonly kind: "reached" },
+): InJoint {
   const { task } = stage;
   if (task.kind !== "commit" || (phase !== undefined && phase !== jointPhases.commit)) return stage;
   return { ...stage, task: { ...task, answered: new Set(task.answered).add(store) } };
 }
 
 /** Requires a majority of both sets, and the coordinator itself, whose next rounds run in the joint configuration. */
-function isAdopted({ self }: ChangeState, { link, adopted }: InJoint): boolean {
+function isAdoptedByQuorum({ self }: ChangeState, { link, adopted }: InJoint): boolean {
   const { configuration } = link;
-  const includesSelf = adopted.has(self) || memberWith(configuration, self) === undefined;
+  const includesSelf = adopted.has(self) || findMember(configuration, self) === undefined;
   return includesSelf && isQuorum(dataQuorum(configuration), [...adopted]);
 }

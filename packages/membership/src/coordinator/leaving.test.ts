@@ -1,12 +1,12 @@
 import type { ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
-import { id, layout, stableWith, storeOf } from "../roles.test-support.ts";
+import { id, parseMembers, stableWith, storeOf } from "../roles.test-support.ts";
 import type { ChangeState } from "./change-state.ts";
 import { advanceLeaving, beginLeaving } from "./leaving.ts";
 
 it("waits for a majority of two voters and a witness to adopt the commit before it retires the old members", () => {
-  const joint = enterJoint(stableWith("a b c"), layout("a b w:witness"), id("c8"));
+  const joint = enterJoint(stableWith("a b c"), parseMembers("a b w:witness"), id("c8"));
   const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
   const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, id("c9")), ballot }, "");
   const afterGracePeriod = { nowMs: 1_000, limits: { graceMs: 100 } } as ChangeState;

@@ -1,23 +1,25 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
-import { isAbort, follows } from "../chain.ts";
+import { isAbort, isValidSuccessor } from "../chain.ts";
 import type { ChangeEvent, Effect } from "../change.ts";
 import {
-  type Caught,
+  type CatchUpCounters,
   type ChangeStage,
   type ChangeState,
   type Leaving,
-  type StableLink,
-  finished,
-  leavers,
-  nothing,
+  type StableEntry,
+  finishedStage,
+  leavingMembersOf,
+  zeroCounters,
   progressOf,
 } from "./change-state.ts";
-import { type Joint, type Link, memberWith, membersOf, storesIn } from "../configuration.ts";
+import { type Joint, type ConfigurationEntry, findMember, membersOf, storesIn } from "../configuration.ts";
 import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
 
 /** Returns the entry if it commits or aborts this joint configuration. */
-export function successorOf(joint: Joint, { configuration, ballot }: Link): StableLink | undefined {
-  return configuration.kind === "stable" && follows(joint, configuration) ? { configuration, ballot } : undefined;
+export function successorOf(joint: Joint, { configuration, ballot }: ConfigurationEntry): StableEntry | undefined {
+  return configuration.kind === "stable" && isValidSuccessor(joint, configuration)
+    ? { configuration, ballot }
+    : undefined;
 }
 
 /**
@@ -26,9 +28,9 @@ export function successorOf(joint: Joint, { configuration, ballot }: Link): Stab
  */
 export function beginLeaving(
   joint: Joint,
-  link: StableLink,
+  link: StableEntry,
   abortReason: string,
-  { keysDone, keysTotal, bytesDone }: Caught = nothing,
+  { keysDone, keysTotal, bytesDone }: CatchUpCounters = zeroCounters,
 ): Leaving {
   const aborted = isAbort(joint, link.configuration) ? abortReason : undefined;
   return {
@@ -49,7 +51,7 @@ export function beginLeaving(
 /** Handles one event in the leaving stage. */
 export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
-  if (memberWith(stage.joint, event.store) === undefined) return stage;
+  if (findMember(stage.joint, event.store) === undefined) return stage;
   if (event.kind === "installed") return { ...stage, installed: new Set(stage.installed).add(event.store) };
   if (event.epoch < stage.link.configuration.epoch) return stage;
   // Adoption writes the register too, in the same batch (R3).
@@ -73,12 +75,12 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       if (!isMajority(stores, stage.adopted)) return stage;
       if (!canServe(stage)) return stage;
       if (stage.sinceMs === undefined) return { ...stage, sinceMs: state.nowMs };
-      const waited = stores.every((store) => stage.adopted.has(store)) || isOver(state, stage.sinceMs);
+      const waited = stores.every((store) => stage.adopted.has(store)) || isGracePeriodOver(state, stage.sinceMs);
       return waited ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
     }
     case "retire": {
-      const told = othersLeaving(state, stage).every(({ store }) => stage.adopted.has(store));
-      return told || isOver(state, stage.sinceMs ?? state.nowMs) ? end(state, stage) : stage;
+      const isNotified = otherLeavingMembers(state, stage).every(({ store }) => stage.adopted.has(store));
+      return isNotified || isGracePeriodOver(state, stage.sinceMs ?? state.nowMs) ? finishChange(state, stage) : stage;
     }
   }
 }
@@ -99,28 +101,28 @@ export function leavingEffects(state: ChangeState, stage: Leaving): readonly Eff
     case "adopt":
       return link.configuration.members.filter(({ store }) => !stage.adopted.has(store)).map(adopt);
     case "retire":
-      return othersLeaving(state, stage)
+      return otherLeavingMembers(state, stage)
         .filter(({ store }) => !stage.adopted.has(store))
         .map(adopt);
   }
 }
 
-function othersLeaving({ self }: ChangeState, stage: Leaving): ReturnType<typeof leavers> {
-  return leavers(stage).filter(({ store }) => store !== self);
+function otherLeavingMembers({ self }: ChangeState, stage: Leaving): ReturnType<typeof leavingMembersOf> {
+  return leavingMembersOf(stage).filter(({ store }) => store !== self);
 }
 
-function end(state: ChangeState, stage: Leaving): ChangeStage {
+function finishChange(state: ChangeState, stage: Leaving): ChangeStage {
   const { link, aborted } = stage;
-  const own = leavers(stage).find(({ store }) => store === state.self);
+  const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
   const farewell: Effect | undefined = own && { kind: "adopt", link, member: own };
   const progress = progressOf(state);
   if (aborted === undefined) {
     const late = link.configuration.members.filter(({ store }) => !stage.adopted.has(store));
     const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-    return finished({ kind: "done", link }, { ...progress, ...silent, phase: "DONE" }, farewell);
+    return finishedStage({ kind: "done", link }, { ...progress, ...silent, phase: "DONE" }, farewell);
   }
   const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
-  return finished({ kind: "aborted", link, detail }, { ...progress, phase: "ABORTED" }, farewell);
+  return finishedStage({ kind: "aborted", link, detail }, { ...progress, phase: "ABORTED" }, farewell);
 }
 
 /**
@@ -136,6 +138,6 @@ function isMajority(stores: readonly StoreId[], of: ReadonlySet<StoreId>): boole
   return isQuorum(quorumOf(stores), [...of]);
 }
 
-function isOver({ nowMs, limits }: ChangeState, sinceMs: number): boolean {
+function isGracePeriodOver({ nowMs, limits }: ChangeState, sinceMs: number): boolean {
   return nowMs - sinceMs >= limits.graceMs;
 }

@@ -1,12 +1,12 @@
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { ScanPage } from "../change.ts";
-import { isSoundScan, merge } from "./merge.ts";
+import { isValidScanPage, mergeScanPages } from "./merge.ts";
 
 /**
  * Builds a scan page. `a1 b2` means keys a and b, accepted at ballot counters 1 and 2 in epoch 6; `a1@7` is in epoch 7.
  */
-function page(text: string, end?: string, { digest = false }: { digest?: boolean } = {}): ScanPage {
+function parsePage(text: string, end?: string, { digest = false }: { digest?: boolean } = {}): ScanPage {
   const entries = text.split(" ").filter((each) => each !== "");
   const ballots = entries.map((each): Ballot => {
     const [counter = "", epoch = "6"] = each.slice(1).split("@");
@@ -16,72 +16,76 @@ function page(text: string, end?: string, { digest = false }: { digest?: boolean
   return { keys: entries.map(([key = ""]) => key), ballots, values: digest ? undefined : values, end, total: 9 };
 }
 
-function merged(pages: Readonly<Record<string, ScanPage>>) {
-  const { copies, lacking, ...rest } = merge(new Map(Object.entries(pages) as [StoreId, ScanPage][]));
-  const text = ({ keys, ballots }: typeof copies) =>
+function mergeAndDescribe(pages: Readonly<Record<string, ScanPage>>) {
+  const { copies, lacking, ...rest } = mergeScanPages(new Map(Object.entries(pages) as [StoreId, ScanPage][]));
+  const formatCopies = ({ keys, ballots }: typeof copies) =>
     keys.map((key, index) => `${key}${ballots[index]?.counter}`).join(" ");
-  return { ...rest, copies: text(copies), lacking: [...lacking].map(([store, lacks]) => `${store}: ${text(lacks)}`) };
+  return {
+    ...rest,
+    copies: formatCopies(copies),
+    lacking: [...lacking].map(([store, lacks]) => `${store}: ${formatCopies(lacks)}`),
+  };
 }
 
 const digest = { digest: true };
 
 describe("merging scan pages by highest ballot (R6)", () => {
   it("reports no missing copies if all stores have the same ballots", () => {
-    const result = merged({ s1: page("a1 b2"), s2: page("a1 b2", undefined, digest) });
+    const result = mergeAndDescribe({ s1: parsePage("a1 b2"), s2: parsePage("a1 b2", undefined, digest) });
     expect(result).toEqual({ bound: undefined, copies: "a1 b2", lacking: ["s1: ", "s2: "], rounds: [], bytes: 24 });
   });
 
   it("picks the highest ballot, and reports the stores that have a lower one or lack the key", () => {
-    const result = merged({
-      s1: page("a3 b2 c1"),
-      s2: page("a1 c1", undefined, digest),
-      s3: page("b2", undefined, digest),
+    const result = mergeAndDescribe({
+      s1: parsePage("a3 b2 c1"),
+      s2: parsePage("a1 c1", undefined, digest),
+      s3: parsePage("b2", undefined, digest),
     });
     expect(result).toMatchObject({ copies: "a3 b2 c1", lacking: ["s1: ", "s2: a3 b2", "s3: a3 c1"], rounds: [] });
   });
 
   it("schedules an identity round for a key whose highest ballot appears only in a digest", () => {
-    const result = merged({ s1: page("a1 b2"), s2: page("a3 b2 c1", undefined, digest) });
+    const result = mergeAndDescribe({ s1: parsePage("a1 b2"), s2: parsePage("a3 b2 c1", undefined, digest) });
     expect(result).toMatchObject({ copies: "b2", lacking: ["s1: ", "s2: "], rounds: ["a", "c"] });
   });
 
   it("compares epochs before counters", () => {
-    const result = merged({ s1: page("a1@7"), s2: page("a9", undefined, digest) });
+    const result = mergeAndDescribe({ s1: parsePage("a1@7"), s2: parsePage("a9", undefined, digest) });
     expect(result).toMatchObject({ copies: "a1", lacking: ["s1: ", "s2: a1"] });
   });
 });
 
 describe("upper bound of a merged range (R5)", () => {
   it("is the lowest page end, leaving later keys to the next range", () => {
-    const result = merged({ s1: page("a1 b1 c1", "c"), s2: page("a1 b1", "b", digest) });
+    const result = mergeAndDescribe({ s1: parsePage("a1 b1 c1", "c"), s2: parsePage("a1 b1", "b", digest) });
     expect(result).toMatchObject({ bound: "b", copies: "a1 b1" });
   });
 
   it("is the page's end rather than its last key, because promise-only registers are not listed", () => {
-    const result = merged({ s1: page("a1", "d"), s2: page("a1 b1 c1 d1", undefined, digest) });
+    const result = mergeAndDescribe({ s1: parsePage("a1", "d"), s2: parsePage("a1 b1 c1 d1", undefined, digest) });
     expect(result).toMatchObject({ bound: "d", copies: "a1", rounds: ["b", "c", "d"] });
   });
 });
 
 describe("scan page validation", () => {
   it.each([
-    ["has a key that is not above the cursor", page("a1"), "a"],
-    ["has unsorted keys", page("b1 a1"), undefined],
-    ["has a duplicate key", page("a1 a2"), undefined],
-    ["ends before its last key", page("a1 c1", "b"), undefined],
-    ["ends at the cursor", page("", "a"), "a"],
-    ["has a ballot from a later epoch", page("a1@8"), undefined],
-    ["has a ballot with epoch 0", page("a1@0"), undefined],
-    ["has fewer values than keys", { ...page("a1 b1"), values: [] }, undefined],
-    ["has fewer ballots than keys", { ...page("a1 b1"), ballots: [] }, undefined],
-    ["has a negative total", { ...page("a1"), total: -1 }, undefined],
+    ["has a key that is not above the cursor", parsePage("a1"), "a"],
+    ["has unsorted keys", parsePage("b1 a1"), undefined],
+    ["has a duplicate key", parsePage("a1 a2"), undefined],
+    ["ends before its last key", parsePage("a1 c1", "b"), undefined],
+    ["ends at the cursor", parsePage("", "a"), "a"],
+    ["has a ballot from a later epoch", parsePage("a1@8"), undefined],
+    ["has a ballot with epoch 0", parsePage("a1@0"), undefined],
+    ["has fewer values than keys", { ...parsePage("a1 b1"), values: [] }, undefined],
+    ["has fewer ballots than keys", { ...parsePage("a1 b1"), ballots: [] }, undefined],
+    ["has a negative total", { ...parsePage("a1"), total: -1 }, undefined],
   ])("rejects a page that %s", (_, wrong, after) => {
-    expect(isSoundScan(wrong, after, 7)).toBe(false);
+    expect(isValidScanPage(wrong, after, 7)).toBe(false);
   });
 
   it("accepts empty pages, digests, and ballots of the current epoch", () => {
-    for (const sound of [page("b1 c2@7"), page("", "b"), page("b1", "c", digest), page("")]) {
-      expect(isSoundScan(sound, "a", 7)).toBe(true);
+    for (const sound of [parsePage("b1 c2@7"), parsePage("", "b"), parsePage("b1", "c", digest), parsePage("")]) {
+      expect(isValidScanPage(sound, "a", 7)).toBe(true);
     }
   });
 });

@@ -3,7 +3,7 @@ import type { Copies, ScanPage } from "../change.ts";
 import { compareByCodePoint } from "../keys.ts";
 
 /** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
-export interface Merged {
+export interface MergedRange {
   /** Where the next range begins; undefined after the last one. */
   readonly bound: string | undefined;
   /** For each key the value accepted at the highest ballot, if a page has that value (R6). */
@@ -25,7 +25,7 @@ interface Columns {
 /** A position in a store's page, and the copies that the store is missing. */
 interface Cursor {
   readonly page: ScanPage;
-  readonly lacks: Columns;
+  readonly missing: Columns;
   at: number;
 }
 
@@ -33,17 +33,17 @@ interface Cursor {
  * Merges pages that start at the same key, taking the highest ballot for each key, including tombstones (R6). It stops
  * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5).
  */
-export function merge(pages: ReadonlyMap<StoreId, ScanPage>): Merged {
-  const bound = boundOf(pages);
+export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRange {
+  const bound = lowestPageEnd(pages);
   const byStore = new Map(
-    [...pages].map(([store, page]): [StoreId, Cursor] => [store, { page, lacks: none(), at: 0 }]),
+    [...pages].map(([store, page]): [StoreId, Cursor] => [store, { page, missing: emptyColumns(), at: 0 }]),
   );
   const cursors = [...byStore.values()];
-  const copies = none();
+  const copies = emptyColumns();
   const rounds: string[] = [];
   let bytes = 0;
   for (let key = lowestKey(cursors); key !== undefined && isWithin(key, bound); key = lowestKey(cursors)) {
-    const { ballot, value } = highest(cursors, key);
+    const { ballot, value } = highestAccepted(cursors, key);
     if (value === undefined) rounds.push(key);
     else {
       append(copies, key, ballot, value);
@@ -52,18 +52,24 @@ export function merge(pages: ReadonlyMap<StoreId, ScanPage>): Merged {
     for (const cursor of cursors) {
       const isHere = cursor.page.keys[cursor.at] === key;
       const holds = isHere && sameBallot(cursor.page.ballots[cursor.at] ?? zeroBallot, ballot);
-      if (value !== undefined && !holds) append(cursor.lacks, key, ballot, value);
+      if (value !== undefined && !holds) append(cursor.missing, key, ballot, value);
       if (isHere) cursor.at++;
     }
   }
-  return { bound, copies, lacking: new Map([...byStore].map(([store, { lacks }]) => [store, lacks])), rounds, bytes };
+  return {
+    bound,
+    copies,
+    lacking: new Map([...byStore].map(([store, { missing }]) => [store, missing])),
+    rounds,
+    bytes,
+  };
 }
 
 /** Validates a page: its keys must be sorted and within its range, and no ballot may be from a later epoch. */
-export function isSoundScan(page: ScanPage, after: string | undefined, epoch: number): boolean {
+export function isValidScanPage(page: ScanPage, after: string | undefined, epoch: number): boolean {
   const { keys, ballots, values, end, total } = page;
-  const isWhole = ballots.length === keys.length && (values === undefined || values.length === keys.length);
-  if (!isWhole || !Number.isSafeInteger(total) || total < 0) return false;
+  const hasMatchingLengths = ballots.length === keys.length && (values === undefined || values.length === keys.length);
+  if (!hasMatchingLengths || !Number.isSafeInteger(total) || total < 0) return false;
   let below = after;
   for (const key of keys) {
     if (!isAbove(key, below)) return false;
@@ -74,7 +80,7 @@ export function isSoundScan(page: ScanPage, after: string | undefined, epoch: nu
   return ballots.every((ballot) => ballot.epoch > 0 && ballot.epoch <= epoch);
 }
 
-function boundOf(pages: ReadonlyMap<StoreId, ScanPage>): string | undefined {
+function lowestPageEnd(pages: ReadonlyMap<StoreId, ScanPage>): string | undefined {
   let bound: string | undefined;
   for (const { end } of pages.values()) {
     if (end !== undefined && (bound === undefined || compareByCodePoint(end, bound) < 0)) bound = end;
@@ -93,7 +99,7 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return lowest;
 }
 
-function highest(
+function highestAccepted(
   cursors: readonly Cursor[],
   key: string,
 ): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {
@@ -118,7 +124,7 @@ function isAbove(key: string, below: string | undefined): boolean {
   return below === undefined || compareByCodePoint(key, below) > 0;
 }
 
-function none(): Columns {
+function emptyColumns(): Columns {
   return { keys: [], ballots: [], values: [] };
 }
 

@@ -1,33 +1,44 @@
 import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
-import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
-import { type ChangeStage, type ChangeState, type Probing, finished, progressOf } from "./change-state.ts";
-import { type RollCall, type Sets, missedIn, newcomersIn } from "../commit-rule.ts";
-import { type Member, enterJoint, membersProblem, storesIn } from "../configuration.ts";
-import { lastSpare } from "./failure-detector.ts";
-import { judgeProbe, keepsAll } from "../plan.ts";
+import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
+import { type ChangeStage, type ChangeState, type Probing, finishedStage, progressOf } from "./change-state.ts";
+import {
+  type HeartbeatResponses,
+  type MemberSets,
+  missingForFaultTolerance,
+  joiningMembersOf,
+} from "../commit-rule.ts";
+import { type Member, enterJoint, validateMembers, storesIn } from "../configuration.ts";
+import { noFaultToleranceMessage } from "./failure-detector.ts";
+import { validateProbeResponse, keepsAllMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
-import { lostTo } from "./entering.ts";
+import { concurrentChangeRejection } from "./entering.ts";
 
 /** Handles one event in the probing stage. */
 export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      return end(state, { kind: "aborted", link: stage.current, detail: "aborted on request; nothing was changed" });
+      return finishChange(state, {
+        kind: "aborted",
+        link: stage.current,
+        detail: "aborted on request; nothing was changed",
+      });
     case "decided": {
       // A failover invalidates the plan. The host plans the request again.
       const { configuration } = event.link;
       const isLater = configuration.epoch > stage.current.configuration.epoch;
-      return isLater && suspendedIn(configuration) !== undefined ? refuse(state, lostTo(configuration)) : stage;
+      return isLater && suspendedIn(configuration) !== undefined
+        ? rejectChange(state, concurrentChangeRejection(configuration))
+        : stage;
     }
     case "probed":
-      return probed(state, stage, event);
+      return handleProbed(state, stage, event);
     case "unreachable":
-      return asks(stage, event.address)
+      return isProbedAddress(stage, event.address)
         ? { ...stage, silences: new Map(stage.silences).set(event.address, event.detail) }
         : stage;
     case "reached":
       return storesIn(stage.current.configuration.members).includes(event.store)
-        ? { ...withDisk(stage, event), reached: new Set(stage.reached).add(event.store) }
+        ? { ...recordDiskState(stage, event), reached: new Set(stage.reached).add(event.store) }
         : stage;
     default:
       return stage;
@@ -36,16 +47,17 @@ export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEve
 
 /** Advances once all required nodes have responded, and fails on timeout. */
 export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage {
-  const isOver = state.nowMs - stage.sinceMs >= state.limits.probeMs;
-  const missing = whoIsMissing(stage) ?? (state.allowDegraded ? undefined : whoIsMissed(stage, isOver));
-  if (missing !== undefined) return isOver ? refuse(state, missing) : stage;
+  const hasTimedOut = state.nowMs - stage.sinceMs >= state.limits.probeMs;
+  const missing =
+    checkRequiredResponses(stage) ?? (state.allowDegraded ? undefined : checkFaultTolerance(stage, hasTimedOut));
+  if (missing !== undefined) return hasTimedOut ? rejectChange(state, missing) : stage;
   const members = targetMembers(stage);
-  const lack = lackOfSpace(stage, members);
-  if (lack !== undefined) return refuse(state, lack);
-  const problem = membersProblem(members);
+  const diskRejection = checkJoiningDiskSpace(stage, members);
+  if (diskRejection !== undefined) return rejectChange(state, diskRejection);
+  const problem = validateMembers(members);
   if (problem !== undefined)
-    return refuse(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
-  if (stage.probesOnly) return end(state, { kind: "done", link: stage.current });
+    return rejectChange(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
+  if (stage.probesOnly) return finishChange(state, { kind: "done", link: stage.current });
   const joint = enterJoint(stage.current.configuration, members, state.ids.joint);
   return { kind: "entering", current: stage.current, joint, aborting: false, sinceMs: state.nowMs };
 }
@@ -58,11 +70,11 @@ export function probingEffects(state: ChangeState, stage: Probing): readonly Eff
   const progress = progressOf(state);
   const announcements = stage.current.configuration.members
     .filter(({ store }) => !stage.reached.has(store))
-    .map((member): Effect => ({ kind: "announce", member: movedOf(stage, member), progress }));
+    .map((member): Effect => ({ kind: "announce", member: withProbedAddress(stage, member), progress }));
   return [...probes, ...announcements];
 }
 
-function probed(
+function handleProbed(
   state: ChangeState,
   stage: Probing,
   { address, answer }: ChangeEvent & { readonly kind: "probed" },
@@ -70,12 +82,15 @@ function probed(
   const entry = stage.entries.find((each) => each.kind === "probe" && each.target.address === address);
   if (entry?.kind !== "probe") return stage;
   const { cluster, version } = stage;
-  const verdict = judgeProbe(entry, answer, { current: stage.current.configuration, cluster, version });
-  if (verdict.kind === "refused") return refuse(state, verdict.refusal);
-  return { ...withDisk(stage, answer), joining: new Map(stage.joining).set(address, verdict.member) };
+  const verdict = validateProbeResponse(entry, answer, { current: stage.current.configuration, cluster, version });
+  if (verdict.kind === "refused") return rejectChange(state, verdict.refusal);
+  return { ...recordDiskState(stage, answer), joining: new Map(stage.joining).set(address, verdict.member) };
 }
 
-function withDisk(stage: Probing, { store, isFull }: { readonly store: StoreId; readonly isFull?: boolean }): Probing {
+function recordDiskState(
+  stage: Probing,
+  { store, isFull }: { readonly store: StoreId; readonly isFull?: boolean },
+): Probing {
   return isFull === true ? { ...stage, full: new Set(stage.full).add(store) } : stage;
 }
 
@@ -83,34 +98,35 @@ function withDisk(stage: Probing, { store, isFull }: { readonly store: StoreId; 
  * Returns a rejection if an added or returning member has a full disk. Writes would depend on it until the change
  * aborts.
  */
-function lackOfSpace(stage: Probing, members: readonly Member[]): Refusal | undefined {
-  const newcomers = newcomersIn({ old: stage.current.configuration.members, new: members });
+function checkJoiningDiskSpace(stage: Probing, members: readonly Member[]): ChangeRejection | undefined {
+  const newcomers = joiningMembersOf({ old: stage.current.configuration.members, new: members });
   const full = newcomers.filter(({ store }) => stage.full?.has(store));
   if (full.length === 0) return undefined;
-  const detail = `the disk of ${named(stage, full)} is full; free space there, or leave it out of the new members`;
+  const detail = `the disk of ${formatNodes(stage, full)} is full; free space there, or leave it out of the new members`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
 /** Returns a rejection if a required response is missing, or undefined if the change may start. */
-function whoIsMissing(stage: Probing): Refusal | undefined {
+function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
   const old = stage.current.configuration.members;
   const reached = [...stage.reached];
   if (!isQuorum(quorumOf(storesIn(old)), reached) || !isQuorum(majorityOfVoters(votersIn(old)), reached)) {
-    const silent = old.filter(({ store }) => !stage.reached.has(store));
-    const detail = `no majority of the current members answered; unreachable: ${named(stage, silent)}`;
-    return { reason: "NO_QUORUM", detail: isInForce(stage) ? `${unconfirmed(stage)}: ${detail}` : detail };
+    const unresponsive = old.filter(({ store }) => !stage.reached.has(store));
+    const detail = `no majority of the current members answered; unreachable: ${formatNodes(stage, unresponsive)}`;
+    return { reason: "NO_QUORUM", detail: isUnchanged(stage) ? `${unconfirmedMessage(stage)}: ${detail}` : detail };
   }
-  const silent = stage.entries.flatMap((entry) =>
+  const unresponsive = stage.entries.flatMap((entry) =>
     entry.kind === "probe" && !stage.joining.has(entry.target.address) ? [entry.target] : [],
   );
-  if (silent.length > 0) return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${named(stage, silent)}` };
+  if (unresponsive.length > 0)
+    return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${formatNodes(stage, unresponsive)}` };
   const members = targetMembers(stage);
   const present = new Set<StoreId>(storesIn(old));
   // A new member is alive if it answered the probe. A current member must answer as a voter.
   const alive = members.filter(({ store }) => stage.reached.has(store) || !present.has(store));
-  const returning = newcomersIn({ old, new: members }).filter((member) => !alive.includes(member));
+  const returning = joiningMembersOf({ old, new: members }).filter((member) => !alive.includes(member));
   if (returning.length > 0) {
-    const detail = `a membership change must restore or remove the suspended voter, but ${named(stage, returning)} does not answer; start it, or remove or replace it in the same change`;
+    const detail = `a membership change must restore or remove the suspended voter, but ${formatNodes(stage, returning)} does not answer; start it, or remove or replace it in the same change`;
     return { reason: "MEMBER_UNREACHABLE", detail };
   }
   const needed = storesIn(members);
@@ -118,7 +134,7 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
     isQuorum(quorumOf(needed), storesIn(alive)) && isQuorum(majorityOfVoters(votersIn(members)), storesIn(alive));
   if (new Set(needed).size === needed.length && !hasQuorum()) {
     const absent = members.filter((member) => !alive.includes(member));
-    const detail = `the new member list would have no quorum: no answer from ${named(stage, absent)}`;
+    const detail = `the new member list would have no quorum: no answer from ${formatNodes(stage, absent)}`;
     return { reason: "UNSAFE_RECONFIG", detail };
   }
   return undefined;
@@ -128,12 +144,12 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
  * Returns a rejection if the change removes a healthy member, keeps an unresponsive one, and could tolerate no further
  * failure (R31).
  */
-function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
+function checkFaultTolerance(stage: Probing, hasTimedOut: boolean): ChangeRejection | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };
-  const answered = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
-  const missed = missedIn(sets, { answered, isOver });
-  if (missed.length === 0) return whoIsFull(stage, sets, { answered, isOver });
-  const detail = `${lastSpare}: no answer from ${named(stage, missed)}; remove or replace the unreachable members first`;
+  const responded = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
+  const missed = missingForFaultTolerance(sets, { responded, hasTimedOut });
+  if (missed.length === 0) return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });
+  const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(stage, missed)}; remove or replace the unreachable members first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
@@ -141,24 +157,28 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
  * Like `checkFaultTolerance`, but for members with full disks. They still vote on the change, so a cluster whose disks
  * are all full can replace its members one at a time.
  */
-function whoIsFull(stage: Probing, sets: Sets, { answered, isOver }: RollCall): Refusal | undefined {
+function checkWritableFaultTolerance(
+  stage: Probing,
+  sets: MemberSets,
+  { responded, hasTimedOut }: HeartbeatResponses,
+): ChangeRejection | undefined {
   const isFull = ({ store }: Member): boolean => stage.full?.has(store) === true;
-  const canWrite = (member: Member): boolean => !isFull(member) && (answered.has(member.store) || !isOver);
+  const canWrite = (member: Member): boolean => !isFull(member) && (responded.has(member.store) || !hasTimedOut);
   const full = sets.new.filter(isFull);
   const writers = sets.new.filter(canWrite).length;
   if (full.length === 0 || writers > majority(sets.new.length) || writers >= sets.old.filter(canWrite).length)
     return undefined;
-  const detail = `${lastSpare}: the disk of ${named(stage, full)} is full; free space there, or replace it first`;
+  const detail = `${noFaultToleranceMessage}: the disk of ${formatNodes(stage, full)} is full; free space there, or replace it first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
 /** Whether the members are already as requested. */
-function isInForce({ entries, current }: Probing): boolean {
-  return keepsAll(current.configuration.members, entries);
+function isUnchanged({ entries, current }: Probing): boolean {
+  return keepsAllMembers(current.configuration.members, entries);
 }
 
 /** Explains that success cannot be reported before a majority has adopted the requested members (R11). */
-function unconfirmed({ current }: Probing): string {
+function unconfirmedMessage({ current }: Probing): string {
   const { epoch } = current.configuration;
   return `the requested members are already configured at epoch ${epoch}, but no majority of them has confirmed it; try again`;
 }
@@ -171,31 +191,31 @@ function targetMembers(stage: Probing): readonly Member[] {
 }
 
 /** The member with its new address, once a probe has found its store there. */
-function movedOf(stage: Probing, member: Member): Member {
+function withProbedAddress(stage: Probing, member: Member): Member {
   return [...stage.joining.values()].find(({ store }) => store === member.store) ?? member;
 }
 
-function asks(stage: Probing, address: string): boolean {
+function isProbedAddress(stage: Probing, address: string): boolean {
   return (
     stage.current.configuration.members.some((member) => member.address === address) ||
     stage.entries.some((entry) => entry.kind === "probe" && entry.target.address === address)
   );
 }
 
-function named(stage: Probing, who: readonly { readonly node: string; readonly address: string }[]): string {
-  return who
+function formatNodes(stage: Probing, nodes: readonly { readonly node: string; readonly address: string }[]): string {
+  return nodes
     .map(({ node, address }) => {
-      const silence = stage.silences.get(address);
-      return `${node} at ${address}${silence === undefined ? "" : ` (${silence})`}`;
+      const lastError = stage.silences.get(address);
+      return `${node} at ${address}${lastError === undefined ? "" : ` (${lastError})`}`;
     })
     .join(", ");
 }
 
-function refuse(state: ChangeState, refusal: Refusal): ChangeStage {
-  return end(state, { kind: "refused", refusal });
+function rejectChange(state: ChangeState, refusal: ChangeRejection): ChangeStage {
+  return finishChange(state, { kind: "refused", refusal });
 }
 
-function end(state: ChangeState, result: ChangeResult): ChangeStage {
+function finishChange(state: ChangeState, result: ChangeResult): ChangeStage {
   const progress = progressOf(state);
-  return finished(result, result.kind === "done" ? { ...progress, phase: "DONE" } : progress);
+  return finishedStage(result, result.kind === "done" ? { ...progress, phase: "DONE" } : progress);
 }

@@ -1,15 +1,15 @@
 import type { ChangeEvent, ChangeResult, Effect } from "../change.ts";
 import { type ChangeState, stepName } from "./change-state.ts";
-import { type Configuration, type Link, type Member, type NodeId } from "../configuration.ts";
+import { type Configuration, type ConfigurationEntry, type Member, type NodeId } from "../configuration.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
-import { type World, cluster, idsOf, limits, member, request } from "./world.test-support.ts";
+import { type FakeCluster, cluster, configurationIds, limits, member, changeRequest } from "./world.test-support.ts";
 
 const stepsMax = 5_000;
 
 /** Drives a coordinator against a fake cluster, and records a text transcript of its events and effects. */
-export class Script {
+export class Scenario {
   readonly #lines: string[] = [];
-  readonly #world: World;
+  readonly #world: FakeCluster;
   #state: ChangeState | undefined;
   /** Effects that have not been performed yet. */
   #queue: Effect[] = [];
@@ -17,9 +17,9 @@ export class Script {
   #steps = 0;
   #ended: ChangeResult | undefined;
 
-  constructor(world: World, title: string, prose: string) {
+  constructor(world: FakeCluster, title: string, description: string) {
     this.#world = world;
-    this.#lines.push(title, "", prose, "", `in force: ${described(world.register.configuration)}`);
+    this.#lines.push(title, "", description, "", `in force: ${formatConfiguration(world.register.configuration)}`);
   }
 
   get state(): ChangeState {
@@ -48,14 +48,14 @@ export class Script {
     const more = `${dryRun ? ", dry run" : ""}${allowDegraded ? ", degraded if need be" : ""}`;
     const what = upgrade ? "upgrade of" : "change to";
     this.note(`${what} ${names}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`);
-    return this.#take(
+    return this.#recordStep(
       beginChange({
         current: this.#world.register,
-        request: request(names, { replace: replace as readonly NodeId[], dryRun, allowDegraded, upgrade }),
+        request: changeRequest(names, { replace: replace as readonly NodeId[], dryRun, allowDegraded, upgrade }),
         cluster,
         version: 1,
         self: member("1").store,
-        ids: idsOf("a"),
+        ids: configurationIds("a"),
         limits,
         now: this.#nowMs,
       }),
@@ -63,11 +63,11 @@ export class Script {
   }
 
   /** Starts another coordinator on the store of `self`, which takes over the joint configuration. */
-  resume(joint: Link, self: string, abort = false): this {
+  resume(joint: ConfigurationEntry, self: string, abort = false): this {
     this.#queue = [];
-    this.note(`${member(self).node} ${abort ? "aborts" : "resumes"} ${described(joint.configuration)}`);
-    const options = { joint, self: member(self).store, ids: idsOf("b"), limits, now: this.#nowMs, abort };
-    return this.#take(resumeChange(options));
+    this.note(`${member(self).node} ${abort ? "aborts" : "resumes"} ${formatConfiguration(joint.configuration)}`);
+    const options = { joint, self: member(self).store, ids: configurationIds("b"), limits, now: this.#nowMs, abort };
+    return this.#recordStep(resumeChange(options));
   }
 
   /**
@@ -78,7 +78,7 @@ export class Script {
     while (this.#ended === undefined && stepName(this.state) !== until) {
       const effect = this.#queue.shift();
       if (effect === undefined) return this;
-      for (const event of this.#world.answers(effect)) this.send(event);
+      for (const event of this.#world.perform(effect)) this.send(event);
     }
     return this;
   }
@@ -88,13 +88,13 @@ export class Script {
     while (!this.#queue.some((effect) => effect.kind === kind)) {
       const effect = this.#queue.shift();
       if (effect === undefined) throw new Error(`no ${kind} comes`);
-      for (const event of this.#world.answers(effect)) this.send(event);
+      for (const event of this.#world.perform(effect)) this.send(event);
     }
     return this;
   }
 
   /** Advances the clock with a tick every `retryMs`, delivering all responses. */
-  pass(ms: number): this {
+  advanceTime(ms: number): this {
     const end = this.#nowMs + ms;
     this.#lines.push("", `# ${ms} ms pass`);
     while (this.#nowMs < end && this.#ended === undefined) {
@@ -110,14 +110,14 @@ export class Script {
   }
 
   /** Returns the first pending effect of the given kind. */
-  waiting(kind: Effect["kind"]): Effect {
+  pendingEffect(kind: Effect["kind"]): Effect {
     const found = this.#queue.find((effect) => effect.kind === kind);
     if (found === undefined) throw new Error(`no ${kind} is waiting`);
     return found;
   }
 
   text(): string {
-    this.#lines.push("", `in force: ${described(this.#world.register.configuration)}`);
+    this.#lines.push("", `in force: ${formatConfiguration(this.#world.register.configuration)}`);
     if (this.#ended === undefined) this.#lines.push(`the change goes on at ${stepName(this.state)}`);
     return `${this.#lines.join("\n")}\n`;
   }
@@ -127,16 +127,16 @@ export class Script {
     if (++this.#steps > stepsMax) throw new Error(`no end after ${stepsMax} events`);
     const step = stepChange(this.state, event, this.#nowMs);
     // Ticks that have no effect are omitted from the transcript.
-    const isNews = step.effects.length > 0 || stepName(step.state) !== stepName(this.state);
-    if (isNews || event.kind !== "tick") this.#lines.push(`> ${said(event)}`);
-    return this.#take(step);
+    const hasChanged = step.effects.length > 0 || stepName(step.state) !== stepName(this.state);
+    if (hasChanged || event.kind !== "tick") this.#lines.push(`> ${formatEvent(event)}`);
+    return this.#recordStep(step);
   }
 
-  #take({ state, effects }: ChangeStep): this {
+  #recordStep({ state, effects }: ChangeStep): this {
     if (this.#state === undefined || stepName(state) !== stepName(this.#state))
       this.#lines.push(`  [${stepName(state)}]`);
     this.#state = state;
-    for (const line of grouped(effects)) this.#lines.push(`  ${line}`);
+    for (const line of formatEffects(effects)) this.#lines.push(`  ${line}`);
     for (const effect of effects) {
       if (effect.kind === "finish") this.#ended = effect.result;
     }
@@ -145,7 +145,7 @@ export class Script {
   }
 }
 
-function said(event: ChangeEvent): string {
+function formatEvent(event: ChangeEvent): string {
   switch (event.kind) {
     case "tick":
     case "abort":
@@ -158,7 +158,7 @@ function said(event: ChangeEvent): string {
     case "installed":
       return `${event.kind} ${event.store}`;
     case "decided":
-      return `decided ${described(event.link.configuration)}`;
+      return `decided ${formatConfiguration(event.link.configuration)}`;
     case "undecided":
       return `undecided: ${event.detail}`;
     case "adopted":
@@ -179,18 +179,18 @@ function said(event: ChangeEvent): string {
 }
 
 /** One line for each run of effects that differ only in the store they go to. */
-function grouped(effects: readonly Effect[]): readonly string[] {
-  const lines: { readonly what: string; readonly whom: string[] }[] = [];
+function formatEffects(effects: readonly Effect[]): readonly string[] {
+  const lines: { readonly what: string; readonly targets: string[] }[] = [];
   for (const effect of effects) {
-    const [what, whom] = asked(effect);
+    const [what, targets] = formatEffect(effect);
     const last = lines.at(-1);
-    if (last?.what === what && whom !== "") last.whom.push(whom);
-    else lines.push({ what, whom: whom === "" ? [] : [whom] });
+    if (last?.what === what && targets !== "") last.targets.push(targets);
+    else lines.push({ what, targets: targets === "" ? [] : [targets] });
   }
-  return lines.map(({ what, whom }) => (whom.length === 0 ? what : `${what} ${whom.join(" ")}`));
+  return lines.map(({ what, targets }) => (targets.length === 0 ? what : `${what} ${targets.join(" ")}`));
 }
 
-function asked(effect: Effect): readonly [what: string, whom: string] {
+function formatEffect(effect: Effect): readonly [what: string, whom: string] {
   switch (effect.kind) {
     case "probe":
       return ["probe", `${effect.target.node}@${effect.target.address}`];
@@ -199,14 +199,14 @@ function asked(effect: Effect): readonly [what: string, whom: string] {
     case "consult":
       return [`consult the register at epoch ${effect.epoch}`, ""];
     case "decide":
-      return [`decide ${described(effect.to)} instead of ${effect.from}`, ""];
+      return [`decide ${formatConfiguration(effect.to)} instead of ${effect.from}`, ""];
     case "install":
     case "adopt":
-      return [`${effect.kind} ${described(effect.link.configuration)} at`, effect.member.store];
+      return [`${effect.kind} ${formatConfiguration(effect.link.configuration)} at`, effect.member.store];
     case "list":
       return [`list after ${effect.after ?? "the start"} at`, effect.member.store];
     case "copy":
-      return [`copy ${effect.keys.join(" ")}${named(", also to", effect.holders)}`, ""];
+      return [`copy ${effect.keys.join(" ")}${formatStores(", also to", effect.holders)}`, ""];
     case "scan":
       return [
         `scan ${effect.values ? "values" : "a digest"} after ${effect.after ?? "the start"} at`,
@@ -223,28 +223,28 @@ function asked(effect: Effect): readonly [what: string, whom: string] {
       return [`progress ${phase} epoch ${epoch} keys ${keysDone}/${keysTotal}`, ""];
     }
     case "finish":
-      return [`finish ${ended(effect.result)}`, ""];
+      return [`finish ${formatResult(effect.result)}`, ""];
   }
 }
 
-function named(what: string, members: readonly Member[]): string {
+function formatStores(what: string, members: readonly Member[]): string {
   return members.length === 0 ? "" : `${what} ${members.map(({ store }) => store).join(" ")}`;
 }
 
-function ended(result: ChangeResult): string {
+function formatResult(result: ChangeResult): string {
   switch (result.kind) {
     case "done":
-      return `done: ${described(result.link.configuration)}`;
+      return `done: ${formatConfiguration(result.link.configuration)}`;
     case "refused":
       return `refused ${result.refusal.reason}: ${result.refusal.detail}`;
     case "aborted":
-      return `aborted: ${result.detail}; ${described(result.link.configuration)}`;
+      return `aborted: ${result.detail}; ${formatConfiguration(result.link.configuration)}`;
     case "unknown":
       return `unknown: ${result.detail}`;
   }
 }
 
-function described(configuration: Configuration): string {
+function formatConfiguration(configuration: Configuration): string {
   const { epoch, id } = configuration;
   const names = (list: readonly Member[]): string => list.map(({ store }) => store).join(" ");
   const sets =

@@ -2,113 +2,122 @@ import { describe, expect, it } from "vitest";
 import type { Effect, Page } from "../change.ts";
 import { progressOf, stepName, stepNames } from "./change-state.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
-import { type ConfigurationId, type Link, enterJoint, leaveJoint } from "../configuration.ts";
-import { ballot, cluster, idsOf, limits, member, members, request, stable } from "./world.test-support.ts";
+import { type ConfigurationId, type ConfigurationEntry, enterJoint, leaveJoint } from "../configuration.ts";
+import {
+  ballot,
+  cluster,
+  configurationIds,
+  limits,
+  member,
+  members,
+  changeRequest,
+  stableEntry,
+} from "./world.test-support.ts";
 
 // Tests of individual coordinator steps that the scenario transcripts do not cover well.
 
-const current = stable("1 2 3");
-const joint: Link = {
+const current = stableEntry("1 2 3");
+const joint: ConfigurationEntry = {
   configuration: enterJoint(current.configuration, members("1 2 3 4"), "joint-a" as ConfigurationId),
   ballot: ballot(7, 2),
 };
 const self = member("1").store;
-const common = { self, ids: idsOf("a"), limits, now: 0 };
+const common = { self, ids: configurationIds("a"), limits, now: 0 };
 
 function begin(names: string): ChangeStep {
-  return beginChange({ ...common, current, request: request(names), cluster, version: 1 });
+  return beginChange({ ...common, current, request: changeRequest(names), cluster, version: 1 });
 }
 
 /** Resumes a change whose joint configuration is chosen, and has the named stores adopt it. */
-function resumed(names: string): ChangeStep {
+function resumeAdoptedBy(names: string): ChangeStep {
   const step = resumeChange({ ...common, joint, abort: false });
-  return adopted(stepChange(step.state, { kind: "decided", link: joint }, 0), names);
+  return sendAdopted(stepChange(step.state, { kind: "decided", link: joint }, 0), names);
 }
 
-function adopted(from: ChangeStep, names: string): ChangeStep {
+function sendAdopted(from: ChangeStep, names: string): ChangeStep {
   return members(names).reduce(
     ({ state }, { store }) => stepChange(state, { kind: "adopted", store, epoch: 8 }, 0),
     from,
   );
 }
 
-function paged(from: ChangeStep, name: string, page: Partial<Page>, after?: string): ChangeStep {
-  const whole: Page = { keys: [], last: true, total: 0, ...page };
-  return stepChange(from.state, { kind: "paged", store: member(name).store, after, page: whole }, 0);
+function sendPage(from: ChangeStep, name: string, page: Partial<Page>, after?: string): ChangeStep {
+  const fullPage: Page = { keys: [], last: true, total: 0, ...page };
+  return stepChange(from.state, { kind: "paged", store: member(name).store, after, page: fullPage }, 0);
 }
 
-function copies(effects: readonly Effect[]): readonly (readonly string[])[] {
+function copiedKeysIn(effects: readonly Effect[]): readonly (readonly string[])[] {
   return effects.flatMap((effect) => (effect.kind === "copy" ? [effect.keys] : []));
 }
 
 describe("catch-up by identity rounds (R5)", () => {
   it("starts only after majorities of both sets and the coordinator have adopted the joint configuration", () => {
-    expect(stepName(resumed("1 2").state)).toBe("reconfig-adopt-joint");
-    expect(stepName(resumed("2 3 4").state)).toBe("reconfig-adopt-joint");
-    expect(stepName(resumed("1 2 4").state)).toBe("reconfig-list");
+    expect(stepName(resumeAdoptedBy("1 2").state)).toBe("reconfig-adopt-joint");
+    expect(stepName(resumeAdoptedBy("2 3 4").state)).toBe("reconfig-adopt-joint");
+    expect(stepName(resumeAdoptedBy("1 2 4").state)).toBe("reconfig-list");
   });
 
   it("copies keys only up to the lowest end of the majority's pages", () => {
-    const half = paged(resumed("1 2 3 4"), "1", { keys: ["a", "d"], last: false, total: 9 });
-    const step = paged(half, "2", { keys: ["b", "c", "e"], last: false, total: 9 });
-    expect(copies(step.effects)).toEqual([["a", "b", "c", "d"]]);
+    const half = sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a", "d"], last: false, total: 9 });
+    const step = sendPage(half, "2", { keys: ["b", "c", "e"], last: false, total: 9 });
+    expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c", "d"]]);
   });
 
   it("copies all listed keys if every page is its store's last", () => {
-    const step = paged(paged(resumed("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
-    expect(copies(step.effects)).toEqual([["a", "b", "c"]]);
+    const step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
+    expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c"]]);
   });
 
   it("ignores pages from joining members, pages of another range, unsorted pages and duplicates", () => {
-    let step = paged(resumed("1 2 3 4"), "1", { keys: ["a"] });
-    step = paged(step, "4", { keys: ["x"] });
-    step = paged(step, "2", { keys: ["x"] }, "a");
-    step = paged(step, "2", { keys: ["y", "x"] });
-    step = paged(step, "1", { keys: ["a", "x"] });
+    let step = sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a"] });
+    step = sendPage(step, "4", { keys: ["x"] });
+    step = sendPage(step, "2", { keys: ["x"] }, "a");
+    step = sendPage(step, "2", { keys: ["y", "x"] });
+    step = sendPage(step, "1", { keys: ["a", "x"] });
     expect(stepName(step.state)).toBe("reconfig-list");
-    expect(copies(paged(step, "2", {}).effects)).toEqual([["a"]]);
+    expect(copiedKeysIn(sendPage(step, "2", {}).effects)).toEqual([["a"]]);
   });
 
   it("copies at most 256 keys at a time, and reports each batch", () => {
     const keys = Array.from({ length: 300 }, (_, index) => `k${String(index).padStart(3, "0")}`);
-    let step = paged(paged(resumed("1 2 3 4"), "1", { keys, total: 300 }), "2", { keys, total: 300 });
-    expect(copies(step.effects)).toEqual([keys.slice(0, 256)]);
+    let step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys, total: 300 }), "2", { keys, total: 300 });
+    expect(copiedKeysIn(step.effects)).toEqual([keys.slice(0, 256)]);
     for (const key of keys.slice(0, 256)) step = stepChange(step.state, { kind: "copied", key }, 0);
-    expect(copies(step.effects)).toEqual([keys.slice(256)]);
+    expect(copiedKeysIn(step.effects)).toEqual([keys.slice(256)]);
     expect(progressOf(step.state)).toMatchObject({ phase: "CATCH_UP", keysDone: 256, keysTotal: 300 });
     for (const key of keys.slice(256)) step = stepChange(step.state, { kind: "copied", key }, 0);
     expect(stepName(step.state)).toBe("reconfig-decide-stable");
   });
 
   it("retries only the unfinished keys, and only after retryMs", () => {
-    let step = paged(paged(resumed("1 2 3 4"), "1", { keys: ["a", "b"] }), "2", { keys: ["a", "b"] });
+    let step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a", "b"] }), "2", { keys: ["a", "b"] });
     step = stepChange(step.state, { kind: "copied", key: "a" }, 100);
-    expect(copies(step.effects)).toEqual([]);
-    expect(copies(stepChange(step.state, { kind: "tick" }, limits.retryMs - 1).effects)).toEqual([]);
-    expect(copies(stepChange(step.state, { kind: "tick" }, limits.retryMs).effects)).toEqual([["b"]]);
+    expect(copiedKeysIn(step.effects)).toEqual([]);
+    expect(copiedKeysIn(stepChange(step.state, { kind: "tick" }, limits.retryMs - 1).effects)).toEqual([]);
+    expect(copiedKeysIn(stepChange(step.state, { kind: "tick" }, limits.retryMs).effects)).toEqual([["b"]]);
   });
 });
 
 describe("commit proposal (R31)", () => {
   it("waits until the joining member responds to a heartbeat sent after the catch-up", () => {
-    const decides = ({ effects }: ChangeStep) => effects.some(({ kind }) => kind === "decide");
+    const proposesSuccessor = ({ effects }: ChangeStep) => effects.some(({ kind }) => kind === "decide");
     const { store } = member("4");
-    let caughtUp = paged(paged(resumed("1 2 3 4"), "1", {}), "2", {});
+    let caughtUp = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", {}), "2", {});
     expect(stepName(caughtUp.state)).toBe("reconfig-decide-stable");
     for (const present of members("1 2 3")) {
       caughtUp = stepChange(caughtUp.state, { kind: "reached", store: present.store, phase: "COMMITTING" }, 0);
     }
-    expect(decides(caughtUp)).toBe(false);
+    expect(proposesSuccessor(caughtUp)).toBe(false);
     const late = stepChange(caughtUp.state, { kind: "reached", store, phase: "CATCH_UP" }, 0);
-    expect(decides(late)).toBe(false);
-    expect(decides(stepChange(late.state, { kind: "reached", store, phase: "COMMITTING" }, 0))).toBe(true);
+    expect(proposesSuccessor(late)).toBe(false);
+    expect(proposesSuccessor(stepChange(late.state, { kind: "reached", store, phase: "COMMITTING" }, 0))).toBe(true);
   });
 });
 
 describe("unresponsive new members (R10)", () => {
   it("cause an abort if only a minority of them responds for reachMs", () => {
-    let step = resumed("1 2 3");
-    const wide: Link = {
+    let step = resumeAdoptedBy("1 2 3");
+    const wide: ConfigurationEntry = {
       ...joint,
       configuration: enterJoint(current.configuration, members("4 5 6"), "joint-a" as ConfigurationId),
     };
@@ -122,7 +131,7 @@ describe("unresponsive new members (R10)", () => {
   });
 
   it("cause no abort while a majority of them responds", () => {
-    let step = resumed("1 2 4");
+    let step = resumeAdoptedBy("1 2 4");
     for (let now = 0; now <= 3 * limits.reachMs; now += limits.reachMs - 1) {
       for (const name of ["1", "2", "4"])
         step = stepChange(step.state, { kind: "reached", store: member(name).store }, now);
@@ -146,7 +155,8 @@ describe("handling the value chosen in the configuration register (R9)", () => {
     expect(stepName(step.state)).toBe("reconfig-decide-joint");
     return step;
   })();
-  const finish = ({ effects }: ChangeStep): Effect | undefined => effects.find(({ kind }) => kind === "finish");
+  const findFinishEffect = ({ effects }: ChangeStep): Effect | undefined =>
+    effects.find(({ kind }) => kind === "finish");
 
   it("installs the successor if another coordinator already committed this joint configuration", () => {
     const link = {
@@ -158,9 +168,16 @@ describe("handling the value chosen in the configuration register (R9)", () => {
   });
 
   it("rejects with EPOCH_MISMATCH if another change was committed", () => {
-    const configuration = { ...current.configuration, epoch: 9, id: "s-x", parent: "j-x" } as Link["configuration"];
+    const configuration = {
+      ...current.configuration,
+      epoch: 9,
+      id: "s-x",
+      parent: "j-x",
+    } as ConfigurationEntry["configuration"];
     const step = stepChange(deciding.state, { kind: "decided", link: { configuration, ballot: ballot(8, 1) } }, 0);
-    expect(finish(step)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
+    expect(findFinishEffect(step)).toMatchObject({
+      result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } },
+    });
   });
 
   it("rejects with EPOCH_MISMATCH many epochs later if the members are unchanged, else reports unknown (T4)", () => {
@@ -168,19 +185,24 @@ describe("handling the value chosen in the configuration register (R9)", () => {
       const lineage = { level: 4, since, joined: [7, 7, 7] };
       const configuration = { ...current.configuration, ...lineage, epoch: 500, id: "s-x" as ConfigurationId };
       const link = { configuration, ballot: ballot(499, 1) };
-      return finish(stepChange(deciding.state, { kind: "decided", link }, 0));
+      return findFinishEffect(stepChange(deciding.state, { kind: "decided", link }, 0));
     };
     expect(resultAfter(7)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
     expect(resultAfter(9)).toMatchObject({ result: { kind: "unknown" } });
   });
 
   it("reports an unknown outcome if the cluster is past the last epoch of this change", () => {
-    const configuration = { ...current.configuration, epoch: 11, id: "s-x", parent: "j-x" } as Link["configuration"];
+    const configuration = {
+      ...current.configuration,
+      epoch: 11,
+      id: "s-x",
+      parent: "j-x",
+    } as ConfigurationEntry["configuration"];
     const link = { configuration, ballot: ballot(10, 1) };
-    expect(finish(stepChange(deciding.state, { kind: "decided", link }, 0))).toMatchObject({
+    expect(findFinishEffect(stepChange(deciding.state, { kind: "decided", link }, 0))).toMatchObject({
       result: { kind: "unknown" },
     });
-    expect(finish(stepChange(resumed("1").state, { kind: "decided", link }, 0))).toMatchObject({
+    expect(findFinishEffect(stepChange(resumeAdoptedBy("1").state, { kind: "decided", link }, 0))).toMatchObject({
       result: { kind: "unknown" },
     });
   });
@@ -190,7 +212,7 @@ describe("handling the value chosen in the configuration register (R9)", () => {
     const aborting = stepChange(deciding.state, { kind: "abort" }, 0);
     expect(aborting.effects).toEqual([{ kind: "consult", epoch: 7 }]);
     const step = stepChange(aborting.state, { kind: "decided", link: current }, 0);
-    expect(finish(step)).toMatchObject({ result: { kind: "aborted", link: current } });
+    expect(findFinishEffect(step)).toMatchObject({ result: { kind: "aborted", link: current } });
   });
 });
 
@@ -199,12 +221,12 @@ describe("membership change coordinator", () => {
     const dryRun = beginChange({
       ...common,
       current,
-      request: request("3 2 1", { dryRun: true }),
+      request: changeRequest("3 2 1", { dryRun: true }),
       cluster,
       version: 1,
     });
     expect(dryRun.effects).toContainEqual({ kind: "finish", result: { kind: "done", link: current } });
-    const second = beginChange({ ...common, current: joint, request: request("1"), cluster, version: 1 });
+    const second = beginChange({ ...common, current: joint, request: changeRequest("1"), cluster, version: 1 });
     expect(second.effects).toMatchObject([{ kind: "finish", result: { refusal: { reason: "RECONFIG_IN_PROGRESS" } } }]);
   });
 

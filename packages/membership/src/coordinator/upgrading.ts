@@ -1,26 +1,33 @@
 import { type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
-import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
+import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
 import {
   type ChangeStage,
   type ChangeState,
-  type StableLink,
+  type StableEntry,
   type UpgradeTask,
   type Upgrading,
-  finished,
+  finishedStage,
   progressOf,
 } from "./change-state.ts";
-import { follows } from "../chain.ts";
-import { type Configuration, type Link, type Member, levelOf, storesIn, withLevel } from "../configuration.ts";
-import { lostTo } from "./entering.ts";
+import { isValidSuccessor } from "../chain.ts";
+import {
+  type Configuration,
+  type ConfigurationEntry,
+  type Member,
+  levelOf,
+  storesIn,
+  withLevel,
+} from "../configuration.ts";
+import { concurrentChangeRejection } from "./entering.ts";
 import { newestLevel } from "../level.ts";
-import { outdated } from "../plan.ts";
+import { outdatedReleaseMessage } from "../plan.ts";
 
 type Task<Kind extends UpgradeTask["kind"]> = Extract<UpgradeTask, { readonly kind: Kind }>;
 
 /** Starts an upgrade to the newest format level (R26). The local node supports it, so it is not queried. */
 export function beginUpgrading(
   { self, ids, now, since }: Pick<ChangeState, "self" | "ids"> & { readonly now: number; readonly since?: number },
-  current: StableLink,
+  current: StableEntry,
   asksOnly: boolean,
 ): Upgrading {
   const next = withLevel(current.configuration, newestLevel, ids.stable, since);
@@ -36,10 +43,10 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
       // A round for the new epoch may already have been sent. It is harmless, so the upgrade continues.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
       const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
-      return end(state, { kind: "aborted", link: current, detail });
+      return finishUpgrade(state, { kind: "aborted", link: current, detail });
     }
     case "probed":
-      return task.kind === "ask" ? { ...stage, task: answered(stage, task, event) } : stage;
+      return task.kind === "ask" ? { ...stage, task: handleProbed(stage, task, event) } : stage;
     case "unreachable": {
       if (task.kind !== "ask") return stage;
       return { ...stage, task: { ...task, silences: new Map(task.silences).set(event.address, event.detail) } };
@@ -48,7 +55,7 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
       if (task.kind !== "note" || event.level < levelOf(stage.next)) return stage;
       return { ...stage, task: { ...task, noted: new Set(task.noted).add(event.store) } };
     case "decided":
-      return decided(state, stage, event.link);
+      return handleDecided(state, stage, event.link);
     case "adopted":
       if (task.kind !== "adopt" || event.epoch < stage.next.epoch) return stage;
       return { ...stage, task: { ...task, adopted: new Set(task.adopted).add(event.store) } };
@@ -70,23 +77,25 @@ export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeSt
     case "ask": {
       const isAnswered = members.every(({ store }) => task.known.has(store));
       if (!isAnswered && waitedMs < probeMs) return stage;
-      const refusal = unfit(stage, task);
-      if (refusal !== undefined) return end(state, { kind: "refused", refusal });
-      if (stage.asksOnly) return end(state, { kind: "done", link: current });
+      const refusal = checkLevelSupport(stage, task);
+      if (refusal !== undefined) return finishUpgrade(state, { kind: "refused", refusal });
+      if (stage.asksOnly) return finishUpgrade(state, { kind: "done", link: current });
       return { ...stage, task: { kind: "note", noted: new Set() }, sinceMs: state.nowMs };
     }
     case "note": {
       const missing = members.filter(({ store }) => !task.noted.has(store));
       if (missing.length === 0) return { ...stage, task: { kind: "decide" }, sinceMs: state.nowMs };
-      return waitedMs < reachMs ? stage : end(state, { kind: "refused", refusal: unnoted(stage, missing) });
+      return waitedMs < reachMs
+        ? stage
+        : finishUpgrade(state, { kind: "refused", refusal: levelNotRecordedRejection(stage, missing) });
     }
     case "decide": {
       if (waitedMs < reachMs) return stage;
       const detail = `no majority of the members accepted the new format level within ${reachMs} ms; retry the upgrade`;
-      return end(state, { kind: "unknown", detail });
+      return finishUpgrade(state, { kind: "unknown", detail });
     }
     case "adopt":
-      return adopting(state, stage, task);
+      return advanceAdoption(state, stage, task);
   }
 }
 
@@ -95,13 +104,15 @@ export function upgradingEffects({ current, next, task }: Upgrading): readonly E
   const { members, id } = current.configuration;
   switch (task.kind) {
     case "ask":
-      return without(members, task.known).map((target): Effect => ({ kind: "probe", target }));
+      return membersNotIn(members, task.known).map((target): Effect => ({ kind: "probe", target }));
     case "note":
-      return without(members, task.noted).map((member): Effect => ({ kind: "note", member, level: levelOf(next) }));
+      return membersNotIn(members, task.noted).map(
+        (member): Effect => ({ kind: "note", member, level: levelOf(next) }),
+      );
     case "decide":
       return [{ kind: "decide", from: id, to: next }];
     case "adopt":
-      return without(members, task.adopted).map((member): Effect => ({ kind: "adopt", link: task.link, member }));
+      return membersNotIn(members, task.adopted).map((member): Effect => ({ kind: "adopt", link: task.link, member }));
   }
 }
 
@@ -109,11 +120,11 @@ export function upgradingEffects({ current, next, task }: Upgrading): readonly E
 export function checkUpgrading(before: Upgrading, after: Upgrading): void {
   if (after.task.kind !== "decide" || before.task.kind === "decide") return;
   const { members } = before.current.configuration;
-  const isNoted = before.task.kind === "note" && without(members, before.task.noted).length === 0;
-  assert(isNoted, "every member must record the new format level before it is proposed (rule R26)");
+  const isRecorded = before.task.kind === "note" && membersNotIn(members, before.task.noted).length === 0;
+  assert(isRecorded, "every member must record the new format level before it is proposed (rule R26)");
 }
 
-function answered(
+function handleProbed(
   { current }: Upgrading,
   task: Task<"ask">,
   { address, answer }: ChangeEvent & { readonly kind: "probed" },
@@ -128,24 +139,27 @@ function answered(
 }
 
 /** Returns a rejection that names the members that cannot use the new level, or undefined if all can. */
-function unfit({ current, next }: Upgrading, { known, silences }: Task<"ask">): Refusal | undefined {
+function checkLevelSupport(
+  { current, next }: Upgrading,
+  { known, silences }: Task<"ask">,
+): ChangeRejection | undefined {
   const { members } = current.configuration;
   const level = levelOf(next);
-  const missing = without(members, known).map(({ node, address, role }) => {
-    const silence = silences.get(address);
+  const missing = membersNotIn(members, known).map(({ node, address, role }) => {
+    const lastError = silences.get(address);
     const next = role === "suspended" ? "; start this suspended voter, or remove or replace it first" : "";
-    return `${node} at ${address} does not answer${silence === undefined ? "" : ` (${silence})`}${next}`;
+    return `${node} at ${address} does not answer${lastError === undefined ? "" : ` (${lastError})`}${next}`;
   });
   const old = members.flatMap(({ node, store, address }) => {
     const own = known.get(store) ?? level;
-    return own < level ? [`${node} at ${address} ${outdated(own, level)}`] : [];
+    return own < level ? [`${node} at ${address} ${outdatedReleaseMessage(own, level)}`] : [];
   });
   if (missing.length + old.length === 0) return undefined;
   const reason = old.length > 0 ? "MEMBER_OUTDATED" : "MEMBER_UNREACHABLE";
   return { reason, detail: `nothing was changed: ${[...old, ...missing].join("; ")}` };
 }
 
-function unnoted({ current, next }: Upgrading, missing: readonly Member[]): Refusal {
+function levelNotRecordedRejection({ current, next }: Upgrading, missing: readonly Member[]): ChangeRejection {
   const names = missing.map(({ node, address }) => `${node} at ${address}`).join(", ");
   const detail =
     `${names} did not record format level ${levelOf(next)} in time, so the cluster stays at level ` +
@@ -154,14 +168,18 @@ function unnoted({ current, next }: Upgrading, missing: readonly Member[]): Refu
   return { reason: "MEMBER_UNREACHABLE", detail };
 }
 
-function decided(state: ChangeState, stage: Upgrading, { configuration, ballot }: Link): ChangeStage {
+function handleDecided(
+  state: ChangeState,
+  stage: Upgrading,
+  { configuration, ballot }: ConfigurationEntry,
+): ChangeStage {
   const { current, next, task } = stage;
   if (task.kind === "adopt" || configuration.epoch <= current.configuration.epoch) return stage;
   // Our own configuration, or the same upgrade by another coordinator.
   if (
     configuration.kind === "stable" &&
-    follows(current.configuration, configuration) &&
-    isRaised(stage, configuration)
+    isValidSuccessor(current.configuration, configuration) &&
+    hasTargetLevel(stage, configuration)
   ) {
     return {
       ...stage,
@@ -169,32 +187,35 @@ function decided(state: ChangeState, stage: Upgrading, { configuration, ballot }
     };
   }
   if (task.kind === "decide" && configuration.epoch > next.epoch) {
-    return end(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${configuration.epoch}` });
+    return finishUpgrade(state, {
+      kind: "unknown",
+      detail: `the cluster has already advanced to epoch ${configuration.epoch}`,
+    });
   }
-  return end(state, { kind: "refused", refusal: lostTo(configuration) });
+  return finishUpgrade(state, { kind: "refused", refusal: concurrentChangeRejection(configuration) });
 }
 
-function isRaised({ next }: Upgrading, configuration: Configuration): boolean {
+function hasTargetLevel({ next }: Upgrading, configuration: Configuration): boolean {
   return levelOf(configuration) >= levelOf(next);
 }
 
 /** Waits for a majority to adopt the new epoch, then briefly for the remaining members (R11). */
-function adopting(state: ChangeState, stage: Upgrading, task: Task<"adopt">): ChangeStage {
+function advanceAdoption(state: ChangeState, stage: Upgrading, task: Task<"adopt">): ChangeStage {
   const { members } = stage.next;
-  const late = without(members, task.adopted);
+  const late = membersNotIn(members, task.adopted);
   if (!isQuorum(quorumOf(storesIn(members)), [...task.adopted])) return stage;
   if (task.majorityAtMs === undefined) return { ...stage, task: { ...task, majorityAtMs: state.nowMs } };
   if (late.length > 0 && state.nowMs - task.majorityAtMs < state.limits.graceMs) return stage;
   const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-  return finished({ kind: "done", link: task.link }, { ...progressOf(state), ...silent, phase: "DONE" });
+  return finishedStage({ kind: "done", link: task.link }, { ...progressOf(state), ...silent, phase: "DONE" });
 }
 
-function without(members: readonly Member[], done: { has(store: StoreId): boolean }): readonly Member[] {
+function membersNotIn(members: readonly Member[], done: { has(store: StoreId): boolean }): readonly Member[] {
   return members.filter(({ store }) => !done.has(store));
 }
 
-function end(state: ChangeState, result: ChangeResult): ChangeStage {
+function finishUpgrade(state: ChangeState, result: ChangeResult): ChangeStage {
   const progress = progressOf(state);
-  if (result.kind === "done") return finished(result, { ...progress, phase: "DONE" });
-  return finished(result, result.kind === "aborted" ? { ...progress, phase: "ABORTED" } : progress);
+  if (result.kind === "done") return finishedStage(result, { ...progress, phase: "DONE" });
+  return finishedStage(result, result.kind === "aborted" ? { ...progress, phase: "ABORTED" } : progress);
 }

@@ -1,8 +1,8 @@
 import { type Ballot, type ProposerId, type StoreId, isQuorum } from "@quorate/synod";
-import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, ProbeAnswer } from "../change.ts";
+import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, ProbeResponse } from "../change.ts";
 import {
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type NodeId,
   type Stable,
@@ -38,7 +38,7 @@ export function members(names: string): readonly Member[] {
 }
 
 /** Returns the history entry of a stable configuration at epoch 7. */
-export function stable(names: string): Link {
+export function stableEntry(names: string): ConfigurationEntry {
   const configuration: Stable = {
     kind: "stable",
     epoch: 7,
@@ -54,19 +54,19 @@ export function ballot(epoch: number, counter: number): Ballot {
 }
 
 /** Returns the configuration ids for one coordinator. */
-export function idsOf(name: string): ConfigurationIds {
+export function configurationIds(name: string): ConfigurationIds {
   const id = (kind: string): ConfigurationId => `${kind}-${name}` as ConfigurationId;
   return { joint: id("joint"), stable: id("stable"), aborted: id("aborted") };
 }
 
-export function request(names: string, more: Partial<ChangeRequest> = {}): ChangeRequest {
+export function changeRequest(names: string, overrides: Partial<ChangeRequest> = {}): ChangeRequest {
   const target = members(names).map(({ node, address }) => ({ node, address }));
-  return { target, replace: [], dryRun: false, expectedEpoch: undefined, ...more };
+  return { target, replace: [], dryRun: false, expectedEpoch: undefined, ...overrides };
 }
 
 export interface FakeStore {
   readonly member: Member;
-  stage: ProbeAnswer["stage"];
+  stage: ProbeResponse["stage"];
   cluster: string | undefined;
   version: number;
   /** The newest format level that the store's release supports. The next field is the level that it has recorded. */
@@ -79,17 +79,17 @@ export interface FakeStore {
 
 const newest = { level: newestLevel, noted: 1 };
 
-export class World {
+export class FakeCluster {
   readonly stores = new Map<StoreId, FakeStore>();
   readonly #pageKeysMax: number;
   /** The register's chosen value. */
-  register: Link;
+  register: ConfigurationEntry;
   /** Whether rounds on the register receive their responses. A proposal may be chosen even if they do not. */
-  answersRegister = true;
+  registerResponds = true;
   /** Whether the register's rounds reach a quorum. */
-  reachesRegister = true;
+  registerHasQuorum = true;
 
-  constructor(current: Link, newcomers: readonly Member[], keys: readonly string[], pageKeysMax: number) {
+  constructor(current: ConfigurationEntry, newcomers: readonly Member[], keys: readonly string[], pageKeysMax: number) {
     this.register = current;
     this.#pageKeysMax = pageKeysMax;
     const present = current.configuration.kind === "stable" ? current.configuration.members : [];
@@ -117,14 +117,14 @@ export class World {
   }
 
   /** Performs an effect and returns the events that the host receives as a result. */
-  answers(effect: Effect): readonly ChangeEvent[] {
+  perform(effect: Effect): readonly ChangeEvent[] {
     switch (effect.kind) {
       case "probe":
         return this.#probe(effect.target.address);
       case "announce":
-        return this.#announced(effect);
+        return this.#handleHeartbeat(effect);
       case "consult":
-        return this.#decided();
+        return this.#registerResponse();
       case "decide":
         if (this.#canDecide() && this.register.configuration.id === effect.from) {
           const { epoch, counter } = this.register.ballot;
@@ -133,7 +133,7 @@ export class World {
             ballot: ballot(Math.max(epoch, effect.to.epoch - 1), counter + 1),
           };
         }
-        return this.#decided();
+        return this.#registerResponse();
       case "install":
         return this.#isUp(effect.member) ? [{ kind: "installed", store: effect.member.store }] : [];
       case "adopt":
@@ -142,7 +142,7 @@ export class World {
         return this.#list(effect);
       case "copy": {
         const { configuration } = this.register;
-        if (configuration.epoch !== effect.epoch || !isQuorum(dataQuorum(configuration), this.#up())) return [];
+        if (configuration.epoch !== effect.epoch || !isQuorum(dataQuorum(configuration), this.#liveStores())) return [];
         if (!effect.holders.every((holder) => this.#isUp(holder))) return [];
         return effect.keys.map((key) => ({ kind: "copied", key }));
       }
@@ -165,7 +165,7 @@ export class World {
     this.stores.set(store.member.store, store);
   }
 
-  #up(): readonly StoreId[] {
+  #liveStores(): readonly StoreId[] {
     return [...this.stores.values()].filter(({ isUp }) => isUp).map((store) => store.member.store);
   }
 
@@ -174,11 +174,11 @@ export class World {
   }
 
   #canDecide(): boolean {
-    return this.reachesRegister && isQuorum(registerQuorum(this.register.configuration), this.#up());
+    return this.registerHasQuorum && isQuorum(registerQuorum(this.register.configuration), this.#liveStores());
   }
 
-  #decided(): readonly ChangeEvent[] {
-    return this.#canDecide() && this.answersRegister
+  #registerResponse(): readonly ChangeEvent[] {
+    return this.#canDecide() && this.registerResponds
       ? [{ kind: "decided", link: this.register }]
       : [{ kind: "undecided", detail: "no quorum" }];
   }
@@ -193,7 +193,10 @@ export class World {
   }
 
   /** During probing, a store that has not adopted the current configuration does not respond. */
-  #announced({ member: { store: id }, progress }: Effect & { readonly kind: "announce" }): readonly ChangeEvent[] {
+  #handleHeartbeat({
+    member: { store: id },
+    progress,
+  }: Effect & { readonly kind: "announce" }): readonly ChangeEvent[] {
     const store = this.stores.get(id);
     const isBehind = progress.phase === "PROBING" && (store?.epoch ?? 0) < progress.epoch;
     return store?.isUp === true && !isBehind ? [{ kind: "reached", store: id, phase: progress.phase }] : [];

@@ -1,4 +1,4 @@
-import { type Configuration, type Copies, type Link, memberWith } from "@quorate/membership";
+import { type Configuration, type Copies, type ConfigurationEntry, findMember } from "@quorate/membership";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
 import { adopt, handleFormatLevel, reserve } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
@@ -49,7 +49,7 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   /** Whether the store may vote in this configuration yet (R19). */
   readonly mayVote: (configuration: Configuration) => boolean;
   /** Called when a new configuration has been durably adopted. */
-  readonly onAdopted: (link: Link) => void;
+  readonly onAdopted: (link: ConfigurationEntry) => void;
   /** Must stop the process: storage has failed, or safety is at risk (R18, R3). */
   readonly onFatal: (error: Error) => void;
   /** Called for each proposed value before the vote, including those that a later one in the batch overwrites. */
@@ -241,12 +241,12 @@ export class AcceptorHost {
   }
 
   /** Adopts chosen configurations (R3). Resolves with the response that a peer would receive. */
-  adopt(cluster: string, links: readonly Link[]): Promise<ResponseBody> {
+  adopt(cluster: string, links: readonly ConfigurationEntry[]): Promise<ResponseBody> {
     return this.#runLocalStep([], (pending) => this.#adopt(pending, cluster, links));
   }
 
   /** Creates a cluster: writes its id and first configuration, and adopts that, in one batch. */
-  formCluster(cluster: string, link: Link, forming: Identity["forming"]): Promise<ResponseBody> {
+  formCluster(cluster: string, link: ConfigurationEntry, forming: Identity["forming"]): Promise<ResponseBody> {
     return this.#runLocalStep([], (pending) => {
       const { identity, history } = this.#state;
       if (history.length > 0 || identity.reservation !== undefined) {
@@ -420,14 +420,14 @@ export class AcceptorHost {
     }
   }
 
-  #adopt(pending: PendingBatch, cluster: string, entries: readonly Link[]): ResponseBody {
+  #adopt(pending: PendingBatch, cluster: string, entries: readonly ConfigurationEntry[]): ResponseBody {
     const { retainedLinks } = this.#options;
     const { state, answer, link } = adopt(pending, this.#options, this.#state, { cluster, entries }, retainedLinks);
     this.#state = state;
     if (link === undefined) return answer;
     this.#seen.retainMembers(link.configuration);
     for (const peer of this.#checkedBy) {
-      if (memberWith(link.configuration, peer) === undefined) this.#checkedBy.delete(peer);
+      if (findMember(link.configuration, peer) === undefined) this.#checkedBy.delete(peer);
     }
     // Notify only once the adoption is durable.
     pending.whenDurable(() => {

@@ -1,4 +1,11 @@
-import { type ConfigurationId, type Link, abortJoint, enterJoint, formed, leaveJoint } from "@quorate/membership";
+import {
+  type ConfigurationId,
+  type ConfigurationEntry,
+  abortJoint,
+  enterJoint,
+  initialConfiguration,
+  leaveJoint,
+} from "@quorate/membership";
 import { type ProposerId, type Register, type StoreId, absurdJump, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
@@ -16,11 +23,11 @@ const { first, joint, last } = growthHistory([b, c, self]);
 const next = changeTo(last, [b, self]);
 
 /** The same three epochs at level 3, where no gap can be crossed. */
-const firstAtLevel3 = { ...first, configuration: formed(b, first.configuration.id, 3) };
+const firstAtLevel3 = { ...first, configuration: initialConfiguration(b, first.configuration.id, 3) };
 const jointAtLevel3 = enterJoint(firstAtLevel3.configuration, [b, c, self], joint.configuration.id);
 const lastAtLevel3 = { ...last, configuration: leaveJoint(jointAtLevel3, last.configuration.id) };
 
-const stateOf = (history: readonly Link[], reservation?: Reservation): DurableState => ({
+const stateOf = (history: readonly ConfigurationEntry[], reservation?: Reservation): DurableState => ({
   identity: { store: self.store, cluster: history.length === 0 ? undefined : cluster, forming: undefined, reservation },
   history,
   seen: new Map(),
@@ -29,7 +36,7 @@ const stateOf = (history: readonly Link[], reservation?: Reservation): DurableSt
 });
 
 /** Runs an adoption and returns its result together with the writes of its batch. */
-function runAdoption(state: DurableState, entries: readonly Link[], register?: Register) {
+function runAdoption(state: DurableState, entries: readonly ConfigurationEntry[], register?: Register) {
   const pending = new PendingBatch(new RegisterCache(10), new Map([[configurationKey, register]]), zeroBallot);
   const events: ReplicaEvent[] = [];
   const observe = (event: ReplicaEvent) => void events.push(event);
@@ -75,7 +82,7 @@ describe("R3: adopting chosen configurations", () => {
     expect(() => runAdoption(stateOf([first, joint]), [forged])).toThrow(/two different configurations/);
   });
 
-  it.each<readonly [string, readonly Link[]]>([
+  it.each<readonly [string, readonly ConfigurationEntry[]]>([
     [
       "a successor with the wrong parent",
       [joint, { ...last, configuration: { ...last.configuration, parent: idOf("x") } }],
@@ -177,7 +184,7 @@ describe("R3, R12: a store without a configuration", () => {
 
 describe("R12: a store whose earlier addition was aborted", () => {
   // The change to b, c and self was aborted and is now retried.
-  const aborted: Link = {
+  const aborted: ConfigurationEntry = {
     configuration: abortJoint(joint.configuration, idOf("a3")),
     ballot: ballotOf(3, 2),
   };

@@ -1,14 +1,14 @@
 import {
-  type Chain,
-  type Link,
-  defaultRetainedLinks,
-  extendChain,
+  type ConfigurationHistory,
+  type ConfigurationEntry,
+  defaultRetainedEntries,
+  extendConfigurationHistory,
   levelOf,
   membersOf,
-  memberWith,
+  findMember,
   newestLevel,
   rejoinedAfter,
-  truncateChain,
+  truncateHistory,
 } from "@quorate/membership";
 import {
   type DurableState,
@@ -31,7 +31,7 @@ export interface AdoptionStep {
   /** The reply to send once the batch is durable. */
   readonly answer: ResponseBody;
   /** The newly adopted configuration, or undefined if it did not change. */
-  readonly link: Link | undefined;
+  readonly link: ConfigurationEntry | undefined;
 }
 
 /**
@@ -46,8 +46,8 @@ export function adopt(
   pending: PendingBatch,
   reporters: Reporters,
   state: DurableState,
-  offer: { readonly cluster: string; readonly entries: readonly Link[] },
-  retainedLinks: number = defaultRetainedLinks,
+  offer: { readonly cluster: string; readonly entries: readonly ConfigurationEntry[] },
+  retainedLinks: number = defaultRetainedEntries,
 ): AdoptionStep {
   const { identity } = state;
   const start = state.history.length === 0 ? initialHistory(state, offer.entries) : state.history;
@@ -55,7 +55,7 @@ export function adopt(
     const detail = `none of the received configurations includes store ${identity.store} and matches its bootstrap reservation`;
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
   }
-  const step = extendChain(start, offer.entries);
+  const step = extendConfigurationHistory(start, offer.entries);
   if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (rule R3)`);
   const epoch = adoptedConfiguration(state)?.epoch ?? 0;
   if (step.kind === "gap") return { state, answer: { kind: "refused", why: "behind", epoch }, link: undefined };
@@ -82,7 +82,7 @@ export function adopt(
     const rejection = checkBallotCounter(reporters, ballot);
     if (rejection !== undefined) return { state, answer: rejection, link: undefined };
   }
-  const retained = truncateChain(history, retainedLinks);
+  const retained = truncateHistory(history, retainedLinks);
   replaceHistory(pending, state.history, retained);
   installConfiguration(pending, entry);
   const retired = retirementAfter(state, history);
@@ -97,7 +97,7 @@ export function adopt(
 }
 
 /** Writes the difference between the stored configuration history and a later one. */
-function replaceHistory(pending: PendingBatch, stored: Chain, next: Chain): void {
+function replaceHistory(pending: PendingBatch, stored: ConfigurationHistory, next: ConfigurationHistory): void {
   const storedUntil = stored.at(-1)?.configuration.epoch ?? 0;
   const retainedFrom = next[0]?.configuration.epoch ?? 0;
   for (const entry of stored)
@@ -109,7 +109,7 @@ function replaceHistory(pending: PendingBatch, stored: Chain, next: Chain): void
  * Returns the store's retirement after it adopts the given untruncated history, or undefined if it may still vote
  * (R12).
  */
-function retirementAfter(state: DurableState, history: Chain): Retirement | undefined {
+function retirementAfter(state: DurableState, history: ConfigurationHistory): Retirement | undefined {
   const { identity } = state;
   const before = stageOf(state);
   if (before.kind === "retired") return { removed: before.removed };
@@ -117,7 +117,7 @@ function retirementAfter(state: DurableState, history: Chain): Retirement | unde
   const [adopted, first] = [adoptedConfiguration(state), history[0]?.configuration];
   if (adopted !== undefined && first !== undefined && first.epoch > adopted.epoch) {
     // After a jump, the store may have been removed by one of the skipped configurations (T3).
-    const isIncluded = memberWith(first, identity.store) !== undefined;
+    const isIncluded = findMember(first, identity.store) !== undefined;
     if (!isIncluded || rejoinedAfter(first, identity.store, adopted.epoch)) return { removed: wasMember };
   }
   const after = stageOf({ identity, history });
@@ -153,7 +153,7 @@ function raiseFormatLevel(pending: PendingBatch, state: DurableState, level: num
 function adoptionResponse(state: DurableState): ResponseBody {
   const configuration = adoptedConfiguration(state);
   const { store } = state.identity;
-  const isIncluded = configuration !== undefined && memberWith(configuration, store) !== undefined;
+  const isIncluded = configuration !== undefined && findMember(configuration, store) !== undefined;
   if (isIncluded && stageOf(state).kind === "retired") {
     const detail = `store ${store} was removed from the cluster; reformat it to join again`;
     return { kind: "refused", why: "not-voting", detail };
@@ -165,11 +165,14 @@ function adoptionResponse(state: DurableState): ResponseBody {
  * Returns the first history entry for a store without a configuration. One offered entry must include this store, and
  * the store that reserved it, if any (R3). Earlier entries are kept so that lagging stores can be updated.
  */
-function initialHistory({ identity }: DurableState, entries: readonly Link[]): Chain | undefined {
+function initialHistory(
+  { identity }: DurableState,
+  entries: readonly ConfigurationEntry[],
+): ConfigurationHistory | undefined {
   const former = identity.reservation?.former;
   const isIncluded = entries.some(({ configuration }) => {
     const matchesReservation = former === undefined || membersOf(configuration).some(({ store }) => store === former);
-    return matchesReservation && memberWith(configuration, identity.store) !== undefined;
+    return matchesReservation && findMember(configuration, identity.store) !== undefined;
   });
   return isIncluded ? entries.slice(0, 1) : undefined;
 }
@@ -179,8 +182,9 @@ function initialHistory({ identity }: DurableState, entries: readonly Link[]): C
  * its knowledge must not retire it, because it never voted (R12). So if the last entry includes the store, such
  * attempts and all entries before them are dropped.
  */
-function dropAbortedAttempts({ identity }: DurableState, entries: Chain): Chain {
-  const includesStore = (entry: Link): boolean => memberWith(entry.configuration, identity.store) !== undefined;
+function dropAbortedAttempts({ identity }: DurableState, entries: ConfigurationHistory): ConfigurationHistory {
+  const includesStore = (entry: ConfigurationEntry): boolean =>
+    findMember(entry.configuration, identity.store) !== undefined;
   const lastExcluded = entries.findLastIndex((entry) => !includesStore(entry));
   if (lastExcluded === entries.length - 1) return entries;
   return entries.slice(entries.slice(0, lastExcluded + 1).findLastIndex(includesStore) + 1);

@@ -3,7 +3,7 @@ import {
   type ConfigurationId,
   enterJoint,
   failOver,
-  formed,
+  initialConfiguration,
   leaveJoint,
 } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
@@ -16,7 +16,7 @@ import { Fence } from "./fence.ts";
 
 const id = (name: string) => name as ConfigurationId;
 const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
-const pair = leaveJoint(enterJoint(formed(a, id("c1")), [a, b, w], id("c2")), id("c3"));
+const pair = leaveJoint(enterJoint(initialConfiguration(a, id("c1")), [a, b, w], id("c2")), id("c3"));
 const degraded = failOver(pair, a.store, id("c4"));
 const returning = enterJoint(degraded, pair.members, id("c5"));
 

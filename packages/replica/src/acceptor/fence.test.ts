@@ -1,4 +1,4 @@
-import type { Link } from "@quorate/membership";
+import type { ConfigurationEntry } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
@@ -10,14 +10,14 @@ const self = memberOf("self");
 const { first, joint, last } = growthHistory([self, memberOf("b"), memberOf("c")]);
 const blank: Identity = { store: self.store, cluster: undefined, forming: undefined, reservation: undefined };
 
-const stateOf = (history: readonly Link[], identity: Partial<Identity> = {}): DurableState => ({
+const stateOf = (history: readonly ConfigurationEntry[], identity: Partial<Identity> = {}): DurableState => ({
   identity: { ...blank, cluster: history.length === 0 ? undefined : cluster, ...identity },
   history,
   seen: new Map(),
   floor: zeroBallot,
   level: 1,
 });
-const headerOf = (link: Link | undefined, change: Partial<FrameHeader> = {}): FrameHeader => ({
+const headerOf = (link: ConfigurationEntry | undefined, change: Partial<FrameHeader> = {}): FrameHeader => ({
   cluster,
   to: self.store,
   epoch: link?.configuration.epoch ?? 0,
@@ -89,7 +89,7 @@ describe("R2: a request must carry the current configuration", () => {
   });
 
   it("returns at most 64 configurations in one rejection", () => {
-    const history: Link[] = [first];
+    const history: ConfigurationEntry[] = [first];
     while (history.length < 201) {
       const change = changeTo(history.at(-1) ?? first, [self]);
       history.push(change.joint, change.last);

@@ -1,4 +1,11 @@
-import { type Configuration, type Link, type Member, linksFrom, memberWith, newestLevel } from "@quorate/membership";
+import {
+  type Configuration,
+  type ConfigurationEntry,
+  type Member,
+  entriesFrom,
+  findMember,
+  newestLevel,
+} from "@quorate/membership";
 import { type DurableState, adoptedConfiguration, stageOf } from "../content/durable-state.ts";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Rejection } from "../api/frame.ts";
 import { configurationKey } from "../content/keys.ts";
@@ -92,7 +99,7 @@ export class Fence {
     const configuration = adoptedConfiguration(state);
     if (configuration === undefined) return undefined;
     if (this.#role?.configuration !== configuration) {
-      this.#role = { configuration, role: memberWith(configuration, state.identity.store)?.role };
+      this.#role = { configuration, role: findMember(configuration, state.identity.store)?.role };
     }
     const { role } = this.#role;
     if (role === undefined || !isDataRequest(body)) return undefined;
@@ -142,8 +149,8 @@ function isDataRequest(body: FencedBody): boolean {
 /**
  * Returns the configuration entries for a sender that is still at `epoch`, starting with the entry of that epoch (R2).
  */
-export function missingEntries({ history }: DurableState, epoch: number): readonly Link[] {
-  return linksFrom(history, epoch, entriesMax);
+export function missingEntries({ history }: DurableState, epoch: number): readonly ConfigurationEntry[] {
+  return entriesFrom(history, epoch, entriesMax);
 }
 
 function rejectionOf(why: "wrong-cluster" | "wrong-store" | "not-voting" | "reserved", detail: string): Rejection {

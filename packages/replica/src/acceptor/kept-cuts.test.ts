@@ -1,4 +1,11 @@
-import { type ConfigurationId, type Member, type NodeId, type Stable, formed, withCut } from "@quorate/membership";
+import {
+  type ConfigurationId,
+  type Member,
+  type NodeId,
+  type Stable,
+  initialConfiguration,
+  withSnapshot,
+} from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { ResponseBody } from "../api/frame.ts";
@@ -12,7 +19,7 @@ const self: Member = { node: "a" as NodeId, store: "a" as StoreId, address: "a" 
 /** Creates a store that adopts successive backup configurations, starting at epoch 2. Data rounds may begin in each. */
 function createSnapshots() {
   const clock = createManualClock();
-  let adopted: Stable = formed(self, "c1" as ConfigurationId);
+  let adopted: Stable = initialConfiguration(self, "c1" as ConfigurationId);
   const listCalls: { readonly after: string | undefined; readonly entriesMax: number }[] = [];
   const list: StoreSnapshot["list"] = async (after, entriesMax) => {
     listCalls.push({ after, entriesMax });
@@ -31,7 +38,7 @@ function createSnapshots() {
     },
   });
   const adopt = (): void => {
-    adopted = withCut(adopted, [self.store], `c${adopted.epoch + 1}` as ConfigurationId);
+    adopted = withSnapshot(adopted, [self.store], `c${adopted.epoch + 1}` as ConfigurationId);
     cuts.takeSnapshot(self.store, adopted, 0);
   };
   /** Processes a request. The returned function produces its response. */

@@ -1,4 +1,4 @@
-import { type Configuration, cutOf } from "@quorate/membership";
+import { type Configuration, snapshotStoresOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
@@ -90,7 +90,7 @@ export class BackupSnapshots {
   /** Takes the snapshot after an adoption is durable and before it is acknowledged. Later writes are excluded. */
   takeSnapshot(self: StoreId, configuration: Configuration, registers: number): void {
     const { store, clock } = this.#options;
-    if (store.snapshot === undefined || !cutOf(configuration).includes(self)) return;
+    if (store.snapshot === undefined || !snapshotStoresOf(configuration).includes(self)) return;
     if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= openSnapshotsMax) return;
     const now = clock.now();
     this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, lastReadAtMs: now });

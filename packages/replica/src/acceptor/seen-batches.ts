@@ -1,4 +1,4 @@
-import { type Configuration, memberWith } from "@quorate/membership";
+import { type Configuration, findMember } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { type MetaEntry, seenMeta } from "../content/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";
@@ -42,7 +42,7 @@ export class SeenBatches {
     const { process, durable } = sighting;
     const isSame = (each: Sighting) => mayShareStart(each.process, process);
     if (known.some((each) => isSame(each) && each.durable >= durable)) return;
-    if (configuration === undefined || memberWith(configuration, store) === undefined) return;
+    if (configuration === undefined || findMember(configuration, store) === undefined) return;
     const others = known.filter((each) => !isSame(each));
     // Fast path: the only known process of this store reports a later batch.
     const highest =
@@ -50,7 +50,7 @@ export class SeenBatches {
         ? [sighting]
         : [sighting, ...others].toSorted((a, b) => b.durable - a.durable).slice(0, sightingsMax);
     this.#seen.set(store, highest);
-    this.#isDirty ||= memberWith(configuration, store)?.role === undefined;
+    this.#isDirty ||= findMember(configuration, store)?.role === undefined;
   }
 
   /**
@@ -59,7 +59,7 @@ export class SeenBatches {
    * most once per interval.
    */
   needsOwnBatch(self: StoreId, configuration: Configuration | undefined): boolean {
-    if (!this.#isDirty || configuration === undefined || memberWith(configuration, self)?.role === undefined)
+    if (!this.#isDirty || configuration === undefined || findMember(configuration, self)?.role === undefined)
       return false;
     const now = this.#clock.now();
     if (now - this.#persistedAt < persistMs) return false;
@@ -70,7 +70,7 @@ export class SeenBatches {
   /** Forgets the stores that are not members of a new configuration. */
   retainMembers(configuration: Configuration): void {
     for (const store of this.#seen.keys()) {
-      if (memberWith(configuration, store) === undefined) this.#seen.delete(store);
+      if (findMember(configuration, store) === undefined) this.#seen.delete(store);
     }
   }
 

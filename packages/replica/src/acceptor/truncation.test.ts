@@ -1,20 +1,20 @@
 import {
   type Configuration,
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type Stable,
   abortJoint,
   enterJoint,
-  formed,
+  initialConfiguration,
   leaveJoint,
-  memberWith,
-  unchangedSince,
-  withCut,
+  findMember,
+  membersUnchangedSince,
+  withSnapshot,
 } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { surveyOf } from "../archive/survey.ts";
+import { surveyStores } from "../archive/survey.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../content/durable-state.ts";
 import { configurationKey } from "../content/keys.ts";
@@ -25,14 +25,14 @@ import { PendingBatch } from "./transaction.ts";
 
 const [a, x, y] = [memberOf("a"), memberOf("x"), memberOf("y")];
 
-const entryOf = (configuration: Configuration): Link => ({
+const entryOf = (configuration: Configuration): ConfigurationEntry => ({
   configuration,
   ballot: ballotOf(1, configuration.epoch - 1),
 });
 const idAfter = ({ epoch }: Configuration) => `c${epoch + 1}` as ConfigurationId;
 
 type Step = (from: Configuration) => Configuration;
-const backup: Step = (from) => withCut(from as Stable, [], idAfter(from));
+const backup: Step = (from) => withSnapshot(from as Stable, [], idAfter(from));
 const commit: Step = (from) => leaveJoint(from, idAfter(from));
 const abort: Step = (from) => abortJoint(from, idAfter(from));
 const toggle =
@@ -43,8 +43,8 @@ const toggle =
     return enterJoint(from, target, idAfter(from));
   };
 
-function historyOf(level: number, ...steps: readonly Step[]): readonly Link[] {
-  let last: Configuration = formed(a, "c1" as ConfigurationId, level);
+function historyOf(level: number, ...steps: readonly Step[]): readonly ConfigurationEntry[] {
+  let last: Configuration = initialConfiguration(a, "c1" as ConfigurationId, level);
   return [entryOf(last), ...steps.map((step) => entryOf((last = step(last))))];
 }
 
@@ -66,7 +66,7 @@ class Disk {
     return this.state.history.map(({ configuration }) => configuration.epoch);
   }
 
-  adopt(entries: readonly Link[]) {
+  adopt(entries: readonly ConfigurationEntry[]) {
     const pending = new PendingBatch(new RegisterCache(10), new Map([[configurationKey, undefined]]), zeroBallot);
     const reporters = { ballots: new Ballots("self" as ProposerId, 0, () => {}), observe: () => {} };
     const { answer } = adopt(pending, reporters, this.state, { cluster, entries }, this.#retainedLinks);
@@ -79,7 +79,7 @@ class Disk {
   }
 }
 
-function diskWith(member: Member, links: readonly Link[], retainedLinks = 256): Disk {
+function diskWith(member: Member, links: readonly ConfigurationEntry[], retainedLinks = 256): Disk {
   const disk = new Disk(member, retainedLinks);
   disk.adopt(links);
   return disk;
@@ -90,7 +90,7 @@ const addedTwice = historyOf(4, toggle(x), abort, backup, toggle(x), commit);
 const backups = historyOf(4, backup, backup, backup, backup);
 
 describe("T1 to T3: all configuration histories of up to seven epochs", () => {
-  function* histories(history: readonly Link[]): Generator<readonly Link[]> {
+  function* histories(history: readonly ConfigurationEntry[]): Generator<readonly ConfigurationEntry[]> {
     yield history;
     const last = history.at(-1)?.configuration as Configuration;
     if (history.length === 7) return;
@@ -102,9 +102,9 @@ describe("T1 to T3: all configuration histories of up to seven epochs", () => {
   it("retires a store after a jump exactly if the full history would, and preserves `since`", () => {
     const verdicts = new Set<string>();
     for (const history of histories(historyOf(4))) {
-      const named = history.map(({ configuration }) => memberWith(configuration, x.store) !== undefined);
+      const named = history.map(({ configuration }) => findMember(configuration, x.store) !== undefined);
       const lastJoint = history.findLastIndex(({ configuration }) => configuration.kind === "joint");
-      expect(unchangedSince(history.slice(-1))).toBe(Math.min(history.length, lastJoint + 2));
+      expect(membersUnchangedSince(history.slice(-1))).toBe(Math.min(history.length, lastJoint + 2));
       for (let length = 1; length < history.length; length++) {
         if (!named[length - 1]) continue;
         const disk = diskWith(x, history.slice(0, length), 1);
@@ -159,7 +159,7 @@ describe("T3: a jump over missing configurations", () => {
       head: { sequence: 1, registers: 1, counter: 1, meta },
       list: () => Promise.resolve({ entries: [], last: true }),
     }));
-    expect(surveyOf(remains)).toMatchObject({ strangers: [remains[1]], missing: [x], isMajority: false });
+    expect(surveyStores(remains)).toMatchObject({ strangers: [remains[1]], missing: [x], isMajority: false });
   });
 });
 
@@ -179,7 +179,7 @@ describe("T4: truncation", () => {
     expect(disk.epochs).toEqual([5]);
   });
 
-  it.each<readonly [string, (link: Link) => Link, string]>([
+  it.each<readonly [string, (link: ConfigurationEntry) => ConfigurationEntry, string]>([
     ["a lower ballot", (link) => ({ ...link, ballot: zeroBallot }), "wrong-epoch"],
     ["an implausibly high ballot", (link) => ({ ...link, ballot: ballotOf(2 ** 52, 4) }), "absurd-counter"],
     ["an unknown level", (link) => ({ ...link, configuration: { ...link.configuration, level: 99 } }), "not-voting"],

@@ -1,4 +1,4 @@
-import { type Configuration, follows } from "@quorate/membership";
+import { type Configuration, isValidSuccessor } from "@quorate/membership";
 import {
   type AcceptorStep,
   type Ballot,
@@ -105,7 +105,7 @@ function install(
   // This store has adopted a later configuration, which is already in the register (R3), so the coordinator need not
   // wait.
   if (configuration.epoch < adopted.epoch) return { kind: "installed" };
-  if (configuration.id !== adopted.id && !follows(adopted, configuration)) {
+  if (configuration.id !== adopted.id && !isValidSuccessor(adopted, configuration)) {
     return rejectInvalidSuccessor(reporters, configuration.epoch, adopted);
   }
   const rejection = checkBallotCounter(reporters, ballot);

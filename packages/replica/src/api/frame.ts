@@ -1,4 +1,11 @@
-import type { Copies, Link as ConfigurationLink, Page, ProbeAnswer, Progress, ScanPage } from "@quorate/membership";
+import type {
+  Copies,
+  ConfigurationEntry as ConfigurationLink,
+  Page,
+  ProbeResponse,
+  Progress,
+  ScanPage,
+} from "@quorate/membership";
 import type {
   Accepted,
   Ballot,
@@ -291,7 +298,7 @@ export type ResponseBody =
   | { readonly kind: "released" }
   /** The epoch that the store has durably adopted. */
   | { readonly kind: "adopted"; readonly epoch: number }
-  | { readonly kind: "probed"; readonly answer: ProbeAnswer }
+  | { readonly kind: "probed"; readonly answer: ProbeResponse }
   | { readonly kind: "reserved" }
   | ForwardReply
   | RelayReply

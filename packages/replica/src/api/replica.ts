@@ -2,10 +2,10 @@ import type {
   ChangeLimits,
   Configuration,
   FailoverLimits,
-  Link,
+  ConfigurationEntry,
   Member,
   NodeId,
-  ProbeAnswer,
+  ProbeResponse,
   Progress,
   Role,
   Target,
@@ -381,7 +381,7 @@ export interface Replica {
    * Requests the identity and stage of the node at an address, which need not be a member. Resolves with undefined if
    * it does not respond by the deadline.
    */
-  probe?(address: string, deadline: number): Promise<ProbeAnswer | undefined>;
+  probe?(address: string, deadline: number): Promise<ProbeResponse | undefined>;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**
@@ -415,13 +415,17 @@ export interface Replica {
    * with OUTCOME_UNKNOWN while the change continues in the background; `status()` reports its progress. A dry run, or a
    * change that had not started by the deadline, is `not-applied`.
    */
-  reconfigure(request: ReconfigureRequest, onProgress: (progress: Progress) => void, deadline: number): Promise<Link>;
+  reconfigure(
+    request: ReconfigureRequest,
+    onProgress: (progress: Progress) => void,
+    deadline: number,
+  ): Promise<ConfigurationEntry>;
   /**
    * Aborts the running membership change, and resolves with the resulting stable configuration, which this node may not
    * have adopted yet. Rejects with EPOCH_MISMATCH if no change is running or it has already been committed. At the
    * deadline it rejects with OUTCOME_UNKNOWN while the abort continues in the background.
    */
-  abort(deadline: number): Promise<Link>;
+  abort(deadline: number): Promise<ConfigurationEntry>;
   /**
    * Erases a retired store and gives it a new id, so that the node can join again (R12). Rejects in any other stage.
    */

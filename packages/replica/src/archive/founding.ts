@@ -1,4 +1,4 @@
-import { type ConfigurationId, type Link, type NodeId, formed } from "@quorate/membership";
+import { type ConfigurationId, type ConfigurationEntry, type NodeId, initialConfiguration } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { adopt } from "../acceptor/adoption.ts";
 import { Ballots } from "../acceptor/ballots.ts";
@@ -10,10 +10,10 @@ import { type DurableState, blankState, identityMeta, readDurableState, stageOf 
 import { absentEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import { newId } from "../content/ids.ts";
 import { configurationKey } from "../content/keys.ts";
-import type { Kept } from "./kept.ts";
+import type { BackupEntry } from "./kept.ts";
 
 /** Options for {@link restoreCluster}. */
-export interface FoundingOptions {
+export interface RestoreClusterOptions {
   /** The name of the cluster's first member. */
   readonly node: NodeId;
   /** The URL at which peers reach this node. */
@@ -29,7 +29,7 @@ export interface FoundingOptions {
 }
 
 /** The result of {@link restoreCluster}. */
-export interface Founded {
+export interface RestoredCluster {
   /** The new cluster's id. */
   readonly cluster: string;
   /** The number of registers restored. */
@@ -43,7 +43,10 @@ export interface Founded {
  * Rejects with STORE_MISMATCH if the store is not blank, with NOSPACE if the disk is too full, and with any error that
  * `pages` throws.
  */
-export async function foundCluster(options: FoundingOptions, pages: AsyncIterable<readonly Kept[]>): Promise<Founded> {
+export async function restoreCluster(
+  options: RestoreClusterOptions,
+  pages: AsyncIterable<readonly BackupEntry[]>,
+): Promise<RestoredCluster> {
   const { store } = options;
   try {
     const head = await store.open();
@@ -52,20 +55,20 @@ export async function foundCluster(options: FoundingOptions, pages: AsyncIterabl
       throw new OperationError("STORE_MISMATCH", "not-applied", "the store must be empty to create a cluster in it");
     }
     const ballots = new Ballots(newId(options.random) as Ballots["proposer"], head.counter, () => {});
-    const registers = await fill(store, state, ballots, pages);
+    const registers = await writeRegisters(store, state, ballots, pages);
     await options.beforeBirth?.();
-    return { cluster: await bear(options, state, ballots, registers), registers };
+    return { cluster: await writeInitialConfiguration(options, state, ballots, registers), registers };
   } finally {
     await store.close();
   }
 }
 
 /** Writes the restored registers. The store remains blank until the final batch, which writes the configuration. */
-async function fill(
+async function writeRegisters(
   store: AcceptorStore,
   { identity }: DurableState,
   ballots: Ballots,
-  pages: AsyncIterable<readonly Kept[]>,
+  pages: AsyncIterable<readonly BackupEntry[]>,
 ): Promise<number> {
   const { forgotten } = absentEnvelope({ floor: zeroBallot, epoch: firstEpoch });
   const meta = [identityMeta(identity)];
@@ -88,16 +91,16 @@ async function fill(
 const firstEpoch = 1;
 
 /** Creates the cluster by writing its first configuration in one atomic batch, and returns its id. */
-async function bear(
-  { node, address, store, random, firstLevel }: FoundingOptions,
+async function writeInitialConfiguration(
+  { node, address, store, random, firstLevel }: RestoreClusterOptions,
   state: DurableState,
   ballots: Ballots,
   registers: number,
 ): Promise<string> {
   const cluster = newId(random);
   const self = { node, store: state.identity.store, address };
-  const configuration = formed(self, newId(random) as ConfigurationId, firstLevel);
-  const link: Link = { configuration, ballot: ballots.draw(0) };
+  const configuration = initialConfiguration(self, newId(random) as ConfigurationId, firstLevel);
+  const link: ConfigurationEntry = { configuration, ballot: ballots.draw(0) };
   const transaction = new PendingBatch(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
   const { answer, state: after } = adopt(transaction, { ballots, observe: () => {} }, state, {
     cluster,

@@ -1,5 +1,5 @@
 /** A register as it appears in a backup, without its revision or duplicate-detection state. */
-export interface Kept {
+export interface BackupEntry {
   /** The stored key. */
   readonly key: string;
   /** The value. */

@@ -3,9 +3,9 @@ import { type ProposerId, type Register, zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import { compareKeys } from "../content/keys.ts";
-import { foundCluster } from "./founding.ts";
-import { mergedRegisters } from "./merging.ts";
-import type { Remains } from "./survey.ts";
+import { restoreCluster } from "./founding.ts";
+import { mergeStoreRegisters } from "./merging.ts";
+import type { SurvivingStore } from "./survey.ts";
 
 it("splits large values into pages of bounded size when merging stores", async () => {
   const disk = createMemoryDisk();
@@ -13,7 +13,7 @@ it("splits large values into pages of bounded size when merging stores", async (
   let drawn = 0;
   const random = { uint32: () => ++drawn };
   const options = { node: "n1" as NodeId, address: "memory://n1", store: createMemoryStore(disk), random };
-  await foundCluster(
+  await restoreCluster(
     options,
     (async function* () {
       yield Array.from({ length: 30 }, (_, n) => ({ key: `k${n}`, payload, version: 1 }));
@@ -22,8 +22,8 @@ it("splits large values into pages of bounded size when merging stores", async (
   const store = createMemoryStore(disk);
   const head = await store.open();
   const lengths: number[] = [];
-  const remains = { head, list: store.list.bind(store) };
-  for await (const page of mergedRegisters([remains])) lengths.push(page.length);
+  const survivingStore = { head, list: store.list.bind(store) };
+  for await (const page of mergeStoreRegisters([survivingStore])) lengths.push(page.length);
   expect(lengths.reduce((sum, length) => sum + length, 0)).toBe(30);
   expect(Math.max(...lengths)).toBeLessThan(10);
 });
@@ -31,7 +31,7 @@ it("splits large values into pages of bounded size when merging stores", async (
 it("merging stores yields each register once, in key order, with its highest ballot", async () => {
   const highest = new Map<string, number>();
   /** Creates a store that has every `step`th key. Some of its registers hold only a promise. */
-  const storeOf = (step: number, proposer: string): Remains => {
+  const storeOf = (step: number, proposer: string): SurvivingStore => {
     const registers = Array.from({ length: Math.ceil(5_000 / step) }, (_, at): readonly [string, Register] => {
       const [key, counter] = [`k${at * step}`, 1 + ((at * 7919) % 1_000)];
       if (at % 10 === 3) return [key, { promised: zeroBallot, accepted: zeroBallot, value: undefined }];
@@ -39,7 +39,7 @@ it("merging stores yields each register once, in key order, with its highest bal
       const accepted = { epoch: 1, counter, proposer: proposer as ProposerId };
       return [key, { promised: accepted, accepted, value: Buffer.from(String(counter)) }];
     }).toSorted(([a], [b]) => compareKeys(a, b));
-    const list: Remains["list"] = async (after, entriesMax) => {
+    const list: SurvivingStore["list"] = async (after, entriesMax) => {
       const rest = registers.filter(([key]) => after === undefined || compareKeys(key, after) > 0);
       return { entries: rest.slice(0, entriesMax), last: rest.length <= entriesMax };
     };
@@ -47,7 +47,7 @@ it("merging stores yields each register once, in key order, with its highest bal
   };
   const stores = [storeOf(1, "a"), storeOf(3, "b"), storeOf(700, "c")];
   const found: (readonly [string, number])[] = [];
-  for await (const page of mergedRegisters(stores)) {
+  for await (const page of mergeStoreRegisters(stores)) {
     for (const { key, ballot, content } of page) {
       expect(Buffer.from(content).toString()).toBe(String(ballot.counter));
       found.push([key, ballot.counter]);

@@ -1,8 +1,8 @@
 import { type Ballot, isZeroBallot } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/cut.ts";
 import { reservedEnd } from "../content/keys.ts";
-import { type KeptPart, merged } from "../cuts/merged.ts";
-import type { Remains } from "./survey.ts";
+import { type SnapshotPage, mergeSnapshotPages } from "../cuts/merged.ts";
+import type { SurvivingStore } from "./survey.ts";
 
 /** The page size per store. One page of every store is in memory at a time. */
 const entriesMax = 1_000;
@@ -12,20 +12,20 @@ const bytesMax = 1024 * 1024;
  * Merges the registers of several stores in key order, taking the value with the highest accepted ballot for each key
  * (R6).
  */
-export async function* mergedRegisters(
-  stores: readonly Remains[],
+export async function* mergeStoreRegisters(
+  stores: readonly SurvivingStore[],
 ): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
   for (let after: string | undefined = reservedEnd; after !== undefined; ) {
-    const parts: KeptPart[] = [];
-    for (const store of stores) parts.push(await partOf(store, after));
-    const { entries, end } = merged(parts);
+    const parts: SnapshotPage[] = [];
+    for (const store of stores) parts.push(await readPage(store, after));
+    const { entries, end } = mergeSnapshotPages(parts);
     yield entries;
     after = end;
   }
 }
 
 /** Reads the next page of a store, without registers that hold only a promise. */
-async function partOf(store: Remains, after: string): Promise<KeptPart> {
+async function readPage(store: SurvivingStore, after: string): Promise<SnapshotPage> {
   const { entries, last } = await store.list(after, entriesMax, bytesMax);
   const [keys, ballots, values]: [string[], Ballot[], Uint8Array[]] = [[], [], []];
   for (const [key, { accepted, value }] of entries) {

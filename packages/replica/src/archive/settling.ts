@@ -1,7 +1,7 @@
 import { decodeContent } from "../content/envelope.ts";
 import type { Lock, Write } from "../content/marks.ts";
 import { copyOf } from "../content/slab.ts";
-import type { Kept } from "./kept.ts";
+import type { BackupEntry } from "./kept.ts";
 
 /**
  * Converts the registers of a backup snapshot, or of rescued stores, to backup entries, and resolves unfinished
@@ -10,7 +10,7 @@ import type { Kept } from "./kept.ts";
  * Pass each register once, in key order, with the value of its highest ballot. The order matters because a
  * transaction's commit record is on its lowest key.
  */
-export class Settling {
+export class BackupResolver {
   /** The writes of committed transactions to keys that have not been reached yet. */
   readonly #writes = new Map<string, Write | undefined>();
   #undecided = 0;
@@ -21,38 +21,39 @@ export class Settling {
   }
 
   /** Returns the backup entry for a register's accepted `value`, or undefined if the key is deleted. */
-  settle(key: string, value: Uint8Array): Kept | undefined {
-    const { payload, version, tag, transactionState: marks } = decodeContent(value);
-    for (const { key: other, write } of marks?.commitRecord?.secondaryUpdates ?? []) {
+  settle(key: string, value: Uint8Array): BackupEntry | undefined {
+    const { payload, version, tag, transactionState } = decodeContent(value);
+    for (const { key: other, write } of transactionState?.commitRecord?.secondaryUpdates ?? []) {
       // Copy the payload, so that one retained value does not keep the store's entire page in memory.
-      const kept = write?.payload && { ...write, payload: copyOf(write.payload) };
-      this.#writes.set(placeOf(marks?.commitRecord?.transaction, other), kept ?? write);
+      const copied = write?.payload && { ...write, payload: copyOf(write.payload) };
+      this.#writes.set(pendingWriteKey(transactionState?.commitRecord?.transaction, other), copied ?? write);
     }
-    const write = marks?.lock && this.#writeOf(key, marks.lock);
-    if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
-    return keptOf(key, payload, version, tag);
+    const write = transactionState?.lock && this.#takePendingWrite(key, transactionState.lock);
+    if (write !== undefined)
+      return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
+    return toBackupEntry(key, payload, version, tag);
   }
 
   /** Returns the write of a lock's transaction to its key, or undefined if it leaves the key unchanged. */
-  #writeOf(key: string, { transaction }: Lock): Write | undefined {
-    const place = placeOf(transaction, key);
-    if (!this.#writes.has(place)) this.#undecided++;
-    const write = this.#writes.get(place);
-    this.#writes.delete(place);
+  #takePendingWrite(key: string, { transaction }: Lock): Write | undefined {
+    const writeKey = pendingWriteKey(transaction, key);
+    if (!this.#writes.has(writeKey)) this.#undecided++;
+    const write = this.#writes.get(writeKey);
+    this.#writes.delete(writeKey);
     return write;
   }
 }
 
-function keptOf(
+function toBackupEntry(
   key: string,
   payload: Uint8Array | undefined,
   version: number,
   tag: string | undefined,
-): Kept | undefined {
+): BackupEntry | undefined {
   if (payload === undefined) return undefined;
   return tag === undefined ? { key, payload, version } : { key, payload, version, tag };
 }
 
-function placeOf(transaction: string | undefined, key: string): string {
+function pendingWriteKey(transaction: string | undefined, key: string): string {
   return `${transaction} ${key}`;
 }

@@ -18,9 +18,9 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 type Body = RequestBody | ResponseBody;
-const holds = ({ messages }: Frame, ...kinds: readonly Body["kind"][]): boolean =>
+const hasBodyKind = ({ messages }: Frame, ...kinds: readonly Body["kind"][]): boolean =>
   messages.some(({ body }) => kinds.includes(body.kind));
-const holdsOf = ({ messages }: Frame, kind: "question" | "answer"): boolean =>
+const hasMessageKind = ({ messages }: Frame, kind: "question" | "answer"): boolean =>
   messages.some((message) => message.kind === kind);
 
 const append =
@@ -30,19 +30,19 @@ const append =
     return { kind: "write", payload: encodeText(all), output: all };
   };
 
-const registersOf = ({ replica }: TestNode): number => replica.status().registers;
-const collectedBy = ({ replica }: TestNode): number => replica.status().collection.collected;
+const registerCountOf = ({ replica }: TestNode): number => replica.status().registers;
+const collectedCountOf = ({ replica }: TestNode): number => replica.status().collection.collected;
 
-function pick(nodes: readonly TestNode[], index: number): TestNode {
+function nodeAt(nodes: readonly TestNode[], index: number): TestNode {
   const node = nodes[index % nodes.length];
   if (node === undefined) throw new Error("there is no node to pick");
   return node;
 }
 
 /** Waits until every store holds this many data registers and no tombstone awaits collection. */
-async function settled(nodes: readonly TestNode[], registers: number): Promise<void> {
+async function waitForRegisterCount(nodes: readonly TestNode[], registers: number): Promise<void> {
   await cluster.until(`every store holds ${registers} registers and waits for none`, () =>
-    nodes.every((node) => registersOf(node) === registers + 1 && node.replica.status().collection.waiting === 0),
+    nodes.every((node) => registerCountOf(node) === registers + 1 && node.replica.status().collection.waiting === 0),
   );
 }
 
@@ -56,16 +56,16 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "kept", "value");
     const keys = Array.from({ length: 150 }, (_, index) => `key-${index}`);
-    await Promise.all(keys.map((key, index) => cluster.put(pick([a, b, c], index), key, "v")));
-    await Promise.all(keys.map((key, index) => cluster.remove(pick([b, c, a], index), key)));
+    await Promise.all(keys.map((key, index) => cluster.put(nodeAt([a, b, c], index), key, "v")));
+    await Promise.all(keys.map((key, index) => cluster.remove(nodeAt([b, c, a], index), key)));
     const keep: Change<undefined> = () => ({ kind: "keep", output: undefined });
     await Promise.all(keys.map((key) => cluster.change(b, `missing-${key}`, keep)));
     await Promise.all(keys.map((key) => cluster.get(c, `unread-${key}`)));
-    await settled(cluster.nodes, 1);
-    for (const node of cluster.nodes) expect(collectedBy(node)).toBeGreaterThanOrEqual(keys.length);
+    await waitForRegisterCount(cluster.nodes, 1);
+    for (const node of cluster.nodes) expect(collectedCountOf(node)).toBeGreaterThanOrEqual(keys.length);
     expect(await cluster.get(c, "kept")).toBe("value");
     expect(await Promise.all(keys.map((key) => cluster.get(a, key)))).toEqual(keys.map(() => undefined));
-    await settled(cluster.nodes, 1);
+    await waitForRegisterCount(cluster.nodes, 1);
   });
 
   it("gives a key that is recreated after collection a higher revision and version 1", async () => {
@@ -76,7 +76,7 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
       expect(version).toBe(1);
       revisions.push(revision ?? "");
       await cluster.remove(b, "key");
-      await settled(cluster.nodes, 0);
+      await waitForRegisterCount(cluster.nodes, 0);
     }
     expect(revisions.toSorted(compareRevisions)).toEqual(revisions);
     expect(new Set(revisions).size).toBe(revisions.length);
@@ -90,10 +90,10 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
     await cluster.until("a node reports the blocking member", () =>
       [a, b].some(({ replica }) => replica.status().collection.blockedBy.includes(c.node)),
     );
-    expect([a, b].map(registersOf)).toEqual([2, 2]);
+    expect([a, b].map(registerCountOf)).toEqual([2, 2]);
     expect(await cluster.get(a, "key")).toBeUndefined();
     await c.restart();
-    await settled(cluster.nodes, 0);
+    await waitForRegisterCount(cluster.nodes, 0);
     expect(a.replica.status().collection.blockedBy).toEqual([]);
     expect(await cluster.get(c, "key")).toBeUndefined();
   });
@@ -107,7 +107,7 @@ describe("interrupted garbage collection (R14)", () => {
     cluster.network.filter((frame) => {
       const isSettling = frame.messages.some(({ body }) => body.kind === "accept" && body.next === undefined);
       if (isSettling) accepted++;
-      return holds(frame, "collect") ? "drop" : "deliver";
+      return hasBodyKind(frame, "collect") ? "drop" : "deliver";
     });
     await cluster.remove(b, "key");
     await cluster.until("all members were asked to accept the tombstone", () => accepted > 0);
@@ -115,7 +115,7 @@ describe("interrupted garbage collection (R14)", () => {
     for (const node of [a, b, c]) node.crash();
     for (const node of [a, b, c]) await node.restart();
     cluster.network.filter(undefined);
-    await settled(cluster.nodes, 0);
+    await waitForRegisterCount(cluster.nodes, 0);
     expect(await cluster.get(c, "key")).toBeUndefined();
   });
 
@@ -123,24 +123,24 @@ describe("interrupted garbage collection (R14)", () => {
     const [a, b, c] = await startThree();
     await cluster.put(a, "key", "v");
     await cluster.put(a, "again", "old");
-    cluster.network.filter((frame, _, to) => (holds(frame, "collect") && to === c.address ? "drop" : "deliver"));
+    cluster.network.filter((frame, _, to) => (hasBodyKind(frame, "collect") && to === c.address ? "drop" : "deliver"));
     await cluster.remove(b, "key");
     await cluster.remove(b, "again");
-    await cluster.until("the others have collected both", () => [a, b].every((node) => registersOf(node) <= 1));
+    await cluster.until("the others have collected both", () => [a, b].every((node) => registerCountOf(node) <= 1));
     for (const node of [c, a, b]) expect(await cluster.get(node, "key")).toBeUndefined();
     const { version, output } = await cluster.change(c, "again", append("new"));
     expect({ version, output }).toEqual({ version: 1, output: "new" });
     cluster.network.filter(undefined);
-    await settled(cluster.nodes, 1);
+    await waitForRegisterCount(cluster.nodes, 1);
     for (const node of [c, a, b]) expect(await cluster.get(node, "again")).toBe("new");
   });
 
   it("does not resurrect deleted keys after a membership change", async () => {
     const [a, b, c] = await startThree();
     for (const key of ["x", "y", "z"]) await cluster.put(a, key, "old");
-    cluster.network.filter((frame, _, to) => (holds(frame, "collect") && to !== a.address ? "drop" : "deliver"));
+    cluster.network.filter((frame, _, to) => (hasBodyKind(frame, "collect") && to !== a.address ? "drop" : "deliver"));
     for (const key of ["x", "y", "z"]) await cluster.remove(b, key);
-    await cluster.until("a has collected something", () => collectedBy(a) > 0 || registersOf(a) < 4);
+    await cluster.until("a has collected something", () => collectedCountOf(a) > 0 || registerCountOf(a) < 4);
     const d = await cluster.add("d");
     const e = await cluster.add("e");
     await reconfigure(c, [a, d, e]);
@@ -148,7 +148,7 @@ describe("interrupted garbage collection (R14)", () => {
     for (const key of ["x", "y", "z"])
       for (const node of [a, d, e]) expect(await cluster.get(node, key)).toBeUndefined();
     await cluster.put(d, "x", "new");
-    await settled([a, d, e], 1);
+    await waitForRegisterCount([a, d, e], 1);
     expect(await cluster.get(e, "x")).toBe("new");
   });
 });
@@ -157,29 +157,30 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
   it("have no effect, either before or after the key is recreated", async () => {
     const sent: (readonly [PeerConnection, Frame])[] = [];
     let isRecording = true;
-    const recorded = (link: PeerConnection): PeerConnection => ({
+    const withRecording = (link: PeerConnection): PeerConnection => ({
       send: (frame) => {
-        if (isRecording && holds(frame, "prepare", "accept", "collect")) sent.push([link, structuredClone(frame)]);
+        if (isRecording && hasBodyKind(frame, "prepare", "accept", "collect"))
+          sent.push([link, structuredClone(frame)]);
         link.send(frame);
       },
     });
     cluster = await startVirtualCluster(["a", "b", "c"], seed, {
       limits,
       transport: (transport) => ({
-        connect: (address) => recorded(transport.connect(address)),
+        connect: (address) => withRecording(transport.connect(address)),
         listen: (receive) => transport.listen(receive),
         close: () => transport.close(),
       }),
     });
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     sent.length = 0;
-    for (let life = 0; life < 3; life++) {
-      await cluster.put(a, "key", `life ${life}`);
+    for (let generation = 0; generation < 3; generation++) {
+      await cluster.put(a, "key", `life ${generation}`);
       await cluster.remove(c, "key");
-      await settled(cluster.nodes, 0);
+      await waitForRegisterCount(cluster.nodes, 0);
     }
     isRecording = false;
-    expect(sent.filter(([, frame]) => holds(frame, "collect")).length).toBeGreaterThan(0);
+    expect(sent.filter(([, frame]) => hasBodyKind(frame, "collect")).length).toBeGreaterThan(0);
     const replay = async () => {
       for (const [link, frame] of sent) link.send(frame);
       // Frames arrive in order, so once this write is acknowledged, all replayed frames have been processed.
@@ -190,7 +191,7 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
     await cluster.put(b, "key", "last life");
     await replay();
     for (const node of [a, b, c]) expect(await cluster.get(node, "key")).toBe("last life");
-    await settled(cluster.nodes, 2);
+    await waitForRegisterCount(cluster.nodes, 2);
   });
 });
 
@@ -201,18 +202,18 @@ describe("an in-doubt operation whose key is deleted, collected and recreated (R
     // Node a's change is applied, but a receives no acknowledgement, and its later requests are all dropped.
     let isSilenced = false;
     cluster.network.filter((frame, from, to) => {
-      if (isA(to) && (isSilenced ? holdsOf(frame, "answer") : holds(frame, "accepted"))) return "drop";
-      return isSilenced && isA(from) && holdsOf(frame, "question") ? "drop" : "deliver";
+      if (isA(to) && (isSilenced ? hasMessageKind(frame, "answer") : hasBodyKind(frame, "accepted"))) return "drop";
+      return isSilenced && isA(from) && hasMessageKind(frame, "question") ? "drop" : "deliver";
     });
-    const doubted = cluster.change(a, "key", append("once;"), 25_000).catch((error: unknown) => error);
+    const inDoubt = cluster.change(a, "key", append("once;"), 25_000).catch((error: unknown) => error);
     await cluster.until("the change is applied", async () => (await cluster.get(b, "key")) === "once;");
     isSilenced = true;
     await cluster.remove(b, "key");
-    await cluster.until("b and c have collected it", () => [b, c].every((node) => registersOf(node) === 1));
+    await cluster.until("b and c have collected it", () => [b, c].every((node) => registerCountOf(node) === 1));
     cluster.network.filter((_, from, to) => (isA(from) || isA(to) ? "drop" : "deliver"));
     expect(await cluster.change(c, "key", append("new;"))).toMatchObject({ output: "new;", version: 1 });
     cluster.network.filter(undefined);
-    expect(await doubted).toMatchObject({ outcome: "unknown" });
+    expect(await inDoubt).toMatchObject({ outcome: "unknown" });
     for (const node of [a, b, c]) expect(await cluster.get(node, "key")).toBe("new;");
   });
 });

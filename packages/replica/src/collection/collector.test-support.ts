@@ -11,17 +11,17 @@ export const settleMs = 1_000;
 export const timeoutMs = 300;
 
 /** Returns a ballot of another member's proposer. */
-export const rival = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
+export const rivalBallot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
 
-export const deleted = (counter: number): Envelope => ({ ...emptyEnvelope, ballot: rival(counter) });
+export const tombstoneAt = (counter: number): Envelope => ({ ...emptyEnvelope, ballot: rivalBallot(counter) });
 
-export const alive = (counter: number): Envelope => ({
-  ...deleted(counter),
+export const liveValueAt = (counter: number): Envelope => ({
+  ...tombstoneAt(counter),
   version: 1,
   payload: Uint8Array.of(1),
 });
 
-export const promised = (envelope?: Envelope): ResponseBody => ({
+export const promiseResponse = (envelope?: Envelope): ResponseBody => ({
   kind: "promised",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
@@ -33,26 +33,26 @@ export const accepted: ResponseBody = { kind: "accepted", nextPromised: false };
 export const collected: ResponseBody = { kind: "collected" };
 
 /** A member that collects tombstones. The test scripts the other two members. */
-export interface Collecting extends ScriptedMember {
+export interface CollectorFixture extends ScriptedMember {
   /** Returns a key for which this member has the given rank in the collection order. */
   readonly keyOfRank: (rank: number, prefix?: string) => string;
   /** Writes a register to this member's store, through an accept from another member. */
-  readonly stored: (key: string, envelope: Envelope) => Promise<void>;
+  readonly storeRegister: (key: string, envelope: Envelope) => Promise<void>;
   /** Advances the clock until requests of this kind are sent, and returns them. Returns none after `withinMs`. */
-  readonly next: (kind: RequestBody["kind"], withinMs?: number) => Promise<readonly Sent[]>;
+  readonly nextRequests: (kind: RequestBody["kind"], withinMs?: number) => Promise<readonly Sent[]>;
   /** Waits for the next requests of this kind, responds to each with `body`, and resolves with the requests. */
-  readonly answered: (kind: RequestBody["kind"], body: ResponseBody) => Promise<readonly Sent[]>;
-  readonly collection: () => CollectionStatus;
+  readonly respondToNext: (kind: RequestBody["kind"], body: ResponseBody) => Promise<readonly Sent[]>;
+  readonly collectionStatus: () => CollectionStatus;
 }
 
-export async function startCollecting(): Promise<Collecting> {
+export async function startCollectorFixture(): Promise<CollectorFixture> {
   const node = await startScriptedMember({ settleMs });
   // Let the initial scan of the store finish. It finds nothing.
   await node.clock.advance(settleMs);
   await node.take("prepare");
   const stores = [node.self, node.b, node.c].map(({ store }) => store);
   const rankOf = rendezvous(stores, node.self.store);
-  const next: Collecting["next"] = async (kind, withinMs = settleMs * 1.5) => {
+  const nextRequests: CollectorFixture["nextRequests"] = async (kind, withinMs = settleMs * 1.5) => {
     for (let passedMs = 0; passedMs <= withinMs; passedMs += 25) {
       const sent = await node.take(kind);
       if (sent.length > 0) return sent;
@@ -65,19 +65,19 @@ export async function startCollecting(): Promise<Collecting> {
     keyOfRank: (rank, prefix = "key") => {
       for (let index = 0; ; index++) if (rankOf(`${prefix}${index}`) === rank) return `${prefix}${index}`;
     },
-    stored: async (key, envelope) => {
+    storeRegister: async (key, envelope) => {
       const value = encodeEnvelope(envelope);
       node.request(node.b, node.last, { kind: "accept", key, ballot: envelope.ballot, value, next: undefined });
       await node.clock.settle();
     },
-    next,
-    answered: async (kind, body) => {
-      const sent = await next(kind);
+    nextRequests,
+    respondToNext: async (kind, body) => {
+      const sent = await nextRequests(kind);
       for (const each of sent) node.respond(each, body);
       await node.clock.settle();
       return sent;
     },
-    collection: () => node.replica.status().collection,
+    collectionStatus: () => node.replica.status().collection,
   };
 }
 

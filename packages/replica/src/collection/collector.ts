@@ -1,38 +1,38 @@
 import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { type Settled, type Settling, settleTombstone } from "./tombstone-round.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
 
-export interface CollectorOptions {
+export interface TombstoneCollectorOptions {
   readonly tombstones: Tombstones;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly proposer: Proposer;
   readonly rounds: Rounds;
   readonly ballots: Ballots;
   readonly clock: Clock;
   readonly settleMs: number;
-  readonly onBroken: (error: unknown) => void;
+  readonly onError: (error: unknown) => void;
 }
 
 /** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
 const keysMax = 64;
 
 /** The maximum number of times that a removal request is sent while responses are missing. */
-const askingsMax = 3;
+const removeAttemptsMax = 3;
 
 /** The bounds of the backoff while a member does not answer. */
 const probeMsMin = 250;
 const probeMsMax = 5_000;
 
 /** A tombstone that all members accepted, and that is waiting out the settle time. */
-interface Ripening extends Settled {
+interface PendingRemoval extends AcceptedTombstone {
   readonly tombstone: Tombstone;
-  readonly ripeAtMs: number;
+  readonly removeAtMs: number;
 }
 
 /** The members that block collection, and the backoff state. */
@@ -47,16 +47,16 @@ interface Blockage {
  * and asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key
  * is tried at a time, with exponential backoff.
  */
-export class Collector {
-  readonly #options: CollectorOptions;
-  readonly #ripening = new Map<string, Ripening>();
+export class TombstoneCollector {
+  readonly #options: TombstoneCollectorOptions;
+  readonly #pendingRemovals = new Map<string, PendingRemoval>();
   #blockage: Blockage | undefined;
-  #trying = 0;
+  #runningAttempts = 0;
   #removing = 0;
   #cancelTick: (() => void) | undefined;
   #stopped = false;
 
-  constructor(options: CollectorOptions) {
+  constructor(options: TombstoneCollectorOptions) {
     this.#options = options;
   }
 
@@ -71,13 +71,13 @@ export class Collector {
     const { clock, settleMs, tombstones } = this.#options;
     this.#cancelTick = clock.after(Math.max(1, settleMs / 8), () => {
       this.#cancelTick = undefined;
-      this.#pump();
-      if (tombstones.size > 0 || this.#ripening.size > 0) this.wake();
+      this.#startDueWork();
+      if (tombstones.size > 0 || this.#pendingRemovals.size > 0) this.wake();
     });
   }
 
   /** Called when a frame arrives from a store. If that store blocks collection, the next attempt comes sooner. */
-  hears(store: StoreId): void {
+  onFrameFrom(store: StoreId): void {
     const blockage = this.#blockage;
     if (blockage?.by.has(store) !== true) return;
     // Not immediately: a member may be up and still not answer collection requests.
@@ -89,7 +89,7 @@ export class Collector {
   restart(): void {
     const { clock, tombstones } = this.#options;
     this.#blockage = undefined;
-    this.#giveBack(clock.now());
+    this.#requeuePendingRemovals(clock.now());
     if (tombstones.size > 0) this.wake();
   }
 
@@ -98,75 +98,77 @@ export class Collector {
     this.#cancelTick?.();
   }
 
-  #pump(): void {
+  #startDueWork(): void {
     if (this.#stopped) return;
-    this.#removeRipe();
+    this.#startDueRemovals();
     // Collection pauses in a joint configuration (R14), while a voter is suspended (W6), and if this store is not a voter.
-    if (this.#options.inForce.unanimousElectorate() === undefined) return;
+    if (this.#options.currentConfiguration.unanimousQuorumContext() === undefined) return;
     const nowMs = this.#options.clock.now();
-    while (this.#trying < this.#triesMax(nowMs)) {
+    while (this.#runningAttempts < this.#concurrentAttemptsMax(nowMs)) {
       const tombstone = this.#options.tombstones.takeDue(nowMs);
       if (tombstone === undefined) return;
-      this.#trying++;
-      this.#try(tombstone).catch((error: unknown) => this.#options.onBroken(error));
+      this.#runningAttempts++;
+      this.#attemptCollection(tombstone).catch((error: unknown) => this.#options.onError(error));
     }
   }
 
-  #triesMax(nowMs: number): number {
+  #concurrentAttemptsMax(nowMs: number): number {
     if (this.#blockage === undefined) return keysMax;
     return nowMs >= this.#blockage.probeAtMs ? 1 : 0;
   }
 
-  async #try(tombstone: Tombstone): Promise<void> {
-    const { proposer, inForce } = this.#options;
+  async #attemptCollection(tombstone: Tombstone): Promise<void> {
+    const { proposer, currentConfiguration } = this.#options;
     const { key } = tombstone;
-    const { configuration } = inForce.context();
+    const { configuration } = currentConfiguration.context();
     const wasBlocked = this.#blockage !== undefined;
-    const settling = await proposer.runIfIdle(key, (arrival) => settleTombstone(this.#options, key, arrival));
-    this.#trying--;
+    const outcome = await proposer.runIfIdle(key, (arrival) => acceptTombstoneOnAll(this.#options, key, arrival));
+    this.#runningAttempts--;
     if (this.#stopped) return;
     // If the configuration changed during the attempt, missing replies do not mean that members are down.
-    const isOver = inForce.context().configuration !== configuration;
-    const end: Settling =
-      isOver && settling?.kind === "blocked" ? { kind: "suspended" } : (settling ?? { kind: "contested" });
-    this.#conclude(tombstone, end, wasBlocked);
-    this.#pump();
+    const hasConfigurationChanged = currentConfiguration.context().configuration !== configuration;
+    const end: TombstoneOutcome =
+      hasConfigurationChanged && outcome?.kind === "blocked"
+        ? { kind: "suspended" }
+        : (outcome ?? { kind: "contested" });
+    this.#handleOutcome(tombstone, end, wasBlocked);
+    this.#startDueWork();
   }
 
-  #conclude(tombstone: Tombstone, settling: Settling, wasBlocked: boolean): void {
+  #handleOutcome(tombstone: Tombstone, outcome: TombstoneOutcome, wasBlocked: boolean): void {
     const { tombstones, clock, settleMs } = this.#options;
     const nowMs = clock.now();
-    switch (settling.kind) {
+    switch (outcome.kind) {
       case "settled":
         if (this.#blockage !== undefined) tombstones.restart(nowMs);
         this.#blockage = undefined;
         // Wait for the settle time again, so that in-doubt operations are resolved before the store's floor ballot
         // rises above them (R17). Safety does not depend on this wait.
-        this.#ripening.set(tombstone.key, { ...settling, tombstone, ripeAtMs: nowMs + settleMs });
+        this.#pendingRemovals.set(tombstone.key, { ...outcome, tombstone, removeAtMs: nowMs + settleMs });
         return;
       case "no-tombstone":
         return tombstones.dismiss(tombstone, nowMs);
       case "contested":
         return tombstones.release(tombstone, nowMs);
       case "blocked":
-        this.#block(settling.by, wasBlocked, nowMs);
+        this.#recordBlockage(outcome.by, wasBlocked, nowMs);
         return tombstones.release(tombstone, tombstone.sinceMs);
       case "suspended":
         return tombstones.release(tombstone, tombstone.sinceMs);
     }
   }
 
-  #giveBack(nowMs: number): void {
-    for (const { tombstone } of this.#ripening.values()) this.#options.tombstones.release(tombstone, nowMs);
-    this.#ripening.clear();
+  #requeuePendingRemovals(nowMs: number): void {
+    for (const { tombstone } of this.#pendingRemovals.values()) this.#options.tombstones.release(tombstone, nowMs);
+    this.#pendingRemovals.clear();
   }
 
-  #block(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
+  #recordBlockage(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
     // Concurrent attempts double the backoff only once.
     const before = this.#blockage?.probeMs ?? probeMsMin / 2;
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
     // If a key were removed everywhere except on the unreachable member, all members would have to accept it again.
-    this.#giveBack(nowMs);
+    this.#requeuePendingRemovals(nowMs);
     this.#blockage = {
       by: new Map(by.map((member) => [member.store, member])),
       probeMs,
@@ -174,13 +176,13 @@ export class Collector {
     };
   }
 
-  #removeRipe(): void {
+  #startDueRemovals(): void {
     const nowMs = this.#options.clock.now();
-    for (const ripening of this.#ripening.values()) {
-      if (this.#removing >= keysMax || ripening.ripeAtMs > nowMs) return;
-      this.#ripening.delete(ripening.tombstone.key);
+    for (const removal of this.#pendingRemovals.values()) {
+      if (this.#removing >= keysMax || removal.removeAtMs > nowMs) return;
+      this.#pendingRemovals.delete(removal.tombstone.key);
       this.#removing++;
-      this.#remove(ripening).catch((error: unknown) => this.#options.onBroken(error));
+      this.#remove(removal).catch((error: unknown) => this.#options.onError(error));
     }
   }
 
@@ -188,16 +190,16 @@ export class Collector {
    * Asks all members to remove the tombstone (R14, step b). Members that miss the request collect it later by
    * themselves.
    */
-  async #remove({ tombstone, ballot, electorate }: Ripening): Promise<void> {
-    const { rounds, inForce, tombstones, clock } = this.#options;
-    for (let asking = 0; asking < askingsMax; asking++) {
-      if (inForce.context().configuration !== electorate.context.configuration) break;
-      const { kind } = await rounds.collect(electorate, tombstone.key, ballot);
+  async #remove({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
+    const { rounds, currentConfiguration, tombstones, clock } = this.#options;
+    for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
+      if (currentConfiguration.context().configuration !== quorumContext.context.configuration) break;
+      const { kind } = await rounds.collect(quorumContext, tombstone.key, ballot);
       if (kind !== "late" || this.#stopped) break;
     }
     this.#removing--;
     if (this.#stopped) return;
     tombstones.release(tombstone, clock.now());
-    this.#removeRipe();
+    this.#startDueRemovals();
   }
 }

@@ -21,7 +21,7 @@ const batchMax = 1024;
 export class PromiseSweep {
   readonly #options: PromiseSweepOptions;
   /** The tracked promises, oldest first. */
-  readonly #known = new Map<string, { readonly promised: Ballot; readonly sinceMs: number }>();
+  readonly #tracked = new Map<string, { readonly promised: Ballot; readonly sinceMs: number }>();
   #cancelTick: (() => void) | undefined;
   #stopped = false;
 
@@ -30,25 +30,25 @@ export class PromiseSweep {
   }
 
   get size(): number {
-    return this.#known.size;
+    return this.#tracked.size;
   }
 
   has(key: string): boolean {
-    return this.#known.has(key);
+    return this.#tracked.has(key);
   }
 
   /** Tracks a promise without a value. Returns false if the limit has been reached. */
-  note(key: string, promised: Ballot): boolean {
+  track(key: string, promised: Ballot): boolean {
     const { clock, max } = this.#options;
-    if (!this.#known.delete(key) && this.#known.size >= max) return false;
-    this.#known.set(key, { promised, sinceMs: clock.now() });
-    this.#later();
+    if (!this.#tracked.delete(key) && this.#tracked.size >= max) return false;
+    this.#tracked.set(key, { promised, sinceMs: clock.now() });
+    this.#scheduleSweep();
     return true;
   }
 
   /** Stops tracking a key that has a value or was removed. Returns true if it was tracked. */
-  forget(key: string): boolean {
-    return this.#known.delete(key);
+  untrack(key: string): boolean {
+    return this.#tracked.delete(key);
   }
 
   stop(): void {
@@ -56,13 +56,13 @@ export class PromiseSweep {
     this.#cancelTick?.();
   }
 
-  #later(): void {
+  #scheduleSweep(): void {
     if (this.#cancelTick !== undefined || this.#stopped) return;
     const { clock, settleMs } = this.#options;
     this.#cancelTick = clock.after(Math.max(1, settleMs / 2), () => {
       void this.#sweep().then(() => {
         this.#cancelTick = undefined;
-        if (this.#known.size > 0) this.#later();
+        if (this.#tracked.size > 0) this.#scheduleSweep();
       });
     });
   }
@@ -72,7 +72,7 @@ export class PromiseSweep {
       // If the host stops meanwhile, it reports the reason itself.
       await this.#options.drop(due).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
-      for (const [key, promised] of due) if (this.#known.get(key)?.promised === promised) this.#known.delete(key);
+      for (const [key, promised] of due) if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
     }
   }
 
@@ -80,7 +80,7 @@ export class PromiseSweep {
     const { clock, settleMs, mayDrop } = this.#options;
     const due = new Map<string, Ballot>();
     if (!mayDrop()) return due;
-    for (const [key, { promised, sinceMs }] of this.#known) {
+    for (const [key, { promised, sinceMs }] of this.#tracked) {
       if (sinceMs + settleMs > clock.now() || due.size >= batchMax) break;
       due.set(key, promised);
     }

@@ -9,8 +9,8 @@ export function rendezvous(stores: readonly StoreId[], self: StoreId): (key: str
   const others = stores.filter((store) => store !== self).map(hashOf);
   return (key) => {
     const hash = hashOf(key);
-    const score = mixed(hash, own);
-    return others.filter((other) => mixed(hash, other) > score).length;
+    const score = mixHashes(hash, own);
+    return others.filter((other) => mixHashes(hash, other) > score).length;
   };
 }
 
@@ -21,7 +21,7 @@ function hashOf(text: string): number {
   return hash >>> 0;
 }
 
-function mixed(key: number, store: number): number {
+function mixHashes(key: number, store: number): number {
   let hash = Math.imul(key ^ store, 0x21f0aaad);
   hash = Math.imul(hash ^ (hash >>> 15), 0x735a2d97);
   return (hash ^ (hash >>> 15)) >>> 0;

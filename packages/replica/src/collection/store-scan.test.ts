@@ -26,7 +26,7 @@ async function start() {
     clock,
     pageEntriesMax: 3,
     pageBytesMax: 1_000,
-    hasRoom: () => room.isThere,
+    hasCapacity: () => room.isThere,
     onFound: (key) => found.push(key),
     onFatal: (error) => fatal.push(error),
   });
@@ -50,10 +50,10 @@ describe("StoreScan", () => {
     const list = store.list.bind(store);
     store.list = async (...query) => {
       const page = await list(...query);
-      scan.written("k1");
+      scan.onWritten("k1");
       return page;
     };
-    scan.written("k0");
+    scan.onWritten("k0");
     scan.begin(0);
     await clock.advance(10_000);
     expect(found).toEqual(keys.filter((key) => key !== "k1"));

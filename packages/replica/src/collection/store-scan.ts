@@ -7,7 +7,7 @@ export interface StoreScanOptions {
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
   /** Whether there is memory to track the keys of another page. */
-  readonly hasRoom: () => boolean;
+  readonly hasCapacity: () => boolean;
   readonly onFound: (key: string, register: Register) => void;
   readonly onFatal: (error: unknown) => void;
 }
@@ -16,13 +16,13 @@ export interface StoreScanOptions {
 const pauseMs = 250;
 
 /** The delay before `hasCapacity` is checked again. */
-const roomMs = 500;
+const capacityRetryMs = 500;
 
 /** Scans a store page by page, when it opens and on request. */
 export class StoreScan {
   readonly #options: StoreScanOptions;
   #after: string | undefined;
-  #wanted = false;
+  #isRequested = false;
   /** The keys that were written while a page is being read; undefined between pages. */
   #overwritten: Set<string> | undefined;
   #cancel: (() => void) | undefined;
@@ -34,12 +34,12 @@ export class StoreScan {
 
   /** Starts a scan in `delayMs`. If one is running, another follows it. */
   begin(delayMs: number): void {
-    this.#wanted = true;
-    if (this.#cancel === undefined) this.#later(delayMs);
+    this.#isRequested = true;
+    if (this.#cancel === undefined) this.#schedulePage(delayMs);
   }
 
   /** Must be called for every write to the store, so that the scan never reports an older register after it. */
-  written(key: string): void {
+  onWritten(key: string): void {
     this.#overwritten?.add(key);
   }
 
@@ -48,13 +48,13 @@ export class StoreScan {
     this.#cancel?.();
   }
 
-  #later(delayMs: number): void {
+  #schedulePage(delayMs: number): void {
     if (this.#stopped) return;
     this.#cancel = this.#options.clock.after(delayMs, () => {
-      this.#read().then(
+      this.#readPage().then(
         (nextMs) => {
           this.#cancel = undefined;
-          if (nextMs !== undefined) this.#later(nextMs);
+          if (nextMs !== undefined) this.#schedulePage(nextMs);
         },
         (error: unknown) => {
           // Errors are expected while the store is being closed.
@@ -68,10 +68,10 @@ export class StoreScan {
    * Reads the next page. Resolves with the delay until the following page, or undefined if there is nothing more to
    * scan.
    */
-  async #read(): Promise<number | undefined> {
-    const { store, pageEntriesMax, pageBytesMax, hasRoom, onFound } = this.#options;
-    if (!hasRoom()) return roomMs;
-    if (this.#after === undefined) this.#wanted = false;
+  async #readPage(): Promise<number | undefined> {
+    const { store, pageEntriesMax, pageBytesMax, hasCapacity, onFound } = this.#options;
+    if (!hasCapacity()) return capacityRetryMs;
+    if (this.#after === undefined) this.#isRequested = false;
     const overwritten = new Set<string>();
     this.#overwritten = overwritten;
     const { entries, last } = await store.list(this.#after, pageEntriesMax, pageBytesMax);
@@ -79,6 +79,6 @@ export class StoreScan {
     if (this.#stopped) return undefined;
     for (const [key, register] of entries) if (!overwritten.has(key)) onFound(key, register);
     this.#after = last ? undefined : entries.at(-1)?.[0];
-    return this.#after !== undefined || this.#wanted ? pauseMs : undefined;
+    return this.#after !== undefined || this.#isRequested ? pauseMs : undefined;
   }
 }

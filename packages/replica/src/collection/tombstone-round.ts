@@ -2,19 +2,19 @@ import type { Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { isTombstone } from "../content/envelope.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { QuorumContext, PhaseOptions } from "../rounds/phase.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 
 /** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
-export interface Settled {
+export interface AcceptedTombstone {
   readonly kind: "settled";
   readonly ballot: Ballot;
-  readonly electorate: QuorumContext;
+  readonly quorumContext: QuorumContext;
 }
 
-export type Settling =
-  | Settled
+export type TombstoneOutcome =
+  | AcceptedTombstone
   /** The key is not deleted, or no member has a register for it. */
   | { readonly kind: "no-tombstone" }
   /** The key is in use: a local operation is waiting, or a higher ballot exists. */
@@ -28,53 +28,53 @@ export type Settling =
  * Step (a) of R14: all members promise, the value found is a tombstone, and all accept exactly that value at one
  * ballot. The accept asks for no next promise: a promise above the tombstone would keep it from being removed.
  */
-export async function settleTombstone(
+export async function acceptTombstoneOnAll(
   {
-    inForce,
+    currentConfiguration,
     rounds,
     ballots,
-  }: { readonly inForce: ConfigurationInForce; readonly rounds: Rounds; readonly ballots: Ballots },
+  }: { readonly currentConfiguration: CurrentConfiguration; readonly rounds: Rounds; readonly ballots: Ballots },
   key: string,
   arrival: Promise<void>,
-): Promise<Settling> {
-  const electorate = inForce.unanimousElectorate();
-  if (electorate === undefined) return { kind: "suspended" };
-  const ballot = ballots.draw(electorate.context.epoch);
-  const promises = new Waiter(arrival);
-  const prepared = await rounds.prepare(electorate, key, ballot, promises);
-  if (prepared.kind !== "won") return unsettled(prepared, promises, electorate.members);
-  if (promises.isWanted) return { kind: "contested" };
+): Promise<TombstoneOutcome> {
+  const quorumContext = currentConfiguration.unanimousQuorumContext();
+  if (quorumContext === undefined) return { kind: "suspended" };
+  const ballot = ballots.draw(quorumContext.context.epoch);
+  const promises = new PhaseTracker(arrival);
+  const prepared = await rounds.prepare(quorumContext, key, ballot, promises);
+  if (prepared.kind !== "won") return outcomeOfFailedPhase(prepared, promises, quorumContext.members);
+  if (promises.isPreempted) return { kind: "contested" };
   const { value } = prepared.found;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
-  const acceptances = new Waiter(arrival);
-  const accepted = await rounds.accept(electorate, key, { ballot, value, next: undefined }, acceptances);
-  if (accepted.kind !== "won") return unsettled(accepted, acceptances, electorate.members);
-  return { kind: "settled", ballot, electorate };
+  const acceptances = new PhaseTracker(arrival);
+  const accepted = await rounds.accept(quorumContext, key, { ballot, value, next: undefined }, acceptances);
+  if (accepted.kind !== "won") return outcomeOfFailedPhase(accepted, acceptances, quorumContext.members);
+  return { kind: "settled", ballot, quorumContext };
 }
 
 /**
  * Records which stores replied in a phase, and whether they voted. The phase ends early when an operation needs the
  * key.
  */
-class Waiter implements PhaseOptions {
+class PhaseTracker implements PhaseOptions {
   readonly until: Promise<void>;
   readonly stores = new Map<StoreId, boolean>();
-  isWanted = false;
+  isPreempted = false;
 
   constructor(arrival: Promise<void>) {
-    this.until = arrival.then(() => void (this.isWanted = true));
+    this.until = arrival.then(() => void (this.isPreempted = true));
   }
 
   readonly onResponse = (store: StoreId, counts: boolean): void => void this.stores.set(store, counts);
 }
 
-function unsettled(
+function outcomeOfFailedPhase(
   verdict: { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" },
-  { stores, isWanted }: Waiter,
+  { stores, isPreempted }: PhaseTracker,
   members: readonly Member[],
-): Settling {
-  if (isWanted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };
-  const refusing = members.filter(({ store }) => stores.get(store) === false);
+): TombstoneOutcome {
+  if (isPreempted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };
+  const rejecting = members.filter(({ store }) => stores.get(store) === false);
   // The first rejection ends a phase, so members that have not replied by then may be healthy.
-  return { kind: "blocked", by: refusing.length > 0 ? refusing : members.filter(({ store }) => !stores.has(store)) };
+  return { kind: "blocked", by: rejecting.length > 0 ? rejecting : members.filter(({ store }) => !stores.has(store)) };
 }

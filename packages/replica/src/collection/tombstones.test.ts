@@ -6,28 +6,28 @@ const ballot = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" 
 const settleMs = 100;
 
 /** Creates a tracker in which each key's prefix gives this node's rank for it: "0/…", "1/…". */
-function start(max = 10): Tombstones {
+function createTombstones(max = 10): Tombstones {
   const tombstones = new Tombstones({ max, settleMs, turnMs: settleMs });
   tombstones.rank((key) => Number(key[0]), 0);
   return tombstones;
 }
 
 /** Tracks a tombstone for each key, and returns whether each was accepted. */
-function noted(tombstones: Tombstones, nowMs: number, ...keys: readonly string[]): readonly boolean[] {
-  return keys.map((key) => tombstones.note(key, ballot(nowMs + 1), nowMs));
+function trackKeys(tombstones: Tombstones, nowMs: number, ...keys: readonly string[]): readonly boolean[] {
+  return keys.map((key) => tombstones.track(key, ballot(nowMs + 1), nowMs));
 }
 
-const due = (tombstones: Tombstones, nowMs: number) => tombstones.takeDue(nowMs)?.key;
+const takeDueKey = (tombstones: Tombstones, nowMs: number) => tombstones.takeDue(nowMs)?.key;
 
 describe("tracked tombstones", () => {
   it("become due even while other members keep collecting newer tombstones of the same rank", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "1/old");
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "1/old");
     const taken: (string | undefined)[] = [];
     for (let nowMs = 0; nowMs < 1_000; nowMs += 50) {
-      noted(tombstones, nowMs, `1/${nowMs}`);
-      taken.push(due(tombstones, nowMs));
-      tombstones.forget(`1/${nowMs}`, nowMs + 40);
+      trackKeys(tombstones, nowMs, `1/${nowMs}`);
+      taken.push(takeDueKey(tombstones, nowMs));
+      tombstones.untrack(`1/${nowMs}`, nowMs + 40);
     }
     expect(taken).toContain("1/old");
   });
@@ -35,14 +35,14 @@ describe("tracked tombstones", () => {
   it("wait one turn for each higher-ranked member, even if the settle time is shorter", () => {
     const tombstones = new Tombstones({ max: 10, settleMs, turnMs: 7 * settleMs });
     tombstones.rank((key) => Number(key[0]), 0);
-    noted(tombstones, 0, "1/a", "0/a");
-    expect([100, 799, 800].map((nowMs) => due(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
+    trackKeys(tombstones, 0, "1/a", "0/a");
+    expect([100, 799, 800].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
   });
 
   it("become due after the settle time plus one turn per higher-ranked member", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "2/a", "1/a", "0/a");
-    expect([99, 100, 199, 200, 299, 300].map((nowMs) => due(tombstones, nowMs))).toEqual([
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "2/a", "1/a", "0/a");
+    expect([99, 100, 199, 200, 299, 300].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([
       undefined,
       "0/a",
       undefined,
@@ -53,67 +53,67 @@ describe("tracked tombstones", () => {
   });
 
   it("are taken in order of this node's rank, then oldest first", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "1/a", "0/a");
-    noted(tombstones, 5, "0/b", "1/b");
-    expect([1, 2, 3, 4, 5].map(() => due(tombstones, 1_000))).toEqual(["0/a", "0/b", "1/a", "1/b", undefined]);
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "1/a", "0/a");
+    trackKeys(tombstones, 5, "0/b", "1/b");
+    expect([1, 2, 3, 4, 5].map(() => takeDueKey(tombstones, 1_000))).toEqual(["0/a", "0/b", "1/a", "1/b", undefined]);
   });
 
   it("are left to higher-ranked members while those make progress", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "1/a", "1/b");
-    tombstones.forget("1/a", 190);
-    expect([200, 289, 290].map((nowMs) => due(tombstones, nowMs))).toEqual([undefined, undefined, "1/b"]);
-    noted(tombstones, 300, "1/c");
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "1/a", "1/b");
+    tombstones.untrack("1/a", 190);
+    expect([200, 289, 290].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([undefined, undefined, "1/b"]);
+    trackKeys(tombstones, 300, "1/c");
     tombstones.restart(600);
-    expect([699, 700].map((nowMs) => due(tombstones, nowMs))).toEqual([undefined, "1/c"]);
+    expect([699, 700].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([undefined, "1/c"]);
   });
 
   it("restart their wait after a newer tombstone, but not after a newer promise", () => {
-    const tombstones = start();
-    tombstones.note("0/a", ballot(1), 0);
-    tombstones.note("0/a", ballot(1), 90);
-    tombstones.note("0/b", ballot(1), 0);
-    tombstones.note("0/b", ballot(2), 90);
-    expect([100, 189, 190].map((nowMs) => due(tombstones, nowMs))).toEqual(["0/a", undefined, "0/b"]);
+    const tombstones = createTombstones();
+    tombstones.track("0/a", ballot(1), 0);
+    tombstones.track("0/a", ballot(1), 90);
+    tombstones.track("0/b", ballot(1), 0);
+    tombstones.track("0/b", ballot(2), 90);
+    expect([100, 189, 190].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "0/b"]);
   });
 
   it("are taken by one attempt at a time, and requeued on release unless they left the store", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "0/a", "0/b");
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
-    noted(tombstones, 110, "0/a");
-    expect(due(tombstones, 500)).toBeUndefined();
-    tombstones.forget("0/b", 120);
+    trackKeys(tombstones, 110, "0/a");
+    expect(takeDueKey(tombstones, 500)).toBeUndefined();
+    tombstones.untrack("0/b", 120);
     if (a !== undefined) tombstones.release(a, 200);
     if (b !== undefined) tombstones.release(b, 200);
-    expect([299, 300, 1_000].map((nowMs) => due(tombstones, nowMs))).toEqual([undefined, "0/a", undefined]);
+    expect([299, 300, 1_000].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([undefined, "0/a", undefined]);
     expect(tombstones.size).toBe(1);
   });
 
   it("are dropped when dismissed, unless the key has a newer tombstone", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "0/a", "0/b");
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
-    noted(tombstones, 150, "0/b");
+    trackKeys(tombstones, 150, "0/b");
     if (a !== undefined) tombstones.dismiss(a, 200);
     if (b !== undefined) tombstones.dismiss(b, 200);
     expect([tombstones.has("0/a"), tombstones.has("0/b")]).toEqual([false, true]);
-    expect(due(tombstones, 300)).toBe("0/b");
+    expect(takeDueKey(tombstones, 300)).toBe("0/b");
   });
 
   it("are limited in number, and tracking returns false at the limit", () => {
-    const tombstones = start(2);
-    expect(noted(tombstones, 0, "0/a", "0/b", "0/c")).toEqual([true, true, false]);
-    expect(noted(tombstones, 5, "0/a")).toEqual([true]);
-    tombstones.forget("0/b", 10);
-    expect(noted(tombstones, 20, "0/c")).toEqual([true]);
+    const tombstones = createTombstones(2);
+    expect(trackKeys(tombstones, 0, "0/a", "0/b", "0/c")).toEqual([true, true, false]);
+    expect(trackKeys(tombstones, 5, "0/a")).toEqual([true]);
+    tombstones.untrack("0/b", 10);
+    expect(trackKeys(tombstones, 20, "0/c")).toEqual([true]);
   });
 
   it("use the new ranks after a membership change", () => {
-    const tombstones = start();
-    noted(tombstones, 0, "2/a");
+    const tombstones = createTombstones();
+    trackKeys(tombstones, 0, "2/a");
     tombstones.rank(() => 0, 50);
-    expect(due(tombstones, 100)).toBe("2/a");
+    expect(takeDueKey(tombstones, 100)).toBe("2/a");
   });
 });

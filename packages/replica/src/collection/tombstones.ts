@@ -9,19 +9,19 @@ export interface Tombstone {
 }
 
 /** The waiting tombstones for which this node has the same rank, oldest first. */
-class Lane {
+class RankQueue {
   /** When the oldest tombstone was last removed, or when all waits were restarted. */
-  movedAtMs = 0;
+  progressAtMs = 0;
   readonly #waiting = new Map<string, Tombstone>();
   /** Kept between calls: a new iterator would step over all deleted entries again. */
-  #walk: Iterator<Tombstone> = this.#waiting.values();
+  #iterator: Iterator<Tombstone> = this.#waiting.values();
   #oldest: Tombstone | undefined;
 
   get oldest(): Tombstone | undefined {
     while (this.#waiting.size > 0) {
       if (this.#oldest !== undefined && this.#waiting.get(this.#oldest.key) === this.#oldest) return this.#oldest;
-      const { done, value } = this.#walk.next();
-      if (done === true) this.#walk = this.#waiting.values();
+      const { done, value } = this.#iterator.next();
+      if (done === true) this.#iterator = this.#waiting.values();
       else this.#oldest = value;
     }
     return undefined;
@@ -47,9 +47,9 @@ export class Tombstones {
   readonly #settleMs: number;
   readonly #turnMs: number;
   readonly #known = new Map<string, Tombstone>();
-  readonly #held = new Set<string>();
+  readonly #taken = new Set<string>();
   #rankOf: (key: string) => number = () => 0;
-  #lanes: Lane[] = [];
+  #queues: RankQueue[] = [];
 
   constructor({ max, settleMs, turnMs }: { readonly max: number; readonly settleMs: number; readonly turnMs: number }) {
     this.#max = max;
@@ -66,30 +66,30 @@ export class Tombstones {
   }
 
   /** Whether the key was taken by `takeDue`, and not released or dismissed since. */
-  holds(key: string): boolean {
-    return this.#held.has(key);
+  isTaken(key: string): boolean {
+    return this.#taken.has(key);
   }
 
   /** Records a tombstone in the store. Returns false if the tracking limit is reached. */
-  note(key: string, accepted: Ballot, nowMs: number): boolean {
+  track(key: string, accepted: Ballot, nowMs: number): boolean {
     const known = this.#known.get(key);
     // Only the key's promise has changed, so the wait does not restart.
     if (known !== undefined && sameBallot(known.accepted, accepted)) return true;
     if (known === undefined && this.#known.size >= this.#max) return false;
-    this.#wait({ key, accepted, sinceMs: nowMs });
+    this.#startWait({ key, accepted, sinceMs: nowMs });
     return true;
   }
 
   /** Records that the store no longer has a tombstone for this key. Returns true if one was tracked. */
-  forget(key: string, nowMs: number): boolean {
+  untrack(key: string, nowMs: number): boolean {
     const known = this.#known.get(key);
     if (known === undefined) return false;
     this.#known.delete(key);
-    const lane = this.#lane(key);
-    lane.delete(key);
-    const { oldest } = lane;
+    const queue = this.#queue(key);
+    queue.delete(key);
+    const { oldest } = queue;
     // Only removing the oldest counts as progress: other members may keep collecting newer keys and not know this one.
-    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) lane.movedAtMs = nowMs;
+    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queue.progressAtMs = nowMs;
     return true;
   }
 
@@ -98,13 +98,13 @@ export class Tombstones {
    * it.
    */
   takeDue(nowMs: number): Tombstone | undefined {
-    for (const [rank, lane] of this.#lanes.entries()) {
-      const { oldest } = lane;
+    for (const [rank, queue] of this.#queues.entries()) {
+      const { oldest } = queue;
       if (oldest === undefined) continue;
-      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, lane.movedAtMs) + rank * this.#turnMs;
+      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, queue.progressAtMs) + rank * this.#turnMs;
       if (dueMs > nowMs) continue;
-      lane.delete(oldest.key);
-      this.#held.add(oldest.key);
+      queue.delete(oldest.key);
+      this.#taken.add(oldest.key);
       return oldest;
     }
     return undefined;
@@ -112,50 +112,50 @@ export class Tombstones {
 
   /** Requeues a taken tombstone with a wait that starts at `sinceMs`, if the store still has it. */
   release({ key }: Tombstone, sinceMs: number): void {
-    this.#held.delete(key);
+    this.#taken.delete(key);
     const known = this.#known.get(key);
-    if (known !== undefined) this.#wait({ ...known, sinceMs });
+    if (known !== undefined) this.#startWait({ ...known, sinceMs });
   }
 
   /** Drops a taken tombstone because the cluster has none for its key. A newer tombstone of the key is requeued. */
   dismiss(tombstone: Tombstone, nowMs: number): void {
-    this.#held.delete(tombstone.key);
+    this.#taken.delete(tombstone.key);
     const known = this.#known.get(tombstone.key);
     if (known === tombstone) this.#known.delete(tombstone.key);
-    else if (known !== undefined) this.#wait({ ...known, sinceMs: nowMs });
+    else if (known !== undefined) this.#startWait({ ...known, sinceMs: nowMs });
   }
 
   /**
    * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
    */
   restart(nowMs: number): void {
-    for (const lane of this.#lanes) lane.movedAtMs = nowMs;
+    for (const queue of this.#queues) queue.progressAtMs = nowMs;
   }
 
   /** Recomputes the ranks of all keys after a membership change. */
   rank(rankOf: (key: string) => number, nowMs: number): void {
     this.#rankOf = rankOf;
-    this.#lanes = [];
-    for (const tombstone of this.#known.values()) this.#enter(tombstone);
+    this.#queues = [];
+    for (const tombstone of this.#known.values()) this.#enqueue(tombstone);
     this.restart(nowMs);
   }
 
-  #wait(tombstone: Tombstone): void {
+  #startWait(tombstone: Tombstone): void {
     const { key } = tombstone;
     this.#known.delete(key);
     this.#known.set(key, tombstone);
-    this.#enter(tombstone);
+    this.#enqueue(tombstone);
   }
 
-  #enter(tombstone: Tombstone): void {
+  #enqueue(tombstone: Tombstone): void {
     const { key } = tombstone;
-    if (this.#held.has(key)) return;
-    this.#lane(key).add(tombstone);
+    if (this.#taken.has(key)) return;
+    this.#queue(key).add(tombstone);
   }
 
-  #lane(key: string): Lane {
+  #queue(key: string): RankQueue {
     const rank = this.#rankOf(key);
-    while (this.#lanes.length <= rank) this.#lanes.push(new Lane());
-    return this.#lanes[rank] as Lane;
+    while (this.#queues.length <= rank) this.#queues.push(new RankQueue());
+    return this.#queues[rank] as RankQueue;
   }
 }

@@ -3,7 +3,7 @@ import {
   type ConfigurationId,
   enterJoint,
   failOver,
-  formed,
+  initialConfiguration,
   leaveJoint,
 } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
@@ -41,7 +41,7 @@ describe("the configuration codec", () => {
 
   it("preserves member roles, and rejects an unknown role", () => {
     const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
-    const growing = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
+    const growing = enterJoint(initialConfiguration(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
     const degraded = failOver(leaveJoint(growing, "c3" as ConfigurationId), a.store, "c4" as ConfigurationId);
     const bytes = encodeConfiguration(degraded);
     expect(decodeConfiguration(bytes)).toEqual(degraded);

@@ -1,4 +1,11 @@
-import { type Configuration, type Lineage, type Link, type Member, checked, levelFields } from "@quorate/membership";
+import {
+  type Configuration,
+  type Lineage,
+  type ConfigurationEntry,
+  type Member,
+  assertValidConfiguration,
+  levelFields,
+} from "@quorate/membership";
 import { type Ballot, type StoreId, assert, isBallot } from "@quorate/synod";
 import { decodeText, encodeText } from "./text.ts";
 
@@ -15,11 +22,11 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   return canonicalConfiguration(JSON.parse(decodeText(bytes)));
 }
 
-export function encodeHistoryEntry({ configuration, ballot }: Link): Uint8Array {
+export function encodeHistoryEntry({ configuration, ballot }: ConfigurationEntry): Uint8Array {
   return encodeText(JSON.stringify({ configuration: canonicalConfiguration(configuration), ballot }));
 }
 
-export function decodeHistoryEntry(bytes: Uint8Array): Link {
+export function decodeHistoryEntry(bytes: Uint8Array): ConfigurationEntry {
   const { configuration, ballot } = JSON.parse(decodeText(bytes)) as Record<string, unknown>;
   assert(isBallot(ballot as Ballot), "a stored configuration must have a valid ballot");
   return { configuration: canonicalConfiguration(configuration), ballot: ballot as Ballot };
@@ -48,7 +55,7 @@ function canonicalConfiguration(value: unknown): Configuration {
     ...parseLineage(since, joined),
   } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "since" | "joined">;
   assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
-  return checked(
+  return assertValidConfiguration(
     kind === "stable"
       ? { ...common, kind, members: parseMembers(members), ...parseSnapshotStores(cut) }
       : { ...common, kind, old: parseMembers(old), new: parseMembers(joining) },

@@ -1,4 +1,10 @@
-import { type Chain, type Configuration, type Link, memberWith, newestLevel } from "@quorate/membership";
+import {
+  type ConfigurationHistory,
+  type Configuration,
+  type ConfigurationEntry,
+  findMember,
+  newestLevel,
+} from "@quorate/membership";
 import { type Ballot, type StoreId, assert, isBallot, zeroBallot } from "@quorate/synod";
 import { decodeHistoryEntry, encodeHistoryEntry } from "./configuration-codec.ts";
 import { formatVersion } from "./envelope.ts";
@@ -47,7 +53,7 @@ export interface DurableState {
   /** The store's identity. */
   readonly identity: Identity;
   /** The chosen configurations that this store adopted and retains, oldest first (R3, T4). */
-  readonly history: Chain;
+  readonly history: ConfigurationHistory;
   /** The highest durable batches that each other store was seen to report (R19). */
   readonly seen: ReadonlyMap<StoreId, readonly Sighting[]>;
   /** The promise floor: the implied promise of every absent register (R14). It never decreases. */
@@ -68,11 +74,11 @@ export function identityMeta(identity: Identity): MetaEntry {
   return [identityName, encodeText(JSON.stringify({ format: formatVersion, ...identity }))];
 }
 
-export function historyEntryMeta(link: Link): MetaEntry {
+export function historyEntryMeta(link: ConfigurationEntry): MetaEntry {
   return [historyEntryName(link), encodeHistoryEntry(link)];
 }
 
-export function historyEntryName({ configuration }: Link): MetaName {
+export function historyEntryName({ configuration }: ConfigurationEntry): MetaName {
   return `${historyPrefix}${String(configuration.epoch).padStart(16, "0")}`;
 }
 
@@ -150,7 +156,7 @@ export function adoptedConfiguration({ history }: DurableState): Configuration |
  * The stage is cached per history, which is immutable. Every request checks the stage, nearly every batch creates a new
  * state, and each backup lengthens the history.
  */
-const stages = new WeakMap<Chain, { readonly identity: Identity; readonly stage: Stage }>();
+const stages = new WeakMap<ConfigurationHistory, { readonly identity: Identity; readonly stage: Stage }>();
 
 /** Returns a store's lifecycle stage (R12). */
 export function stageOf({ identity, history }: Pick<DurableState, "identity" | "history">): Stage {
@@ -161,11 +167,12 @@ export function stageOf({ identity, history }: Pick<DurableState, "identity" | "
   return stage;
 }
 
-function findStage(identity: Identity, history: Chain): Stage {
+function findStage(identity: Identity, history: ConfigurationHistory): Stage {
   const configuration = history.at(-1)?.configuration;
   if (configuration === undefined) return { kind: "blank" };
   if (identity.retired !== undefined) return { kind: "retired", removed: identity.retired.removed };
-  const includesStore = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
+  const includesStore = (link: ConfigurationEntry): boolean =>
+    findMember(link.configuration, identity.store) !== undefined;
   // A store that was excluded once stays retired, even if a later configuration includes it again, because its data is
   // out of date. Entries before the first one that includes the store are only history that it was given. Releases up
   // to 0.2.0 do not store the retirement, but never delete an entry.

@@ -1,10 +1,10 @@
 import {
-  type Chain,
+  type ConfigurationHistory,
   type Configuration,
   type Member,
   abortJoint,
   enterJoint,
-  formed,
+  initialConfiguration,
   leaveJoint,
 } from "@quorate/membership";
 import { zeroBallot } from "@quorate/synod";
@@ -14,14 +14,14 @@ import { stageOf } from "./durable-state.ts";
 const member = (name: string): Member =>
   ({ node: name, store: `store-${name}`, address: `memory://${name}` }) as Member;
 const id = (text: string): Configuration["id"] => text as Configuration["id"];
-const historyOf = (...configurations: readonly Configuration[]): Chain =>
+const historyOf = (...configurations: readonly Configuration[]): ConfigurationHistory =>
   configurations.map((configuration) => ({ configuration, ballot: { ...zeroBallot, counter: configuration.epoch } }));
 const identityOf = (name: string) => {
   return { store: member(name).store, cluster: "c", forming: undefined, reservation: undefined };
 };
-const stage = (name: string, history: Chain) => stageOf({ identity: identityOf(name), history });
+const stage = (name: string, history: ConfigurationHistory) => stageOf({ identity: identityOf(name), history });
 
-const alone = formed(member("a"), id("1"));
+const alone = initialConfiguration(member("a"), id("1"));
 const joint = enterJoint(alone, [member("a"), member("b")], id("2"));
 const both = leaveJoint(joint, id("3"));
 const aborted = abortJoint(joint, id("4"));

@@ -12,7 +12,7 @@ afterEach(() => cluster.close());
 /** Starts a cluster whose stores count their open snapshots. */
 async function start(names: readonly string[], seed = 1) {
   const snapshots = { open: 0, closedWhileRead: 0 };
-  const counted = (snapshot: StoreSnapshot): StoreSnapshot => {
+  const withCounting = (snapshot: StoreSnapshot): StoreSnapshot => {
     let reading = 0;
     snapshots.open++;
     return {
@@ -30,15 +30,16 @@ async function start(names: readonly string[], seed = 1) {
   };
   const store = (inner: AcceptorStore): AcceptorStore => {
     const take = (inner.snapshot as () => StoreSnapshot).bind(inner);
-    return Object.assign(inner, { snapshot: () => counted(take()) });
+    return Object.assign(inner, { snapshot: () => withCounting(take()) });
   };
   cluster = await startVirtualCluster(names, seed, { store });
   // Well before the stores would free an unread snapshot by themselves.
-  const allFreed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
-  return { snapshots, allFreed };
+  const waitUntilAllClosed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
+  return { snapshots, allFreed: waitUntilAllClosed };
 }
 
-const cutAt = ({ replica }: TestNode, isWanted?: () => boolean) => replica.cut(cluster.now() + 20_000, isWanted);
+const takeSnapshotAt = ({ replica }: TestNode, isWanted?: () => boolean) =>
+  replica.cut(cluster.now() + 20_000, isWanted);
 const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch ?? 0;
 
 async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
@@ -49,17 +50,19 @@ async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
 
 describe("concurrent backup snapshots (R25)", () => {
   it.each([1, 2, 3, 4])("all succeed when five members each request four concurrently (seed %i)", async (seed) => {
-    const { allFreed } = await start(["a", "b", "c", "d", "e"], seed);
+    const { allFreed: waitUntilAllClosed } = await start(["a", "b", "c", "d", "e"], seed);
     await cluster.put(cluster.node("a"), "key", "1");
-    const cuts = await Promise.all(cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => cutAt(node))));
-    expect(new Set(cuts.map(({ epoch }) => epoch)).size).toBeLessThanOrEqual(10);
+    const backupSnapshots = await Promise.all(
+      cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => takeSnapshotAt(node))),
+    );
+    expect(new Set(backupSnapshots.map(({ epoch }) => epoch)).size).toBeLessThanOrEqual(10);
     // Closing a shared snapshot must not affect its other readers.
-    for (const cut of cuts) {
+    for (const cut of backupSnapshots) {
       expect(await keysOf(cut)).toEqual(["key"]);
       await cut.close();
       await cut.close();
     }
-    await allFreed();
+    await waitUntilAllClosed();
   });
 
   it("a request never shares a snapshot that was proposed before the request arrived", async () => {
@@ -71,17 +74,17 @@ describe("concurrent backup snapshots (R25)", () => {
       await resume.promise;
     });
     await reconfigure(cluster.node("a"), cluster.nodes);
-    const first = cutAt(c);
+    const first = takeSnapshotAt(c);
     await taken.promise;
     await cluster.put(c, "acknowledged", "1");
-    const second = cutAt(c);
+    const second = takeSnapshotAt(c);
     resume.resolve();
     expect(await keysOf(await first)).toEqual([]);
     expect(await keysOf(await second)).toEqual(["acknowledged"]);
   });
 
   it("a snapshot is not confirmed by the store snapshots of a later epoch", async () => {
-    const { allFreed } = await start(["a"]);
+    const { allFreed: waitUntilAllClosed } = await start(["a"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const b = await cluster.add("b", async (name) => {
       if (name !== "cut-confirm") return;
@@ -89,28 +92,28 @@ describe("concurrent backup snapshots (R25)", () => {
       await resume.promise;
     });
     await reconfigure(cluster.node("a"), cluster.nodes);
-    const overtaken = cutAt(b);
+    const overtaken = takeSnapshotAt(b);
     await taken.promise;
-    const later = await cutAt(cluster.node("a"));
+    const later = await takeSnapshotAt(cluster.node("a"));
     resume.resolve();
     expect((await overtaken).epoch).toBeGreaterThan(later.epoch);
     await Promise.all([later.close(), (await overtaken).close()]);
-    await allFreed();
+    await waitUntilAllClosed();
   });
 
   it("a request waits while the stores hold their limit of snapshots, and evicts none", async () => {
-    const { allFreed } = await start(["a"]);
+    const { allFreed: waitUntilAllClosed } = await start(["a"]);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
     const open: BackupSnapshot[] = [];
-    while (open.length < openSnapshotsMax) open.push(await cutAt(a));
+    while (open.length < openSnapshotsMax) open.push(await takeSnapshotAt(a));
     await expect(a.replica.cut(cluster.now() + 1_000)).rejects.toThrow(`already holds ${openSnapshotsMax} snapshots`);
-    const queued = cutAt(a);
+    const queued = takeSnapshotAt(a);
     for (const cut of open) expect(await keysOf(cut)).toEqual(["key"]);
     for (const cut of open) await cut.close();
     expect(await keysOf(await queued)).toEqual(["key"]);
     await (await queued).close();
-    await allFreed();
+    await waitUntilAllClosed();
   });
 
   it("cancelled requests leave the queue and cause no snapshot later", async () => {
@@ -119,8 +122,8 @@ describe("concurrent backup snapshots (R25)", () => {
     const epoch = epochOf(a);
     b.crash();
     let isWanted = true;
-    const requests = Promise.allSettled(Array.from({ length: waitingMax }, () => cutAt(a, () => isWanted)));
-    await expect(cutAt(a)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    const requests = Promise.allSettled(Array.from({ length: waitingMax }, () => takeSnapshotAt(a, () => isWanted)));
+    await expect(takeSnapshotAt(a)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
     const cancelledAt = cluster.now();
     isWanted = false;
     expect((await requests).filter(({ status }) => status === "rejected")).toHaveLength(waitingMax);
@@ -131,25 +134,25 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is released if its request timed out while it was being taken", async () => {
-    const { allFreed } = await start(["a", "b"]);
+    const { allFreed: waitUntilAllClosed } = await start(["a", "b"]);
     const resume = Promise.withResolvers<void>();
     const c = await cluster.add("c", async (name) => (name === "cut-confirm" ? await resume.promise : undefined));
     await reconfigure(cluster.node("a"), cluster.nodes);
     await expect(c.replica.cut(cluster.now() + 500)).rejects.toMatchObject({ outcome: "not-applied" });
     resume.resolve();
-    await expect(allFreed()).resolves.toBeUndefined();
+    await expect(waitUntilAllClosed()).resolves.toBeUndefined();
   });
 
   it("a snapshot is released only after pending page reads finish, because 0.2.0 members exit otherwise", async () => {
-    const { snapshots, allFreed } = await start(["a", "b", "c"]);
+    const { snapshots, allFreed: waitUntilAllClosed } = await start(["a", "b", "c"]);
     const a = cluster.node("a");
     await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));
     for (let waitMs = 0; waitMs < 20; waitMs += 4) {
-      const cut = await cutAt(a);
+      const cut = await takeSnapshotAt(a);
       await cut.pages()[Symbol.asyncIterator]().next();
       await cluster.pause(waitMs);
       await cut.close();
-      await allFreed();
+      await waitUntilAllClosed();
     }
     expect(snapshots.closedWhileRead).toBe(0);
   });

@@ -3,7 +3,7 @@ import { OperationError, type Reason } from "../api/error.ts";
 import type { Clock, Random } from "../api/ports.ts";
 
 /** An attempt failed for a transient reason, without affecting client data. */
-export class NoCut extends Error {
+export class SnapshotAttemptError extends Error {
   readonly reason: Reason;
 
   constructor(reason: Reason, message: string) {
@@ -13,19 +13,19 @@ export class NoCut extends Error {
 }
 
 /** A confirmed snapshot, which any number of backups may read. */
-export interface TakenCut {
+export interface ConfirmedSnapshot {
   /** Opens a reader, which calls `onClosed` once. */
   readonly open: (onClosed: () => void) => BackupSnapshot;
   /** Notifies the members to close their store snapshots. */
   readonly release: () => void;
 }
 
-export interface CutQueueOptions {
+export interface SnapshotQueueOptions {
   /**
    * Makes one attempt, which ends in bounded time. Rejects with {@link SnapshotAttemptError} if another attempt may
    * succeed.
    */
-  readonly attempt: () => Promise<TakenCut>;
+  readonly attempt: () => Promise<ConfirmedSnapshot>;
   readonly clock: Clock;
   readonly random: Random;
   readonly roundMs: number;
@@ -49,14 +49,14 @@ const backoffMax = 4;
  * waiting when it began share its snapshot. Snapshots of different nodes compete for the next epoch, so failed attempts
  * are retried with randomized backoff.
  */
-export class CutQueue {
-  readonly #options: CutQueueOptions;
+export class SnapshotQueue {
+  readonly #options: SnapshotQueueOptions;
   readonly #waiting = new Set<Request>();
   #isRunning = false;
   /** Why the last attempt failed, which is reported to requests that time out. */
-  #failure: NoCut | undefined;
+  #failure: SnapshotAttemptError | undefined;
 
-  constructor(options: CutQueueOptions) {
+  constructor(options: SnapshotQueueOptions) {
     this.#options = options;
   }
 
@@ -69,14 +69,14 @@ export class CutQueue {
     const { clock } = this.#options;
     this.#dropCancelled();
     if (this.#waiting.size >= waitingMax) {
-      throw refused("OVERLOADED", `${waitingMax} backups are already waiting on this node; try again later`);
+      throw notAppliedError("OVERLOADED", `${waitingMax} backups are already waiting on this node; try again later`);
     }
     const { promise, resolve, reject } = Promise.withResolvers<BackupSnapshot>();
     const request = { isWanted, resolve, reject };
     this.#waiting.add(request);
     const expire = (): void => {
       const { reason = "NO_QUORUM", message = "the members did not answer in time" } = this.#failure ?? {};
-      this.#reject(request, refused(reason, `the backup could not start: ${message}; try again`));
+      this.#reject(request, notAppliedError(reason, `the backup could not start: ${message}; try again`));
     };
     const cancelTimer = Number.isFinite(deadline) ? clock.after(deadline - clock.now(), expire) : undefined;
     if (!this.#isRunning) void this.#run();
@@ -90,11 +90,11 @@ export class CutQueue {
       // before that request.
       const requests = [...this.#waiting];
       try {
-        this.#share(await this.#options.attempt(), requests);
+        this.#shareSnapshot(await this.#options.attempt(), requests);
         failures = 0;
         this.#failure = undefined;
       } catch (error) {
-        if (error instanceof NoCut) {
+        if (error instanceof SnapshotAttemptError) {
           this.#failure = error;
           await this.#backOff(failures++);
         } else for (const request of requests) this.#reject(request, error);
@@ -104,7 +104,7 @@ export class CutQueue {
     this.#isRunning = false;
   }
 
-  #share({ open, release }: TakenCut, requests: readonly Request[]): void {
+  #shareSnapshot({ open, release }: ConfirmedSnapshot, requests: readonly Request[]): void {
     const readers = requests.filter((request) => this.#waiting.delete(request));
     let unclosed = readers.length;
     if (unclosed === 0) release();
@@ -118,10 +118,10 @@ export class CutQueue {
   async #backOff(failures: number): Promise<void> {
     const { clock, random, roundMs } = this.#options;
     const windowMs = roundMs * Math.min(backoffMax, backoffMin * 2 ** failures);
-    let leftMs = windowMs * (0.5 + random.uint32() / 2 ** 33);
-    for (this.#dropCancelled(); leftMs > 0 && this.#waiting.size > 0; this.#dropCancelled()) {
-      const stepMs = Math.min(leftMs, roundMs / 4);
-      leftMs -= stepMs;
+    let remainingMs = windowMs * (0.5 + random.uint32() / 2 ** 33);
+    for (this.#dropCancelled(); remainingMs > 0 && this.#waiting.size > 0; this.#dropCancelled()) {
+      const stepMs = Math.min(remainingMs, roundMs / 4);
+      remainingMs -= stepMs;
       await new Promise<void>((resolve) => {
         clock.after(stepMs, resolve);
       });
@@ -131,7 +131,7 @@ export class CutQueue {
   #dropCancelled(): void {
     for (const request of this.#waiting) {
       if (!request.isWanted())
-        this.#reject(request, refused("NOT_READY", "the backup was cancelled or the node stopped"));
+        this.#reject(request, notAppliedError("NOT_READY", "the backup was cancelled or the node stopped"));
     }
   }
 
@@ -140,6 +140,6 @@ export class CutQueue {
   }
 }
 
-export function refused(reason: Reason, detail: string): OperationError {
+export function notAppliedError(reason: Reason, detail: string): OperationError {
   return new OperationError(reason, "not-applied", detail);
 }

@@ -3,7 +3,7 @@ import type { BackupSnapshot } from "../api/cut.ts";
 import { decodeContent } from "../content/envelope.ts";
 import { decodeText } from "../content/text.ts";
 import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
-import { cutFailpoints } from "./cutter.ts";
+import { snapshotFailpoints } from "./cutter.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -13,9 +13,9 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Returns each key of a snapshot with its text, or with `deleted` for a tombstone. */
-async function contentsOf(cut: BackupSnapshot): Promise<Record<string, string>> {
+async function contentsOf(snapshot: BackupSnapshot): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
-  for await (const page of cut.pages()) {
+  for await (const page of snapshot.pages()) {
     for (const { key, content } of page) {
       const { payload } = decodeContent(content);
       contents[key] = payload === undefined ? "deleted" : decodeText(payload);
@@ -30,18 +30,18 @@ describe("backup snapshot (R25)", () => {
     const [a, b] = [cluster.node("a"), cluster.node("b")] as [TestNode, TestNode];
     for (let number = 0; number < 300; number++) await cluster.put(b, `key ${String(number).padStart(3, "0")}`, "1");
     await cluster.remove(b, "key 007");
-    const cut = await a.replica.cut(cluster.now() + 5_000);
+    const snapshot = await a.replica.cut(cluster.now() + 5_000);
     await cluster.put(b, "key 008", "2");
     await cluster.put(b, "later", "2");
-    expect(cut.members).toContain("a");
-    expect(cut.members).toHaveLength(2);
-    const contents = await contentsOf(cut);
+    expect(snapshot.members).toContain("a");
+    expect(snapshot.members).toHaveLength(2);
+    const contents = await contentsOf(snapshot);
     expect(Object.keys(contents)).toHaveLength(300);
     expect(Object.keys(contents)).toEqual(Object.keys(contents).toSorted());
     expect(contents).toMatchObject({ "key 007": "deleted", "key 008": "1" });
     expect(await cluster.get(a, "key 008")).toBe("2");
-    await cut.close();
-    await expect(contentsOf(cut)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
+    await snapshot.close();
+    await expect(contentsOf(snapshot)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
   });
 
   it("does not force the next read of a key to write", async () => {
@@ -65,9 +65,9 @@ describe("backup snapshot (R25)", () => {
     await cluster.put(a, "changed", "2");
     await cluster.put(a, "new", "2");
     await b.restart();
-    const cut = await b.replica.cut(cluster.now() + 5_000);
+    const snapshot = await b.replica.cut(cluster.now() + 5_000);
     expect(b.replica.status()).toMatchObject({ registers: 3 });
-    expect(await contentsOf(cut)).toEqual({ changed: "2", new: "2", old: "1" });
+    expect(await contentsOf(snapshot)).toEqual({ changed: "2", new: "2", old: "1" });
   });
 
   it("does not prevent a concurrent membership change from completing", async () => {
@@ -82,10 +82,10 @@ describe("backup snapshot (R25)", () => {
     await reconfigure(a, [a, b, c]);
     const changed = reconfigure(c, [b, c]);
     await begun.promise;
-    const cut = await a.replica.cut(cluster.now() + 5_000);
+    const snapshot = await a.replica.cut(cluster.now() + 5_000);
     taken.resolve();
     await changed;
-    expect(await contentsOf(cut)).toEqual({});
+    expect(await contentsOf(snapshot)).toEqual({});
     const { configuration } = b.replica.status();
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
   });
@@ -150,7 +150,7 @@ describe("backup snapshot (R25)", () => {
     await expect(taking).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
   });
 
-  it.each(cutFailpoints)("delays clients by less than a second if its coordinator dies at %s", async (step) => {
+  it.each(snapshotFailpoints)("delays clients by less than a second if its coordinator dies at %s", async (step) => {
     cluster = await startVirtualCluster(["a"], seed);
     const dead = Promise.withResolvers<void>();
     const [a, b] = [cluster.node("a"), await cluster.add("b")];
@@ -168,7 +168,7 @@ describe("backup snapshot (R25)", () => {
     expect(await cluster.get(b, "meanwhile")).toBe("1");
     expect(cluster.now() - begunMs).toBeLessThan(1_000);
     await c.restart();
-    const cut = await a.replica.cut(cluster.now() + 5_000);
-    expect(await contentsOf(cut)).toEqual({ meanwhile: "1" });
+    const snapshot = await a.replica.cut(cluster.now() + 5_000);
+    expect(await contentsOf(snapshot)).toEqual({ meanwhile: "1" });
   });
 });

@@ -1,12 +1,12 @@
 import {
   type Configuration,
   type Member,
-  countsAsCut,
-  cutLevel,
+  isValidSnapshot,
+  snapshotLevel,
   levelOf,
-  memberWith,
+  findMember,
   votersIn,
-  withCut,
+  withSnapshot,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { openSnapshotsMax } from "../acceptor/kept-cuts.ts";
@@ -14,18 +14,18 @@ import type { BackupSnapshot } from "../api/cut.ts";
 import { OperationError } from "../api/error.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
-import { CutQueue, NoCut, type TakenCut, refused } from "./cut-queue.ts";
-import { type GatekeeperOptions, spread } from "./gatekeeper.ts";
-import { ReadableCut } from "./readable-cut.ts";
+import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot, notAppliedError } from "./cut-queue.ts";
+import { type WriteBarrierOptions, adoptOnAllMembers } from "./gatekeeper.ts";
+import { SnapshotReader } from "./readable-cut.ts";
 
-export interface CutterOptions extends Omit<GatekeeperOptions, "onFatal" | "phaseMs"> {
+export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "onFatal" | "phaseMs"> {
   /** Returns the approximate number of registers. */
   readonly registers: () => number;
   readonly failpoint: Failpoint;
 }
 
 /** The failpoints that a node reaches while it takes a backup snapshot. */
-export const cutFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
+export const snapshotFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
 
 /**
  * How many round timeouts an attempt waits for the snapshotting members. The write barriers abandon a snapshot well
@@ -39,16 +39,16 @@ const abandonedMax = 16;
 type Stable = Extract<Configuration, { readonly kind: "stable" }>;
 
 /** Takes consistent snapshots of all registers, for backups (R25). */
-export class Cutter {
-  readonly #options: CutterOptions;
-  readonly #queue: CutQueue;
+export class SnapshotCoordinator {
+  readonly #options: SnapshotCoordinatorOptions;
+  readonly #queue: SnapshotQueue;
   /** Proposals of failed attempts whose epoch is not adopted here yet. They may still be chosen. */
   #abandoned: readonly Stable[] = [];
 
-  constructor(options: CutterOptions) {
+  constructor(options: SnapshotCoordinatorOptions) {
     this.#options = options;
-    this.#queue = new CutQueue({ ...options, attempt: () => this.#attempt() });
-    options.inForce.onAdopted(() => this.#releaseAbandoned());
+    this.#queue = new SnapshotQueue({ ...options, attempt: () => this.#attempt() });
+    options.currentConfiguration.onAdopted(() => this.#releaseAbandoned());
   }
 
   /** The number of requests that are waiting for a snapshot. */
@@ -61,11 +61,11 @@ export class Cutter {
     return this.#queue.take(deadline, isWanted);
   }
 
-  async #attempt(): Promise<TakenCut> {
+  async #attempt(): Promise<ConfirmedSnapshot> {
     const { newId, failpoint } = this.#options;
     await failpoint("cut-ask");
-    const from = this.#stable();
-    const next = withCut(from, await this.#present(from), newId());
+    const from = this.#requireStableConfiguration();
+    const next = withSnapshot(from, await this.#selectResponsiveMajority(from), newId());
     try {
       await this.#establish(from, next);
     } catch (error) {
@@ -73,62 +73,68 @@ export class Cutter {
       this.#releaseAbandoned();
       throw error;
     }
-    const [epoch, level, kept, registers] = [next.epoch, levelOf(next), namedIn(next), this.#options.registers()];
+    const [epoch, level, snapshotMembers, registers] = [
+      next.epoch,
+      levelOf(next),
+      snapshotMembersOf(next),
+      this.#options.registers(),
+    ];
     return {
-      open: (onClosed) => new ReadableCut({ ...this.#options, epoch, level, kept, registers, onClosed }),
+      open: (onClosed) => new SnapshotReader({ ...this.#options, epoch, level, snapshotMembers, registers, onClosed }),
       release: () => this.#release(next),
     };
   }
 
   async #establish(from: Stable, next: Stable): Promise<void> {
-    const { inForce, register, failpoint, narrate, clock, roundMs } = this.#options;
+    const { currentConfiguration, register, failpoint, narrate, clock, roundMs } = this.#options;
     await failpoint("cut-decide");
     const decided = await register.decide(from.id, next);
-    if (decided.kind !== "chosen") throw new NoCut("MEMBER_UNREACHABLE", decided.detail);
+    if (decided.kind !== "chosen") throw new SnapshotAttemptError("MEMBER_UNREACHABLE", decided.detail);
     const isChosen = decided.link.configuration.id === next.id;
     if (isChosen) narrate(`taking a backup snapshot at epoch ${next.epoch}`);
     await failpoint("cut-adopt");
-    await spread(this.#options, decided.link);
-    if (!isChosen || inForce.configuration?.id !== next.id) throw overtaken();
-    if ((await inForce.gate?.waitUntilOpen(clock.now() + gateRoundsMax * roundMs)) === false) {
-      throw new NoCut("MEMBER_UNREACHABLE", "a member did not answer");
+    await adoptOnAllMembers(this.#options, decided.link);
+    if (!isChosen || currentConfiguration.configuration?.id !== next.id) throw preemptedError();
+    if ((await currentConfiguration.gate?.waitUntilOpen(clock.now() + gateRoundsMax * roundMs)) === false) {
+      throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
     }
     await failpoint("cut-confirm");
     await this.#confirm(next);
   }
 
   /** Returns the current configuration, and throws unless a snapshot epoch can follow it. */
-  #stable(): Stable {
-    const { inForce, self } = this.#options;
-    const { configuration } = inForce;
-    if (configuration !== undefined && memberWith(configuration, self) === undefined) {
-      throw refused("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
+  #requireStableConfiguration(): Stable {
+    const { currentConfiguration, self } = this.#options;
+    const { configuration } = currentConfiguration;
+    if (configuration !== undefined && findMember(configuration, self) === undefined) {
+      throw notAppliedError("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
     }
-    if (inForce.role === "suspended") {
+    if (currentConfiguration.role === "suspended") {
       const detail = "this node was suspended before the backup started; retry on a voter";
       throw new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
     }
-    if (configuration?.kind !== "stable") throw new NoCut("RECONFIG_IN_PROGRESS", "a membership change is in progress");
+    if (configuration?.kind !== "stable")
+      throw new SnapshotAttemptError("RECONFIG_IN_PROGRESS", "a membership change is in progress");
     const level = levelOf(configuration);
-    if (level < cutLevel) {
-      const detail = `a backup requires format level ${cutLevel}, but the cluster uses level ${level}; run quorate upgrade first`;
-      throw refused("MEMBER_OUTDATED", detail);
+    if (level < snapshotLevel) {
+      const detail = `a backup requires format level ${snapshotLevel}, but the cluster uses level ${level}; run quorate upgrade first`;
+      throw notAppliedError("MEMBER_OUTDATED", detail);
     }
     return configuration;
   }
 
   /** Returns the first voters to answer that form a majority of the voters with this one. */
-  async #present({ members }: Stable): Promise<readonly StoreId[]> {
-    const { inForce, self } = this.#options;
-    const { quorum } = inForce.dataElectorate();
-    const present = [self];
+  async #selectResponsiveMajority({ members }: Stable): Promise<readonly StoreId[]> {
+    const { currentConfiguration, self } = this.#options;
+    const { quorum } = currentConfiguration.dataQuorumContext();
+    const responsive = [self];
     const isEnough = (store: StoreId, body: ResponseBody): boolean => {
-      if (body.kind === "met" && !present.includes(store) && !isQuorum(quorum, present)) present.push(store);
-      return isQuorum(quorum, present);
+      if (body.kind === "met" && !responsive.includes(store) && !isQuorum(quorum, responsive)) responsive.push(store);
+      return isQuorum(quorum, responsive);
     };
     const others = votersIn(members).filter(({ store }) => store !== self);
-    if (isQuorum(quorum, present) || (await this.#ask(others, isEnough))) return present;
-    throw new NoCut("NO_QUORUM", "no majority of the voters answered");
+    if (isQuorum(quorum, responsive) || (await this.#pollMembers(others, isEnough))) return responsive;
+    throw new SnapshotAttemptError("NO_QUORUM", "no majority of the voters answered");
   }
 
   /**
@@ -136,51 +142,54 @@ export class Cutter {
    * its store snapshots. Otherwise a later epoch may have started rounds that only some of the snapshots contain.
    */
   async #confirm(next: Stable): Promise<void> {
-    if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();
+    if (this.#options.currentConfiguration.configuration?.id !== next.id) throw preemptedError();
     const remained = new Set<StoreId>();
-    let failure: NoCut | undefined;
+    let failure: SnapshotAttemptError | undefined;
     const isDone = (store: StoreId, body: ResponseBody): boolean => {
-      if (body.kind !== "met") failure = overtaken();
+      if (body.kind !== "met") failure = preemptedError();
       else if (body.isKept) remained.add(store);
       else {
-        const detail = `${memberWith(next, store)?.node} restarted, or already holds ${openSnapshotsMax} snapshots for other backups`;
-        failure = new NoCut("MEMBER_UNREACHABLE", detail);
+        const detail = `${findMember(next, store)?.node} restarted, or already holds ${openSnapshotsMax} snapshots for other backups`;
+        failure = new SnapshotAttemptError("MEMBER_UNREACHABLE", detail);
       }
-      return failure !== undefined || countsAsCut(next, remained);
+      return failure !== undefined || isValidSnapshot(next, remained);
     };
-    if (!(await this.#ask(namedIn(next), isDone))) throw new NoCut("MEMBER_UNREACHABLE", "a member did not answer");
+    if (!(await this.#pollMembers(snapshotMembersOf(next), isDone)))
+      throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
     if (failure !== undefined) throw failure;
   }
 
   /**
    * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
    */
-  #ask(members: readonly Member[], isDone: (store: StoreId, body: ResponseBody) => boolean): Promise<boolean> {
-    const { exchange, inForce, clock, roundMs } = this.#options;
+  #pollMembers(members: readonly Member[], isDone: (store: StoreId, body: ResponseBody) => boolean): Promise<boolean> {
+    const { exchange, currentConfiguration, clock, roundMs } = this.#options;
     return new Promise((resolve) => {
       const end = (isAnswered: boolean) => {
-        forget();
+        cancelRequest();
         cancel();
         resolve(isAnswered);
       };
       const cancel = clock.after(roundMs, () => end(false));
-      let forget = () => {};
-      let isOver = false;
-      forget = exchange.request(members, inForce.context(), { kind: "meet" }, (store, body) => {
-        if (isOver || !isDone(store, body)) return;
-        isOver = true;
+      let cancelRequest = () => {};
+      let isFinished = false;
+      cancelRequest = exchange.request(members, currentConfiguration.context(), { kind: "meet" }, (store, body) => {
+        if (isFinished || !isDone(store, body)) return;
+        isFinished = true;
         end(true);
       });
       // The local store may have replied synchronously.
-      if (isOver) forget();
+      if (isFinished) cancelRequest();
     });
   }
 
   /** Releases the abandoned proposals that were chosen. If another proposal won the epoch, its snapshots are in use. */
   #releaseAbandoned(): void {
-    const { inForce } = this.#options;
-    const { epoch } = inForce.context();
-    const chosen = this.#abandoned.filter((cut) => inForce.linkAt(cut.epoch)?.configuration.id === cut.id);
+    const { currentConfiguration } = this.#options;
+    const { epoch } = currentConfiguration.context();
+    const chosen = this.#abandoned.filter(
+      (cut) => currentConfiguration.entryAt(cut.epoch)?.configuration.id === cut.id,
+    );
     this.#abandoned = this.#abandoned.filter((cut) => cut.epoch > epoch);
     for (const cut of chosen) this.#release(cut);
   }
@@ -190,22 +199,22 @@ export class Cutter {
    * after the idle timeout.
    */
   #release(cut: Stable): void {
-    const { exchange, inForce } = this.#options;
-    const forget = exchange.request(
-      namedIn(cut),
-      inForce.context(),
+    const { exchange, currentConfiguration } = this.#options;
+    const cancelRequest = exchange.request(
+      snapshotMembersOf(cut),
+      currentConfiguration.context(),
       { kind: "release", epoch: cut.epoch },
       () => undefined,
     );
-    forget();
+    cancelRequest();
   }
 }
 
 /** Returns the members that take a store snapshot in this configuration. */
-function namedIn({ members, cut = [] }: Stable): readonly Member[] {
+function snapshotMembersOf({ members, cut = [] }: Stable): readonly Member[] {
   return members.filter(({ store }) => cut.includes(store));
 }
 
-function overtaken(): NoCut {
-  return new NoCut("MEMBER_UNREACHABLE", "a concurrent backup or membership change started first");
+function preemptedError(): SnapshotAttemptError {
+  return new SnapshotAttemptError("MEMBER_UNREACHABLE", "a concurrent backup or membership change started first");
 }

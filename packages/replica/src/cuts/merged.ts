@@ -3,7 +3,7 @@ import type { BackupSnapshotEntry } from "../api/cut.ts";
 import { compareKeys, isWithin } from "../content/keys.ts";
 
 /** One store's page of a range, as parallel arrays. It extends to `end`, or to the last key. */
-export interface KeptPart {
+export interface SnapshotPage {
   readonly keys: readonly string[];
   readonly ballots: readonly Ballot[];
   readonly values: readonly Uint8Array[];
@@ -14,14 +14,14 @@ export interface KeptPart {
  * Merges pages that start at the same key, such as those of a majority (R6, R25). Takes each key's value with the
  * highest ballot, up to the lowest end of any page.
  */
-export function merged(parts: readonly KeptPart[]): {
+export function mergeSnapshotPages(pages: readonly SnapshotPage[]): {
   readonly entries: readonly BackupSnapshotEntry[];
   readonly end: string | undefined;
 } {
-  const [end] = parts.flatMap((part) => part.end ?? []).toSorted(compareKeys);
+  const [end] = pages.flatMap((page) => page.end ?? []).toSorted(compareKeys);
   const found = new Map<string, BackupSnapshotEntry>();
   let isSorted = true;
-  for (const [index, { keys, ballots, values }] of parts.entries()) {
+  for (const [index, { keys, ballots, values }] of pages.entries()) {
     for (const [row, key] of keys.entries()) {
       if (!isWithin(key, end)) break;
       const known = found.get(key);

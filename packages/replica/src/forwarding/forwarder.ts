@@ -1,4 +1,4 @@
-import { type Configuration, type Member, dataQuorum, memberWith, votersOf } from "@quorate/membership";
+import { type Configuration, type Member, dataQuorum, findMember, votersOf } from "@quorate/membership";
 import {
   type Ballot,
   type ProposerId,
@@ -14,7 +14,7 @@ import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
 import type { Peers } from "../rounds/peers.ts";
@@ -40,7 +40,7 @@ export type ForwardResult =
 export interface ForwarderOptions {
   readonly self: { readonly store: StoreId; readonly process: ProposerId };
   readonly exchange: Exchange;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly peers: Peers;
   /** Whether forwarding is enabled on this node. */
   readonly isEnabled: boolean;
@@ -118,7 +118,7 @@ export class Forwarder {
     const { configuration } = currentConfiguration;
     if (promised.epoch !== configuration?.epoch) return undefined;
     const store = peers.storeOf(promised.proposer);
-    const member = store === undefined ? undefined : memberWith(configuration, store);
+    const member = store === undefined ? undefined : findMember(configuration, store);
     // A suspended voter can hold a promise from an operation that it began before the failover.
     if (member === undefined || member.role !== undefined || peers.isUnresponsive(member.store)) return undefined;
     // Only this node has changed the key recently, so it takes over the key.

@@ -2,11 +2,11 @@ import type { ProposerId } from "@quorate/synod";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { PeerChannelHandler } from "../api/relay.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 
 export interface PeerChannelReceiverOptions {
   readonly process: ProposerId;
-  readonly currentConfiguration: Pick<ConfigurationInForce, "context" | "memberOf">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "context" | "memberOf">;
   readonly clock: Clock;
   readonly handler: PeerChannelHandler | undefined;
 }

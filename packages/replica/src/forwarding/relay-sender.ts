@@ -1,8 +1,8 @@
-import { levelOf, memberWith, votersOf } from "@quorate/membership";
+import { levelOf, findMember, votersOf } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { PeerChannel } from "../api/relay.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
 import { isNear } from "./preference.ts";
@@ -10,7 +10,7 @@ import { isNear } from "./preference.ts";
 export interface PeerChannelSenderOptions {
   readonly self: StoreId;
   readonly exchange: Pick<Exchange, "forward" | "notify" | "lastAttempt">;
-  readonly currentConfiguration: Pick<ConfigurationInForce, "configuration" | "context">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "context">;
   readonly peers: Peers;
   readonly clock: Clock;
   readonly isContended: PeerChannel["isContended"];
@@ -103,7 +103,7 @@ export class PeerChannelSender implements PeerChannel {
 
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
     const { exchange, currentConfiguration, peers, clock } = this.#options;
-    const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
+    const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
     const process = peers.processOf(store);
     const sentAtMs = clock.now();
     const isVoter = member !== undefined && member.role === undefined;
@@ -130,7 +130,7 @@ export class PeerChannelSender implements PeerChannel {
 
   ask(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
     const { exchange, currentConfiguration, peers, clock } = this.#options;
-    const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
+    const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
     const process = peers.processOf(store);
     if (this.#isClosed || member === undefined || process === undefined || !peers.supports(store, "relay")) {
       return Promise.resolve(undefined);
@@ -211,7 +211,7 @@ export class PeerChannelSender implements PeerChannel {
     }
     // A healthy coordinator sends nothing while it processes a request, so probe it for liveness.
     for (const store of quiet) {
-      const member = currentConfiguration.configuration && memberWith(currentConfiguration.configuration, store);
+      const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
       if (member !== undefined) exchange.notify(member, currentConfiguration.context(), { kind: "probe" });
     }
   }

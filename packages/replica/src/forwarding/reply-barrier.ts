@@ -1,14 +1,14 @@
-import { memberWith } from "@quorate/membership";
+import { findMember } from "@quorate/membership";
 import { type Ballot, sameBallot } from "@quorate/synod";
 import type { Exchange } from "../rounds/exchange.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { Peers } from "../rounds/peers.ts";
 import type { Clock } from "../api/ports.ts";
 import { forwardTimeoutsOf } from "./preference.ts";
 
 export interface ReplyBarrierOptions {
   readonly exchange: Exchange;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly peers: Peers;
   readonly clock: Clock;
 }
@@ -37,7 +37,7 @@ export class ReplyBarrier {
     const { exchange, currentConfiguration, peers, clock } = this.#options;
     const store = peers.storeOf(ballot.proposer);
     const { configuration } = currentConfiguration;
-    const member = store && configuration && memberWith(configuration, store);
+    const member = store && configuration && findMember(configuration, store);
     if (member === undefined) return Promise.resolve();
     const { leastMs, typicalMs } = peers.forwardLatencyOf(member.store);
     // Use the longest timeout: there is no alternative to waiting, and an unknown outcome is worse for the client than

@@ -12,8 +12,8 @@ const accept = (key: string, counter: number): FencedBody => ({
 });
 
 /** Returns the notifications among the responses. Each names the range of store batches that it covers. */
-function rowOf(answers: readonly ResponseBody[]): readonly AcceptNotification[] {
-  return answers.flatMap((answer) => (answer.kind === "told" ? [answer] : []));
+function notificationsIn(responses: readonly ResponseBody[]): readonly AcceptNotification[] {
+  return responses.flatMap((response) => (response.kind === "told" ? [response] : []));
 }
 
 describe("AcceptPublisher", () => {
@@ -26,9 +26,9 @@ describe("AcceptPublisher", () => {
     const second = test.request(follow(2), test.first);
     test.request(accept("b", 6), test.first);
     await test.clock.settle();
-    const told = [...rowOf(first), ...rowOf(second)];
-    expect(told.flatMap(({ keys }) => keys)).toEqual(["a", "b"]);
-    expect(told.filter(({ keys, after, upTo }) => keys.length > 0 && after >= upTo)).toEqual([]);
+    const notifications = [...notificationsIn(first), ...notificationsIn(second)];
+    expect(notifications.flatMap(({ keys }) => keys)).toEqual(["a", "b"]);
+    expect(notifications.filter(({ keys, after, upTo }) => keys.length > 0 && after >= upTo)).toEqual([]);
   });
 
   it("keeps the wider range if an older request for a narrower one arrives late", async () => {
@@ -39,6 +39,6 @@ describe("AcceptPublisher", () => {
     await test.clock.settle();
     test.request(accept("x", 5), test.first);
     await test.clock.settle();
-    expect(rowOf(late).flatMap(({ keys }) => keys)).toEqual(["x"]);
+    expect(notificationsIn(late).flatMap(({ keys }) => keys)).toEqual(["x"]);
   });
 });

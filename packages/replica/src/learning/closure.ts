@@ -2,7 +2,7 @@
  * A step from one learned state of a key to the next. A barrier is a point at which the learner has caught up with all
  * earlier writes; barriers are numbered in the order in which they begin.
  */
-export interface Step {
+export interface StateTransition {
   /** The transaction whose write the step includes. Undefined if the step consists of single-key writes. */
   readonly transaction: string | undefined;
   /** Whether intermediate states were missed, so that the step may also include writes of unknown transactions. */
@@ -14,7 +14,7 @@ export interface Step {
 }
 
 /** The list that contains a step, and the step's index in it. */
-type Place = readonly [steps: readonly Step[], index: number];
+type TransitionRef = readonly [steps: readonly StateTransition[], index: number];
 
 /**
  * Determines which steps cannot yet be published after barrier `ended`, because they could expose part of a transaction
@@ -25,26 +25,31 @@ type Place = readonly [steps: readonly Step[], index: number];
  * is held back if it may include an incomplete transaction, follows a held step of its key, or may share a transaction
  * with a held step.
  */
-export function heldBack(lists: Iterable<readonly Step[]>, ended: number): ReadonlyMap<readonly Step[], number> {
-  const places = [...lists].flatMap((steps) => steps.map((_, index): Place => [steps, index]));
-  const exact = places.filter((place) => !stepAt(place).isGap && stepAt(place).transaction !== undefined);
-  const gaps = places.filter((place) => stepAt(place).isGap);
-  const siblings = Map.groupBy(exact, (place) => stepAt(place).transaction);
-  const due = gaps.filter((place) => stepAt(place).to >= ended);
-  for (const all of siblings.values()) if (all.every((place) => stepAt(place).to >= ended)) due.push(all[0] as Place);
+export function selectHeldBack(
+  lists: Iterable<readonly StateTransition[]>,
+  ended: number,
+): ReadonlyMap<readonly StateTransition[], number> {
+  const refs = [...lists].flatMap((steps) => steps.map((_, index): TransitionRef => [steps, index]));
+  const exact = refs.filter((ref) => !stepAt(ref).isGap && stepAt(ref).transaction !== undefined);
+  const gaps = refs.filter((ref) => stepAt(ref).isGap);
+  const siblings = Map.groupBy(exact, (ref) => stepAt(ref).transaction);
+  const due = gaps.filter((ref) => stepAt(ref).to >= ended);
+  for (const all of siblings.values())
+    if (all.every((ref) => stepAt(ref).to >= ended)) due.push(all[0] as TransitionRef);
   for (const sorted of [exact, gaps]) sorted.sort((a, b) => stepAt(a).to - stepAt(b).to);
-  const holdSince = (sorted: Place[], barrier: number): void => {
-    while (sorted.length > 0 && stepAt(sorted.at(-1) as Place).to >= barrier) due.push(sorted.pop() as Place);
+  const holdBackSince = (sorted: TransitionRef[], barrier: number): void => {
+    while (sorted.length > 0 && stepAt(sorted.at(-1) as TransitionRef).to >= barrier)
+      due.push(sorted.pop() as TransitionRef);
   };
-  const held = new Map<readonly Step[], number>();
-  for (let place = due.pop(); place !== undefined; place = due.pop()) {
-    const [steps, index] = place;
+  const held = new Map<readonly StateTransition[], number>();
+  for (let ref = due.pop(); ref !== undefined; ref = due.pop()) {
+    const [steps, index] = ref;
     const before = held.get(steps) ?? steps.length;
     if (index >= before) continue;
     held.set(steps, index);
     for (const { transaction, isGap, from } of steps.slice(index, before)) {
-      if (isGap) holdSince(exact, from);
-      if (isGap || transaction !== undefined) holdSince(gaps, from);
+      if (isGap) holdBackSince(exact, from);
+      if (isGap || transaction !== undefined) holdBackSince(gaps, from);
       for (const sibling of siblings.get(transaction) ?? []) due.push(sibling);
       siblings.delete(transaction);
     }
@@ -52,6 +57,6 @@ export function heldBack(lists: Iterable<readonly Step[]>, ended: number): Reado
   return held;
 }
 
-function stepAt([steps, index]: Place): Step {
-  return steps[index] as Step;
+function stepAt([steps, index]: TransitionRef): StateTransition {
+  return steps[index] as StateTransition;
 }

@@ -5,25 +5,25 @@ import { type Content, decodeContent } from "../content/envelope.ts";
  * Decodes a register's content. Returns undefined if it has no revision, because it was not written since its creation
  * or garbage collection. Also returns undefined for undecodable bytes; a read of the key reports that error.
  */
-export function contentOf(value: Uint8Array): Content | undefined {
+export function tryDecodeContent(value: Uint8Array): Content | undefined {
   try {
-    return unlessBlank(decodeContent(value));
+    return undefinedIfBlank(decodeContent(value));
   } catch {
     return undefined;
   }
 }
 
 /** Returns undefined for a content that has neither a revision nor a lock. */
-export function unlessBlank(content: Content): Content | undefined {
-  return isZeroBallot(content.ballot) && !isHeld(content) ? undefined : content;
+export function undefinedIfBlank(content: Content): Content | undefined {
+  return isZeroBallot(content.ballot) && !isLocked(content) ? undefined : content;
 }
 
 /** Whether a transaction has locked the register. It may have committed a write that `content` lacks (R23). */
-export function isHeld(content: Content | undefined): boolean {
-  return holderOf(content) !== undefined;
+export function isLocked(content: Content | undefined): boolean {
+  return lockOwnerOf(content) !== undefined;
 }
 
 /** Returns the id of the transaction that has locked the register. */
-export function holderOf(content: Content | undefined): string | undefined {
+export function lockOwnerOf(content: Content | undefined): string | undefined {
   return content?.transactionState?.lock?.transaction;
 }

@@ -2,15 +2,15 @@ import { type Ballot, type ProposerId, type StoreId, quorumOf } from "@quorate/s
 import { describe, expect, it } from "vitest";
 import { encodeEnvelope, emptyEnvelope } from "../content/envelope.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { Finder } from "./finder.ts";
+import { CommitDetector } from "./finder.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
-const at = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" as ProposerId });
+const ballotAt = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" as ProposerId });
 const valueAt = (counter: number, transaction?: string) => {
-  const content = { ...emptyEnvelope, ballot: at(counter), version: 1, payload: new Uint8Array(1) };
-  const hold = transaction === undefined ? undefined : { transaction, primaryKey: "h", attempt: 0 };
+  const content = { ...emptyEnvelope, ballot: ballotAt(counter), version: 1, payload: new Uint8Array(1) };
+  const lock = transaction === undefined ? undefined : { transaction, primaryKey: "h", attempt: 0 };
   return encodeEnvelope(
-    hold === undefined ? content : { ...content, transactionState: { lock: hold, commitRecord: undefined } },
+    lock === undefined ? content : { ...content, transactionState: { lock, commitRecord: undefined } },
   );
 };
 
@@ -21,44 +21,48 @@ interface Stores {
   readonly held: number;
   /** The epoch of that ballot, 1 unless given. */
   readonly heldEpoch?: number;
-  readonly shown: () => number;
+  readonly readCounter: () => number;
   /** The transaction that has locked the key, until a read resolves the lock. */
   readonly transaction?: string;
   /** The transaction that locks the key next, in the round that releases it. */
   readonly successor?: string;
 }
 
-function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stores) {
-  let holder = transaction;
+function createDetector({ held, heldEpoch = 1, readCounter, transaction, successor }: Stores) {
+  let lockOwner = transaction;
   const clock = createManualClock();
   const learned: number[] = [];
   const asked: string[] = [];
-  const epochOf = (epoch: number, stores: readonly StoreId[]) => ({
+  const quorumContextAt = (epoch: number, stores: readonly StoreId[]) => ({
     context: { cluster: "c", epoch, configuration: String(epoch) },
     members: [],
     quorum: quorumOf(stores),
     since: epoch,
   });
-  let electorate = epochOf(1, [a, b, c]);
-  const finder = new Finder({
+  let quorumContext = quorumContextAt(1, [a, b, c]);
+  const finder = new CommitDetector({
     host: {
       cachedRegisterOf: () => ({
-        promised: at(held),
-        accepted: { ...at(held), epoch: heldEpoch },
-        value: valueAt(held, holder),
+        promised: ballotAt(held),
+        accepted: { ...ballotAt(held), epoch: heldEpoch },
+        value: valueAt(held, lockOwner),
       }),
     },
-    inForce: { dataElectorate: () => electorate },
+    currentConfiguration: { dataQuorumContext: () => quorumContext },
     rounds: {
       read: () => {
         asked.push("read");
-        return Promise.resolve({ kind: "value", accepted: at(shown()), value: valueAt(shown(), holder) });
+        return Promise.resolve({
+          kind: "value",
+          accepted: ballotAt(readCounter()),
+          value: valueAt(readCounter(), lockOwner),
+        });
       },
     },
     ballots: { observeBallot: () => true },
-    released: () => {
+    waitForUnlock: () => {
       asked.push("end");
-      holder = successor;
+      lockOwner = successor;
       return Promise.resolve();
     },
     proposer: {
@@ -69,7 +73,7 @@ function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stor
       },
     },
     clock,
-    isNews: () => true,
+    isUnseen: () => true,
     position: () => 0,
     learn: (_, { accepted }) => {
       learned.push(accepted.counter);
@@ -77,26 +81,26 @@ function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stor
     },
   });
   const adopt = (epoch: number, stores: readonly StoreId[]): void => {
-    electorate = epochOf(epoch, stores);
+    quorumContext = quorumContextAt(epoch, stores);
   };
   return { finder, clock, learned, asked, adopt };
 }
 
 describe("CommitDetector", () => {
   it("learns a value only once a quorum has reported the same ballot", () => {
-    const { finder, learned } = finderWith({ held: 5, shown: () => 5 });
-    finder.told(a, "k", at(5));
-    finder.told(a, "k", at(5));
-    finder.told(b, "k", at(4));
+    const { finder, learned } = createDetector({ held: 5, readCounter: () => 5 });
+    finder.onAcceptReported(a, "k", ballotAt(5));
+    finder.onAcceptReported(a, "k", ballotAt(5));
+    finder.onAcceptReported(b, "k", ballotAt(4));
     expect(learned).toEqual([]);
-    finder.told(c, "k", at(5));
+    finder.onAcceptReported(c, "k", ballotAt(5));
     expect(learned).toEqual([5]);
     expect(finder.size).toBe(0);
   });
 
   it("reads the key after a timeout if the local store lacks the reported value", async () => {
-    const { finder, clock, learned, asked } = finderWith({ held: 4, shown: () => 5 });
-    for (const store of [b, c]) finder.told(store, "k", at(5));
+    const { finder, clock, learned, asked } = createDetector({ held: 4, readCounter: () => 5 });
+    for (const store of [b, c]) finder.onAcceptReported(store, "k", ballotAt(5));
     await clock.advance(90);
     expect(asked).toEqual([]);
     await clock.advance(100);
@@ -105,12 +109,12 @@ describe("CommitDetector", () => {
   });
 
   it("runs a round if a read does not return the reported ballot, which could still be chosen", async () => {
-    let shown = 4;
-    const { finder, clock, learned, asked } = finderWith({ held: 4, shown: () => shown });
-    finder.told(b, "k", at(5));
+    let readCounter = 4;
+    const { finder, clock, learned, asked } = createDetector({ held: 4, readCounter: () => readCounter });
+    finder.onAcceptReported(b, "k", ballotAt(5));
     await clock.advance(500);
     expect(asked).toEqual(["read"]);
-    shown = 6;
+    readCounter = 6;
     await clock.advance(1_000);
     expect([asked, learned]).toEqual([
       ["read", "round", "read"],
@@ -120,10 +124,10 @@ describe("CommitDetector", () => {
   });
 
   it("resolves a waiting caller once the key has been read", async () => {
-    const { finder, clock, asked } = finderWith({ held: 4, shown: () => 5 });
-    finder.told(b, "k", at(5));
+    const { finder, clock, asked } = createDetector({ held: 4, readCounter: () => 5 });
+    finder.onAcceptReported(b, "k", ballotAt(5));
     let isSettled = false;
-    void finder.settled(() => true).then(() => (isSettled = true));
+    void finder.waitUntilLearned(() => true).then(() => (isSettled = true));
     await clock.settle();
     expect(isSettled).toBe(false);
     await clock.advance(200);
@@ -131,31 +135,36 @@ describe("CommitDetector", () => {
   });
 
   it("does not count reports from before a membership change toward a quorum", async () => {
-    const { finder, clock, learned, adopt } = finderWith({ held: 5, shown: () => 4 });
-    finder.told(a, "k", at(5));
+    const { finder, clock, learned, adopt } = createDetector({ held: 5, readCounter: () => 4 });
+    finder.onAcceptReported(a, "k", ballotAt(5));
     adopt(2, [a]);
     await clock.advance(200);
     expect(learned).toEqual([4]);
   });
 
   it("ignores reports of ballots from a later epoch", () => {
-    const { finder, learned } = finderWith({ held: 5, heldEpoch: 2, shown: () => 5 });
-    for (const store of [a, b]) finder.told(store, "k", { ...at(5), epoch: 2 });
+    const { finder, learned } = createDetector({ held: 5, heldEpoch: 2, readCounter: () => 5 });
+    for (const store of [a, b]) finder.onAcceptReported(store, "k", { ...ballotAt(5), epoch: 2 });
     expect([learned, finder.size]).toEqual([[], 0]);
   });
 
   it("keeps a caller waiting while the key is locked, because the transaction may have committed", async () => {
-    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t" });
-    for (const store of [a, b]) finder.told(store, "k", at(5));
-    void finder.settled(() => true).then(() => asked.push("settled"));
+    const { finder, clock, asked } = createDetector({ held: 5, readCounter: () => 5, transaction: "t" });
+    for (const store of [a, b]) finder.onAcceptReported(store, "k", ballotAt(5));
+    void finder.waitUntilLearned(() => true).then(() => asked.push("settled"));
     await clock.advance(200);
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 0]);
   });
 
   it("resolves a waiting caller when the next transaction takes the lock, and keeps tracking the key", async () => {
-    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t", successor: "u" });
-    for (const store of [a, b]) finder.told(store, "k", at(5));
-    void finder.settled(() => true).then(() => asked.push("settled"));
+    const { finder, clock, asked } = createDetector({
+      held: 5,
+      readCounter: () => 5,
+      transaction: "t",
+      successor: "u",
+    });
+    for (const store of [a, b]) finder.onAcceptReported(store, "k", ballotAt(5));
+    void finder.waitUntilLearned(() => true).then(() => asked.push("settled"));
     await clock.advance(150);
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 1]);
   });
@@ -168,9 +177,9 @@ describe("waiting for a key that fewer than a quorum have reported", () => {
   ])(
     "reads the key immediately only if reports may have been lost: $mayLackReports",
     async ({ mayLackReports, expected }) => {
-      const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5 });
-      finder.told(a, "k", at(5));
-      void finder.settled(() => true, mayLackReports).then(() => asked.push("settled"));
+      const { finder, clock, asked } = createDetector({ held: 5, readCounter: () => 5 });
+      finder.onAcceptReported(a, "k", ballotAt(5));
+      void finder.waitUntilLearned(() => true, mayLackReports).then(() => asked.push("settled"));
       await clock.settle();
       expect(asked).toEqual(expected);
     },

@@ -1,34 +1,34 @@
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Part } from "../listing/page-requests.ts";
+import type { PassRequest } from "../listing/page-requests.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { Follower } from "./follower.ts";
-import { Gate } from "./gate.ts";
-import { Payloads } from "./payloads.ts";
+import { RangeLearner } from "./follower.ts";
+import { Semaphore } from "./gate.ts";
+import { PayloadCache } from "./payloads.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 
 /** Creates a learner for an empty range. `runs` holds the current notification run of each subscribed member. */
-function followerWith(runs: Map<StoreId, number>) {
+function createRangeLearner(runs: Map<StoreId, number>) {
   const clock = createManualClock();
-  const parts: Part[] = [];
+  const parts: PassRequest[] = [];
   const settled: string[] = [];
   const lacksReports: (boolean | undefined)[] = [];
   let [echo, answered] = [1, 1];
-  let isCut = false;
-  const follower = new Follower({
+  let isPartitioned = false;
+  const follower = new RangeLearner({
     range: { from: "x", end: "y" },
     number: 1,
     streams: {
       runs: () => new Map(runs),
-      isHeard: (store, run, number) => runs.get(store) === run && number <= answered,
+      hasAcknowledged: (store, run, number) => runs.get(store) === run && number <= answered,
       hasQuorum: () => runs.size >= 2,
-      isPossible: true,
-      echo: () => ++echo,
+      isSupported: true,
+      requestAcknowledgement: () => ++echo,
     },
-    finder: {
+    commitDetector: {
       read: () => {},
-      settled: (_, mayLackReports) => {
+      waitUntilLearned: (_, mayLackReports) => {
         lacksReports.push(mayLackReports);
         settled.push("settled");
         return Promise.resolve();
@@ -36,15 +36,15 @@ function followerWith(runs: Map<StoreId, number>) {
       size: 0,
     },
     lister: {
-      pass: (_, part) => {
+      scanQuorum: (_, part) => {
         parts.push(part);
-        if (isCut) return Promise.reject(new Error("no quorum"));
+        if (isPartitioned) return Promise.reject(new Error("no quorum"));
         return Promise.resolve({ found: [], upTo: undefined, stores: [a, b] });
       },
     },
-    payloads: new Payloads(1_000),
+    payloads: new PayloadCache(1_000),
     proposals: { get: () => undefined },
-    passes: new Gate(1),
+    scanSlots: new Semaphore(1),
     clock,
     nextPosition: () => 1,
     position: () => 0,
@@ -52,79 +52,89 @@ function followerWith(runs: Map<StoreId, number>) {
   });
   onTestFinished(() => follower.stop());
   follower.start();
-  const answer = async () => {
+  const acknowledgeEcho = async () => {
     answered = echo;
-    follower.look();
+    follower.wake();
     await clock.settle();
   };
-  const cut = (isNow: boolean): void => {
-    isCut = isNow;
+  const setPartitioned = (isNow: boolean): void => {
+    isPartitioned = isNow;
   };
-  return { follower, clock, parts, settled, lacksReports, answer, cut };
+  return { follower, clock, parts, settled, lacksReports, answer: acknowledgeEcho, cut: setPartitioned };
 }
 
 describe("RangeLearner", () => {
   it("scans only the members that have acknowledged the subscription", async () => {
-    const { clock, parts } = followerWith(new Map([a, b].map((store) => [store, 1])));
+    const { clock, parts } = createRangeLearner(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     expect([a, b, c].map((store) => parts[0]?.among?.(store))).toEqual([true, true, false]);
   });
 
   it("assumes that reports may be missing after a scan, but not after a subscription round trip", async () => {
-    const { follower, clock, lacksReports, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
+    const {
+      follower,
+      clock,
+      lacksReports,
+      answer: acknowledgeEcho,
+    } = createRangeLearner(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
-    follower.mark(
+    follower.requestProgress(
       () => {},
       () => true,
     );
     await clock.settle();
-    await answer();
+    await acknowledgeEcho();
     expect(lacksReports).toEqual([true, false]);
   });
 
   it("rescans after a notification gap at a scanned member, but not at any other member", async () => {
     const runs = new Map([a, b, c].map((store) => [store, 1]));
-    const { follower, clock, parts } = followerWith(runs);
+    const { follower, clock, parts } = createRangeLearner(runs);
     await clock.advance(1_000);
     runs.set(c, 2);
-    follower.look();
+    follower.wake();
     await clock.advance(1_000);
     expect(parts).toHaveLength(1);
     runs.set(b, 2);
-    follower.look();
+    follower.wake();
     await clock.advance(1_000);
     expect(parts).toHaveLength(2);
   });
 
   it("grants a progress request once the members have responded and their reports are resolved", async () => {
-    const { follower, clock, settled, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
+    const {
+      follower,
+      clock,
+      settled,
+      answer: acknowledgeEcho,
+    } = createRangeLearner(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     settled.length = 0;
     let isGranted = false;
-    follower.mark(
+    follower.requestProgress(
       () => (isGranted = true),
       () => true,
     );
     await clock.advance(1_000);
     expect([isGranted, settled]).toEqual([false, []]);
-    await answer();
+    await acknowledgeEcho();
     expect([isGranted, settled]).toEqual([true, ["settled"]]);
   });
 
   it("drops the progress requests of watchers that left while there was no quorum", async () => {
-    const { follower, clock, cut } = followerWith(new Map());
-    cut(true);
+    const { follower, clock, cut: setPartitioned } = createRangeLearner(new Map());
+    setPartitioned(true);
     const granted: string[] = [];
-    follower.mark(
+    follower.requestProgress(
       () => granted.push("gone"),
       () => false,
     );
-    follower.mark(
+    follower.requestProgress(
       () => granted.push("there"),
       () => true,
     );
     await clock.advance(1_000);
-    cut(false);
+    setPartitioned(false);
     await clock.advance(1_000);
     expect(granted).toEqual(["there"]);
   });

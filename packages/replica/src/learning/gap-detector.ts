@@ -3,7 +3,7 @@ import type { AcceptNotification } from "../api/frame.ts";
 type Batches = Pick<AcceptNotification, "after" | "upTo" | "number">;
 
 /** A notification that is missing for this long is considered lost rather than reordered. */
-const overtakenMs = 200;
+const reorderWindowMs = 200;
 
 /** The maximum number of notifications buffered after a gap. Beyond it, the missing ones are considered lost. */
 const aheadMax = 64;
@@ -16,7 +16,7 @@ export class GapDetector {
   #run: number;
   /** The notifications received after a gap. */
   #ahead: Batches[] = [];
-  #holeSinceMs = 0;
+  #gapSinceMs = 0;
 
   /** `nextRun` returns a unique id for each gap-free run of notifications. */
   constructor(nextRun: () => number) {
@@ -35,25 +35,25 @@ export class GapDetector {
   }
 
   /** Processes a notification. Returns true if `number` or `run` changed. */
-  take(told: Batches, nowMs: number): boolean {
+  receive(notification: Batches, nowMs: number): boolean {
     const [number, run] = [this.#number, this.#run];
     // Newer batches under an outdated subscription may omit keys of the current range.
-    if (told.number < number && told.upTo > (this.#upTo ?? 0)) this.restart();
-    if (this.#upTo === undefined || told.after <= this.#upTo) {
-      this.#extend(told);
-      this.#close();
+    if (notification.number < number && notification.upTo > (this.#upTo ?? 0)) this.restart();
+    if (this.#upTo === undefined || notification.after <= this.#upTo) {
+      this.#extend(notification);
+      this.#applyContiguous();
     } else {
-      if (this.#ahead.length === 0) this.#holeSinceMs = nowMs;
-      this.#ahead.push(told);
-      if (this.#ahead.length > aheadMax) this.#skip();
+      if (this.#ahead.length === 0) this.#gapSinceMs = nowMs;
+      this.#ahead.push(notification);
+      if (this.#ahead.length > aheadMax) this.#skipGap();
     }
     return this.#number !== number || this.#run !== run;
   }
 
   /** Skips a gap that has been open for too long. Returns true if there was one. */
-  look(nowMs: number): boolean {
-    if (this.#ahead.length === 0 || nowMs - this.#holeSinceMs < overtakenMs) return false;
-    this.#skip();
+  expireGap(nowMs: number): boolean {
+    if (this.#ahead.length === 0 || nowMs - this.#gapSinceMs < reorderWindowMs) return false;
+    this.#skipGap();
     return true;
   }
 
@@ -73,7 +73,7 @@ export class GapDetector {
   }
 
   /** Applies the buffered notifications that are now contiguous. */
-  #close(): void {
+  #applyContiguous(): void {
     for (let next = this.#next(); next !== undefined; next = this.#next()) this.#extend(next);
   }
 
@@ -83,7 +83,7 @@ export class GapDetector {
   }
 
   /** Starts a new run after the last gap. */
-  #skip(): void {
+  #skipGap(): void {
     const last = this.#ahead.reduce((a, b) => (a.upTo > b.upTo ? a : b));
     this.restart();
     this.#extend(last);

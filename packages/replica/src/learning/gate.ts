@@ -1,10 +1,10 @@
 /** Limits the number of concurrent tasks. The others wait in FIFO order. */
-export class Gate {
+export class Semaphore {
   #free: number;
   readonly #waiting: (() => void)[] = [];
 
-  constructor(atOnce: number) {
-    this.#free = atOnce;
+  constructor(permits: number) {
+    this.#free = permits;
   }
 
   async run<Result>(task: () => Promise<Result>): Promise<Result> {

@@ -5,7 +5,7 @@ import { encodeText } from "../content/text.ts";
 import { type TestNode, reconfigure, seededRandom } from "../test-support/cluster.test-support.ts";
 import { unreliableTransport } from "../test-support/unreliable.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { type Witness, witness } from "./watching.test-support.ts";
+import { type WatchRecorder, recordWatch } from "./watching.test-support.ts";
 
 let cluster: VirtualCluster;
 let [a, b, c] = [] as unknown as [TestNode, TestNode, TestNode];
@@ -16,31 +16,31 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const named = (index: number) => `x${String(index).padStart(2, "0")}`;
-const keys = Array.from({ length: 20 }, (_, index) => named(index));
+const keyAt = (index: number) => `x${String(index).padStart(2, "0")}`;
+const keys = Array.from({ length: 20 }, (_, index) => keyAt(index));
 
-const synced = async (node: TestNode, prefix = "x"): Promise<Witness> => {
-  const seen = witness(node, prefix);
-  await cluster.until("the synced event", () => seen.told.includes("synced"));
+const watchUntilSynced = async (node: TestNode, prefix = "x"): Promise<WatchRecorder> => {
+  const seen = recordWatch(node, prefix);
+  await cluster.until("the synced event", () => seen.eventLog.includes("synced"));
   return seen;
 };
 
 /** Returns each key with its current revision, according to a list request. */
-const listed = async (node: TestNode) => {
+const listRevisions = async (node: TestNode) => {
   const query = { from: "x", end: "y", entriesMax: 1_000, bytesMax: 1_000_000 };
   const { entries } = await node.replica.list(query, cluster.now() + 5_000);
   return entries.map(({ key, current }) => `${key} ${current.revision}`).join();
 };
 
 /** Returns each key with its latest revision, according to a watch's events. */
-const last = ({ revisions, state }: Witness) =>
+const watchedRevisions = ({ revisions, state }: WatchRecorder) =>
   [...new Map(revisions)]
     .filter(([key]) => state.has(key))
     .map((each) => each.join(" "))
     .toSorted()
     .join();
 
-const expectGrowing = ({ revisions }: Witness) => {
+const expectIncreasingRevisions = ({ revisions }: WatchRecorder) => {
   const highest = new Map<string, readonly number[]>();
   for (const [key, revision] of revisions) {
     const [epoch = 0, counter = 0] = revision.split(".").map(Number);
@@ -55,30 +55,30 @@ describe("watch", () => {
   it("delivers the existing keys, then a synced event, then later changes", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
     await cluster.remove(a, "x07");
-    const seen = await synced(b);
-    const there = keys.filter((key) => key !== "x07").map((key) => `${key}=old`);
-    expect(seen.told.toSorted()).toEqual(["synced", ...there]);
-    expect(seen.told.at(-1)).toBe("synced");
+    const seen = await watchUntilSynced(b);
+    const existing = keys.filter((key) => key !== "x07").map((key) => `${key}=old`);
+    expect(seen.eventLog.toSorted()).toEqual(["synced", ...existing]);
+    expect(seen.eventLog.at(-1)).toBe("synced");
     await cluster.put(a, "x03", "new");
     await cluster.put(b, "y", "not watched");
     await cluster.remove(a, "x04");
     await cluster.put(a, "x07", "again");
-    await cluster.until("the changes", () => seen.told.includes("x07=again"));
-    expect(seen.told.slice(keys.length)).toEqual(["x03=new", "-x04", "x07=again"]);
+    await cluster.until("the changes", () => seen.eventLog.includes("x07=again"));
+    expect(seen.eventLog.slice(keys.length)).toEqual(["x03=new", "-x04", "x07=again"]);
   });
 
   it("delivers only the changes of its key when watching a single key", async () => {
-    const seen = witness(b, { from: "k", end: keyAfter("k") });
-    await cluster.until("the synced event", () => seen.told.includes("synced"));
+    const seen = recordWatch(b, { from: "k", end: keyAfter("k") });
+    await cluster.until("the synced event", () => seen.eventLog.includes("synced"));
     await cluster.put(a, "k0", "another");
     await cluster.put(a, "k", "1");
-    await cluster.until("the change", () => seen.told.includes("k=1"));
-    expect(seen.told).toEqual(["synced", "k=1"]);
+    await cluster.until("the change", () => seen.eventLog.includes("k=1"));
+    expect(seen.eventLog).toEqual(["synced", "k=1"]);
   });
 
   it("converges to the latest state of every key under continuous message loss", async () => {
     const random = seededRandom(5);
-    const seen = await Promise.all([a, b, c].map((node) => synced(node)));
+    const seen = await Promise.all([a, b, c].map((node) => watchUntilSynced(node)));
     cluster.network.filter(() => (random.uint32() % 100 < 10 ? "drop" : "deliver"));
     for (let round = 0; round < 15; round++) {
       const writes = keys.map(async (key, index) => {
@@ -90,13 +90,13 @@ describe("watch", () => {
     }
     cluster.network.filter(undefined);
     for (const each of seen) {
-      await cluster.until("the last state", async () => last(each) === (await listed(a)));
-      expectGrowing(each);
+      await cluster.until("the last state", async () => watchedRevisions(each) === (await listRevisions(a)));
+      expectIncreasingRevisions(each);
     }
   });
 
   it("misses no write made while a member is down or after it restarts", async () => {
-    const seen = await synced(a);
+    const seen = await watchUntilSynced(a);
     c.crash();
     await cluster.put(b, "x01", "without c");
     await cluster.until("the change", () => seen.state.get("x01") === "without c");
@@ -111,100 +111,100 @@ describe("watch", () => {
 
   it("continues across a membership change", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
-    const seen = await synced(a);
+    const seen = await watchUntilSynced(a);
     const d = await cluster.add("d");
     await Promise.all([reconfigure(a, [a, b, d]), ...keys.slice(0, 10).map((key) => cluster.put(a, key, "meanwhile"))]);
     await cluster.put(d, "x11", "behind it");
     await cluster.remove(d, "x12");
-    await cluster.until("the last state", async () => last(seen) === (await listed(d)));
-    expectGrowing(seen);
+    await cluster.until("the last state", async () => watchedRevisions(seen) === (await listRevisions(d)));
+    expectIncreasingRevisions(seen);
   });
 
   it("fails with NOT_A_MEMBER when its node is removed, and with DRAINING when it drains", async () => {
-    const seen = await synced(c);
+    const seen = await watchUntilSynced(c);
     await reconfigure(a, [a, b]);
     await cluster.until("the end", () => seen.error !== undefined);
     expect(seen.error).toMatchObject({ reason: "NOT_A_MEMBER" });
-    const other = await synced(b);
+    const other = await watchUntilSynced(b);
     void b.replica.drain(cluster.now());
     await cluster.until("the end", () => other.error !== undefined);
     expect(other.error).toMatchObject({ reason: "DRAINING" });
   });
 
   it("delivers only the latest state of each key to a consumer that paused", async () => {
-    const seen = await synced(b);
+    const seen = await watchUntilSynced(b);
     await cluster.put(a, "x00", "0");
-    await cluster.until("the first change", () => seen.told.length === 2);
-    seen.rest(true);
+    await cluster.until("the first change", () => seen.eventLog.length === 2);
+    seen.setPaused(true);
     await cluster.put(a, "x00", "taken still");
-    await cluster.until("the last event before the pause", () => seen.told.length === 3);
+    await cluster.until("the last event before the pause", () => seen.eventLog.length === 3);
     for (let round = 1; round <= 5; round++) await Promise.all(keys.map((key) => cluster.put(a, key, `${round}`)));
     await cluster.put(a, "x-short-lived", "1");
     await cluster.remove(a, "x-short-lived");
     await cluster.remove(a, "x00");
-    seen.rest(false);
-    await cluster.until("all of it", () => seen.told.includes("-x00"));
-    expect(seen.told.slice(3).toSorted()).toEqual(["-x00", ...keys.slice(1).map((key) => `${key}=5`)]);
+    seen.setPaused(false);
+    await cluster.until("all of it", () => seen.eventLog.includes("-x00"));
+    expect(seen.eventLog.slice(3).toSorted()).toEqual(["-x00", ...keys.slice(1).map((key) => `${key}=5`)]);
   });
 
   it("delivers a progress event only after all writes acknowledged before the progress request", async () => {
-    const seen = await synced(a);
+    const seen = await watchUntilSynced(a);
     // Drop all accept notifications, so that the watching node is not notified of the write.
-    const isTelling = (frame: Frame) => frame.messages.some(({ body }) => body.kind === "told");
-    cluster.network.filter((frame) => (isTelling(frame) ? "drop" : "deliver"));
+    const isNotification = (frame: Frame) => frame.messages.some(({ body }) => body.kind === "told");
+    cluster.network.filter((frame) => (isNotification(frame) ? "drop" : "deliver"));
     await cluster.put(b, "x01", "acknowledged");
     seen.watch.progress();
     await cluster.until("patience", () => cluster.now() % 500 < 10);
     cluster.network.filter(undefined);
-    await cluster.until("progress", () => seen.told.includes("progress"));
-    expect(seen.told).toEqual(["synced", "x01=acknowledged", "progress"]);
+    await cluster.until("progress", () => seen.eventLog.includes("progress"));
+    expect(seen.eventLog).toEqual(["synced", "x01=acknowledged", "progress"]);
   });
 
   it("delivers unsolicited progress events every few seconds", async () => {
-    const seen = await synced(a);
-    await cluster.until("progress", () => seen.told.length === 3);
-    expect(seen.told).toEqual(["synced", "progress", "progress"]);
+    const seen = await watchUntilSynced(a);
+    await cluster.until("progress", () => seen.eventLog.length === 3);
+    expect(seen.eventLog).toEqual(["synced", "progress", "progress"]);
   });
 
   it("delivers all writes of a committed transaction, and none of an aborted one", async () => {
     await Promise.all(["x01", "x02"].map((key) => cluster.put(a, key, "before")));
-    const seen = await synced(b);
+    const seen = await watchUntilSynced(b);
     const write = (text: string) => new Map(["x01", "x02"].map((key) => [key, encodeText(text)]));
     const withDeadline = () => cluster.now() + 5_000;
     await a.replica.transact(["x01", "x02"], () => ({ writes: write("after"), output: undefined }), withDeadline());
     seen.watch.progress();
-    await cluster.until("progress", () => seen.told.includes("progress"));
-    expect(seen.told.slice(3).toSorted()).toEqual(["progress", "x01=after", "x02=after"]);
-    const refuse = () => {
+    await cluster.until("progress", () => seen.eventLog.includes("progress"));
+    expect(seen.eventLog.slice(3).toSorted()).toEqual(["progress", "x01=after", "x02=after"]);
+    const failTransaction = () => {
       throw new Error("no");
     };
-    await expect(a.replica.transact(["x01", "x02"], refuse, withDeadline())).rejects.toThrow("no");
+    await expect(a.replica.transact(["x01", "x02"], failTransaction, withDeadline())).rejects.toThrow("no");
     await cluster.put(a, "x03", "last");
-    await cluster.until("the last change", () => seen.told.includes("x03=last"));
-    expect(seen.told.slice(6)).toEqual(["x03=last"]);
+    await cluster.until("the last change", () => seen.eventLog.includes("x03=last"));
+    expect(seen.eventLog.slice(6)).toEqual(["x03=last"]);
   });
 
   it("delivers the missed changes when resumed on the same node", async () => {
     await Promise.all(keys.map((key) => cluster.put(a, key, "old")));
-    const before = await synced(b);
+    const before = await watchUntilSynced(b);
     before.watch.close();
     await cluster.put(a, "x01", "missed");
     await cluster.remove(a, "x02");
-    const after = witness(b, "x", { after: before.position });
-    await cluster.until("the synced event", () => after.told.includes("synced"));
-    expect(after.told).toEqual(["x01=missed", "-x02", "synced"]);
+    const after = recordWatch(b, "x", { after: before.position });
+    await cluster.until("the synced event", () => after.eventLog.includes("synced"));
+    expect(after.eventLog).toEqual(["x01=missed", "-x02", "synced"]);
   });
 
   it("starts with a reset when resumed with a position from another node or range", async () => {
     await cluster.put(a, "x01", "1");
-    const { position } = await synced(b);
+    const { position } = await watchUntilSynced(b);
     for (const [node, prefix] of [
       [a, "x"],
       [b, "x0"],
     ] as const) {
-      const after = witness(node, prefix, { after: position });
-      await cluster.until("the synced event", () => after.told.includes("synced"));
-      expect(after.told).toEqual(["reset", "x01=1", "synced"]);
+      const after = recordWatch(node, prefix, { after: position });
+      await cluster.until("the synced event", () => after.eventLog.includes("synced"));
+      expect(after.eventLog).toEqual(["reset", "x01=1", "synced"]);
     }
   });
 });
@@ -217,22 +217,22 @@ describe("watch on a cluster of 0.1.0 members, which send no accept notification
     const old = await startVirtualCluster(["a", "b", "c"], 23, {
       transport: (transport, clock) => unreliableTransport(transport, { clock, random, faults }),
     });
-    const asked = new Set<string>();
+    const sentKinds = new Set<string>();
     old.network.filter((frame) => {
-      for (const { body } of frame.messages) asked.add(body.kind);
+      for (const { body } of frame.messages) sentKinds.add(body.kind);
       return "deliver";
     });
     const [one, other] = old.nodes as [TestNode, TestNode];
     await old.put(one, "x01", "before");
-    const seen = witness(other, "x");
-    await old.until("the synced event", () => seen.told.includes("synced"));
+    const seen = recordWatch(other, "x");
+    await old.until("the synced event", () => seen.eventLog.includes("synced"));
     await old.put(one, "x02", "after");
     await old.remove(one, "x01");
-    await old.until("the changes", () => seen.told.length === 4);
+    await old.until("the changes", () => seen.eventLog.length === 4);
     seen.watch.progress();
-    await old.until("progress", () => seen.told.includes("progress"));
-    expect(seen.told).toEqual(["x01=before", "synced", "x02=after", "-x01", "progress"]);
-    expect(asked).not.toContain("follow");
+    await old.until("progress", () => seen.eventLog.includes("progress"));
+    expect(seen.eventLog).toEqual(["x01=before", "synced", "x02=after", "-x01", "progress"]);
+    expect(sentKinds).not.toContain("follow");
     await old.close();
   });
 });

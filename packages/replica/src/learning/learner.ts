@@ -4,35 +4,35 @@ import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { OperationError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import { hasTransactionState, hasStamp } from "../content/envelope.ts";
-import { contentOf } from "./contents.ts";
-import { Follower, type FollowerOptions } from "./follower.ts";
-import { Gate } from "./gate.ts";
-import { Payloads } from "./payloads.ts";
-import { Proposals } from "./proposals.ts";
-import { RangeIndex, hullOf, isSingle } from "./range-index.ts";
-import { Finder, type FinderOptions } from "./finder.ts";
+import { tryDecodeContent } from "./contents.ts";
+import { RangeLearner, type RangeLearnerOptions } from "./follower.ts";
+import { Semaphore } from "./gate.ts";
+import { PayloadCache } from "./payloads.ts";
+import { ProposalCache } from "./proposals.ts";
+import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
+import { CommitDetector, type CommitDetectorOptions } from "./finder.ts";
 import { Streams, type StreamsOptions } from "./streams.ts";
-import { type Chosen, type Known, isSameContent } from "./view.ts";
+import { type Chosen, type KeyState, isSameContent } from "./view.ts";
 import { Watcher } from "./watcher.ts";
 
 export interface LearnerOptions
-  extends Pick<FinderOptions, "rounds" | "ballots" | "released" | "proposer" | "clock">,
+  extends Pick<CommitDetectorOptions, "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
     Pick<StreamsOptions, "exchange" | "peers">,
-    Pick<FollowerOptions, "lister"> {
+    Pick<RangeLearnerOptions, "lister"> {
   readonly process: ProposerId;
   readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "registerOf">;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
 }
 
 /** A range that is or was recently watched, with its watchers. */
-interface Followed {
+interface WatchedRange {
   /** Included in every position, so that a position is valid only for this range. */
   readonly id: number;
-  readonly follower: Follower;
+  readonly rangeLearner: RangeLearner;
   readonly watchers: Set<Watcher>;
   cancelEnd: (() => void) | undefined;
 }
@@ -41,10 +41,10 @@ interface Followed {
 const lingerMs = 30_000;
 
 /** The interval of unsolicited progress events. */
-const remindMs = 5_000;
+const progressIntervalMs = 5_000;
 
 /** The maximum number of ranges scanned at once. A membership change requires rescanning all of them. */
-const passesMax = 32;
+const concurrentScansMax = 32;
 
 /** The memory limit for payloads that watchers have not read yet, or may read again. */
 const payloadBytesMax = 64 * 1024 * 1024;
@@ -59,38 +59,38 @@ const proposalBytesMax = 16 * 1024 * 1024;
 export class Learner {
   readonly #options: LearnerOptions;
   readonly #streams: Streams;
-  readonly #finder: Finder;
-  readonly #payloads = new Payloads(payloadBytesMax);
-  readonly #proposals = new Proposals(proposalBytesMax);
-  readonly #passes = new Gate(passesMax);
-  readonly #followed = new Map<string, Followed>();
-  readonly #index = new RangeIndex<Follower>();
-  readonly #changed = new Set<Followed>();
+  readonly #commitDetector: CommitDetector;
+  readonly #payloads = new PayloadCache(payloadBytesMax);
+  readonly #proposals = new ProposalCache(proposalBytesMax);
+  readonly #scanSlots = new Semaphore(concurrentScansMax);
+  readonly #watched = new Map<string, WatchedRange>();
+  readonly #index = new RangeIndex<RangeLearner>();
+  readonly #changed = new Set<WatchedRange>();
   /** A range that covers all watched ranges. */
-  #hull: KeyRange | undefined;
-  #isHullDue = false;
+  #coveringRange: KeyRange | undefined;
+  #isNarrowingDue = false;
   #position = 0;
   #lastId = 0;
-  #isLookDue = false;
-  #isHeard = false;
-  #cancelReminder: (() => void) | undefined;
+  #isWakeupDue = false;
+  #hasStreamChanged = false;
+  #cancelProgressTimer: (() => void) | undefined;
   #isStopped = false;
 
   constructor(options: LearnerOptions) {
     this.#options = options;
     const position = () => this.#position;
-    this.#finder = new Finder({
+    this.#commitDetector = new CommitDetector({
       ...options,
       position,
-      isNews: (key, ballot) => this.#isNews(key, ballot),
-      learn: (key, chosen, askedAt) => this.#learn(key, chosen, askedAt),
+      isUnseen: (key, ballot) => this.#isUnseen(key, ballot),
+      learn: (key, chosen, requestedAt) => this.#learn(key, chosen, requestedAt),
     });
     this.#streams = new Streams({
       ...options,
-      onTold: (store, key, ballot) => this.#finder.told(store, key, ballot),
-      onChange: () => this.#lookSoon(true),
+      onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
+      onChange: () => this.#scheduleWakeup(true),
     });
-    options.inForce.onAdopted(() => this.#adopted());
+    options.currentConfiguration.onAdopted(() => this.#onAdopted());
   }
 
   /** See `Replica.watch`. */
@@ -102,51 +102,51 @@ export class Learner {
         "the bounds of a key range must be well-formed Unicode",
       );
     }
-    const followed = this.#follow({ from, end }, filter);
-    followed.cancelEnd?.();
-    followed.cancelEnd = undefined;
+    const watched = this.#getOrStartRange({ from, end }, filter);
+    watched.cancelEnd?.();
+    watched.cancelEnd = undefined;
     const { process } = this.#options;
-    const print = (position: number) => `${process}.${followed.id}.${position}`;
+    const formatPosition = (position: number) => `${process}.${watched.id}.${position}`;
     const watcher = new Watcher({
-      follower: followed.follower,
+      rangeLearner: watched.rangeLearner,
       keysOnly,
-      after: after === undefined ? 0 : positionIn(after, print, this.#position),
-      print,
-      payloadOf: (known) => this.#payloadOf(followed.follower, known),
-      onClose: (closed) => this.#left(followed, closed),
+      after: after === undefined ? 0 : parsePosition(after, formatPosition, this.#position),
+      formatPosition,
+      loadPayload: (known) => this.#loadPayload(watched.rangeLearner, known),
+      onClose: (closed) => this.#onWatcherClosed(watched, closed),
     });
-    followed.watchers.add(watcher);
-    this.#cancelReminder ??= this.#options.clock.after(remindMs, () => this.#remind());
+    watched.watchers.add(watcher);
+    this.#cancelProgressTimer ??= this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
     return watcher;
   }
 
   /** Called for each value that the local store is asked to accept. */
-  proposed(key: string, ballot: Ballot, value: Uint8Array): void {
-    if (this.#hull === undefined || !(hasStamp(value) || hasTransactionState(value))) return;
-    const followers = this.#index.of(key).filter(({ range }) => !isSingle(range));
-    const content = followers.length === 0 ? undefined : contentOf(value);
+  onProposed(key: string, ballot: Ballot, value: Uint8Array): void {
+    if (this.#coveringRange === undefined || !(hasStamp(value) || hasTransactionState(value))) return;
+    const rangeLearners = this.#index.valuesFor(key).filter(({ range }) => !isSingleKeyRange(range));
+    const content = rangeLearners.length === 0 ? undefined : tryDecodeContent(value);
     if (content === undefined) return;
     // A transaction can only replace a content that it has locked.
     if (content.transactionState?.lock !== undefined) this.#proposals.add(key, content);
-    for (const { staging } of followers) staging.proposed(key, ballot, content);
+    for (const { staging } of rangeLearners) staging.onProposed(key, ballot, content);
   }
 
   /** Fails all watches, so that their clients resume on another node. */
   stop(reason: OperationError): void {
     this.#isStopped = true;
     this.#end(reason);
-    this.#finder.stop();
+    this.#commitDetector.stop();
   }
 
   #end(reason: OperationError): void {
-    for (const followed of this.#followed.values()) {
-      for (const watcher of followed.watchers) watcher.fail(reason);
-      this.#forget(followed);
+    for (const watched of this.#watched.values()) {
+      for (const watcher of watched.watchers) watcher.fail(reason);
+      this.#dropRange(watched);
     }
   }
 
-  #adopted(): void {
-    if (this.#followed.size === 0) return;
+  #onAdopted(): void {
+    if (this.#watched.size === 0) return;
     try {
       this.#options.checkServing();
     } catch (error) {
@@ -154,73 +154,73 @@ export class Learner {
       return this.#end(error);
     }
     this.#streams.restart();
-    this.#lookSoon(true);
+    this.#scheduleWakeup(true);
   }
 
-  #follow(range: KeyRange, filter: WatchFilter | undefined): Followed {
-    const name = nameOf({ range, filter });
-    const known = this.#followed.get(name);
+  #getOrStartRange(range: KeyRange, filter: WatchFilter | undefined): WatchedRange {
+    const name = rangeKeyOf({ range, filter });
+    const known = this.#watched.get(name);
     if (known !== undefined) return known;
-    this.#hull = this.#hull === undefined ? range : hullOf(this.#hull, range);
-    const follower = new Follower({
+    this.#coveringRange = this.#coveringRange === undefined ? range : coveringRangeOf(this.#coveringRange, range);
+    const rangeLearner = new RangeLearner({
       ...this.#options,
       range,
       filter,
-      number: this.#streams.follow(this.#hull),
+      number: this.#streams.subscribe(this.#coveringRange),
       streams: this.#streams,
-      finder: this.#finder,
+      commitDetector: this.#commitDetector,
       payloads: this.#payloads,
       proposals: this.#proposals,
-      passes: this.#passes,
+      scanSlots: this.#scanSlots,
       position: () => this.#position,
       nextPosition: () => ++this.#position,
       onChange: () => {
-        this.#changed.add(followed);
-        this.#lookSoon(false);
+        this.#changed.add(watched);
+        this.#scheduleWakeup(false);
       },
     });
-    const followed: Followed = { id: ++this.#lastId, follower, watchers: new Set(), cancelEnd: undefined };
-    this.#followed.set(name, followed);
-    this.#index.add(range, follower);
-    follower.start();
-    return followed;
+    const watched: WatchedRange = { id: ++this.#lastId, rangeLearner, watchers: new Set(), cancelEnd: undefined };
+    this.#watched.set(name, watched);
+    this.#index.add(range, rangeLearner);
+    rangeLearner.start();
+    return watched;
   }
 
-  #left(followed: Followed, watcher: Watcher): void {
-    followed.watchers.delete(watcher);
-    if (followed.watchers.size > 0 || this.#isStopped) return;
-    followed.cancelEnd?.();
-    followed.cancelEnd = this.#options.clock.after(lingerMs, () => this.#forget(followed));
+  #onWatcherClosed(watched: WatchedRange, watcher: Watcher): void {
+    watched.watchers.delete(watcher);
+    if (watched.watchers.size > 0 || this.#isStopped) return;
+    watched.cancelEnd?.();
+    watched.cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
   }
 
-  #forget(followed: Followed): void {
-    const { follower, cancelEnd } = followed;
+  #dropRange(watched: WatchedRange): void {
+    const { rangeLearner, cancelEnd } = watched;
     cancelEnd?.();
-    follower.stop();
-    this.#changed.delete(followed);
-    if (!this.#followed.delete(nameOf(follower))) return;
-    this.#index.remove(follower.range, follower);
-    this.#narrow();
+    rangeLearner.stop();
+    this.#changed.delete(watched);
+    if (!this.#watched.delete(rangeKeyOf(rangeLearner))) return;
+    this.#index.remove(rangeLearner.range, rangeLearner);
+    this.#narrowSubscription();
   }
 
   /** Narrows the subscription to the remaining ranges, at most once per tick. */
-  #narrow(): void {
-    if (this.#followed.size === 0) {
-      this.#hull = undefined;
+  #narrowSubscription(): void {
+    if (this.#watched.size === 0) {
+      this.#coveringRange = undefined;
       this.#streams.narrow(undefined);
-      this.#finder.clear();
+      this.#commitDetector.clear();
       this.#proposals.clear();
-      this.#cancelReminder?.();
-      this.#cancelReminder = undefined;
+      this.#cancelProgressTimer?.();
+      this.#cancelProgressTimer = undefined;
     }
-    if (this.#isHullDue || this.#followed.size === 0) return;
-    this.#isHullDue = true;
+    if (this.#isNarrowingDue || this.#watched.size === 0) return;
+    this.#isNarrowingDue = true;
     this.#options.clock.defer(() => {
-      this.#isHullDue = false;
-      const ranges = [...this.#followed.values()].map(({ follower }) => follower.range);
+      this.#isNarrowingDue = false;
+      const ranges = [...this.#watched.values()].map(({ rangeLearner }) => rangeLearner.range);
       if (ranges.length === 0) return;
-      this.#hull = ranges.reduce(hullOf);
-      this.#streams.narrow(this.#hull);
+      this.#coveringRange = ranges.reduce(coveringRangeOf);
+      this.#streams.narrow(this.#coveringRange);
     });
   }
 
@@ -228,54 +228,55 @@ export class Learner {
    * Wakes watchers and range learners once per tick. `hasStreamChanged` is true if members replied or a gap was
    * detected.
    */
-  #lookSoon(isHeard: boolean): void {
-    this.#isHeard ||= isHeard;
-    if (this.#isLookDue) return;
-    this.#isLookDue = true;
+  #scheduleWakeup(hasStreamChanged: boolean): void {
+    this.#hasStreamChanged ||= hasStreamChanged;
+    if (this.#isWakeupDue) return;
+    this.#isWakeupDue = true;
     this.#options.clock.defer(() => {
       const changed = [...this.#changed];
-      const followed = this.#isHeard ? this.#followed.values() : [];
+      const watched = this.#hasStreamChanged ? this.#watched.values() : [];
       this.#changed.clear();
-      this.#isLookDue = false;
-      this.#isHeard = false;
-      for (const { watchers } of changed) for (const watcher of watchers) watcher.look();
-      for (const { follower } of followed) follower.look();
+      this.#isWakeupDue = false;
+      this.#hasStreamChanged = false;
+      for (const { watchers } of changed) for (const watcher of watchers) watcher.wakeUp();
+      for (const { rangeLearner } of watched) rangeLearner.wake();
     });
   }
 
-  #remind(): void {
-    for (const { watchers } of this.#followed.values()) for (const watcher of watchers) watcher.remind();
-    this.#cancelReminder = this.#options.clock.after(remindMs, () => this.#remind());
+  #sendPeriodicProgress(): void {
+    for (const { watchers } of this.#watched.values())
+      for (const watcher of watchers) watcher.schedulePeriodicProgress();
+    this.#cancelProgressTimer = this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
   }
 
-  #isNews(key: string, ballot: Ballot): boolean {
-    return this.#index.of(key).some(({ staging }) => {
+  #isUnseen(key: string, ballot: Ballot): boolean {
+    return this.#index.valuesFor(key).some(({ staging }) => {
       const known = staging.latest(key);
       return known === undefined || compareBallots(known.accepted, ballot) < 0;
     });
   }
 
-  #learn(key: string, chosen: Chosen, askedAt: number): boolean {
+  #learn(key: string, chosen: Chosen, requestedAt: number): boolean {
     return this.#index
-      .of(key)
-      .map((follower) => follower.learn(key, chosen, askedAt))
+      .valuesFor(key)
+      .map((rangeLearner) => rangeLearner.learn(key, chosen, requestedAt))
       .every(Boolean);
   }
 
   /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
-  async #payloadOf(follower: Follower, known: Known): Promise<Uint8Array | undefined> {
+  async #loadPayload(rangeLearner: RangeLearner, known: KeyState): Promise<Uint8Array | undefined> {
     const { key, at } = known;
-    for (let isAsked = false; known.at === at && !follower.isStopped; isAsked = true) {
+    for (let triedLocal = false; known.at === at && !rangeLearner.isStopped; triedLocal = true) {
       if (known.content.payload !== undefined) return known.content.payload;
-      if (isAsked) {
-        this.#finder.read(key);
-        await this.#finder.settled((each) => each === key);
+      if (triedLocal) {
+        this.#commitDetector.read(key);
+        await this.#commitDetector.waitUntilLearned((each) => each === key);
         // The payload has been overwritten by a transaction that is not published yet.
-        await follower.staging.published(key);
+        await rangeLearner.staging.waitUntilPublished(key);
         continue;
       }
       const register = await this.#options.host.registerOf(key);
-      const content = register?.value && contentOf(register.value);
+      const content = register?.value && tryDecodeContent(register.value);
       if (content && known.at === at && isSameContent(content, known.content)) return content.payload;
     }
     return undefined;
@@ -286,13 +287,13 @@ export class Learner {
  * Returns the map key for a range and its filter. An unpaired surrogate is a safe separator, because no key contains
  * one.
  */
-function nameOf({ range: { from, end }, filter }: Pick<Follower, "range" | "filter">): string {
+function rangeKeyOf({ range: { from, end }, filter }: Pick<RangeLearner, "range" | "filter">): string {
   const range = end === undefined ? from : `${from}\ud800${end}`;
   return filter === undefined ? range : `${range}\ud801${filter.name}`;
 }
 
 /** Parses a position. Returns undefined unless this process issued it for this range. */
-function positionIn(text: string, print: (position: number) => string, last: number): number | undefined {
+function parsePosition(text: string, formatPosition: (position: number) => string, last: number): number | undefined {
   const position = Number(text.slice(text.lastIndexOf(".") + 1));
-  return position <= last && print(position) === text ? position : undefined;
+  return position <= last && formatPosition(position) === text ? position : undefined;
 }

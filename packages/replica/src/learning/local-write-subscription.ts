@@ -1,18 +1,18 @@
 import type { ProposerId, Register } from "@quorate/synod";
 import type { WriteSubscription } from "../api/replica.ts";
 import { currentOf, hasTag } from "../content/envelope.ts";
-import { contentOf, isHeld } from "./contents.ts";
+import { tryDecodeContent, isLocked } from "./contents.ts";
 
 /**
  * Returns a listener that passes matching local writes to `subscription`. A register locked by a transaction is
  * reported once it is unlocked.
  */
 export function subscribeToLocalWrites(
-  attention: WriteSubscription | undefined,
+  subscription: WriteSubscription | undefined,
   process: ProposerId,
 ): (key: string, register: Register | undefined) => void {
-  if (attention === undefined) return () => {};
-  const { prefix, key: one, taggedPrefix, selects } = attention;
+  if (subscription === undefined) return () => {};
+  const { prefix, key: one, taggedPrefix, selects } = subscription;
   const tagged = new Set<string>();
   const isSubscribed = (key: string, value: Uint8Array | undefined): boolean => {
     if (key.startsWith(prefix) || key === one) return true;
@@ -23,10 +23,10 @@ export function subscribeToLocalWrites(
   };
   return (key, register) => {
     if (!isSubscribed(key, register?.value)) return;
-    const content = register?.value && contentOf(register.value);
-    if (isHeld(content)) return;
+    const content = register?.value && tryDecodeContent(register.value);
+    if (isLocked(content)) return;
     // A key stays subscribed until the removal of its tag has been reported.
     if (content?.tag === undefined) tagged.delete(key);
-    attention.stored(key, content && currentOf(content), register?.accepted.proposer === process);
+    subscription.stored(key, content && currentOf(content), register?.accepted.proposer === process);
   };
 }

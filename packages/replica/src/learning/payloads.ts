@@ -1,17 +1,17 @@
-import type { Known } from "./view.ts";
+import type { KeyState } from "./view.ts";
 
 /** A published or staged state whose payload may be evicted. */
-type Evictable = Pick<Known, "content" | "put">;
+type Evictable = Pick<KeyState, "content" | "put">;
 
-interface Kept {
+interface CacheEntry {
   readonly known: Evictable;
-  readonly content: Known["content"];
+  readonly content: KeyState["content"];
 }
 
 /** Bounds the memory used by recently learned payloads. Evicted payloads are read again when a watcher needs them. */
-export class Payloads {
+export class PayloadCache {
   readonly #bytesMax: number;
-  #kept: Kept[] = [];
+  #entries: CacheEntry[] = [];
   /** The index of the oldest entry that has not been evicted. */
   #first = 0;
   #bytes = 0;
@@ -21,19 +21,19 @@ export class Payloads {
   }
 
   /** Caches a payload, evicting the oldest ones if necessary. */
-  keep(known: Evictable): void {
+  add(known: Evictable): void {
     const { content } = known;
     if (content.payload === undefined) return;
-    this.#kept.push({ known, content });
+    this.#entries.push({ known, content });
     this.#bytes += sizeOf(content);
-    while (this.#bytes > this.#bytesMax && this.#first < this.#kept.length - 1) this.#letGo();
-    if (2 * this.#first <= this.#kept.length) return;
-    this.#kept = this.#kept.slice(this.#first);
+    while (this.#bytes > this.#bytesMax && this.#first < this.#entries.length - 1) this.#evictOldest();
+    if (2 * this.#first <= this.#entries.length) return;
+    this.#entries = this.#entries.slice(this.#first);
     this.#first = 0;
   }
 
-  #letGo(): void {
-    const { known, content } = this.#kept[this.#first++] as Kept;
+  #evictOldest(): void {
+    const { known, content } = this.#entries[this.#first++] as CacheEntry;
     this.#bytes -= sizeOf(content);
     if (known.content !== content) return;
     known.content = { ...content, payload: undefined };
@@ -42,6 +42,6 @@ export class Payloads {
 }
 
 /** Estimates a payload's memory, including its overhead and the copy sent to watchers. */
-function sizeOf({ payload, tag }: Known["content"]): number {
+function sizeOf({ payload, tag }: KeyState["content"]): number {
   return 200 + 2 * (payload?.length ?? 0) + (tag?.length ?? 0);
 }

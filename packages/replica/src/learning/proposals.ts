@@ -6,7 +6,7 @@ import type { Revision } from "./view.ts";
  * A cache of the contents that transactions recently locked, as proposed to the local store. A proposal need not be
  * chosen, but the stamp of a chosen content proves that the revision it replaced was (R32).
  */
-export class Proposals {
+export class ProposalCache {
   readonly #bytesMax: number;
   /** Two generations. The older one is dropped when the newer one has used half of the memory. */
   #newer = new Map<string, Content>();
@@ -22,7 +22,7 @@ export class Proposals {
     const { payload } = content;
     this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0) + (content.tag?.length ?? 0);
     // Copy the payload, because it is a view that would keep the entire frame in memory.
-    this.#newer.set(nameOf(key, content), { ...content, payload: payload && copyOf(payload) });
+    this.#newer.set(cacheKeyOf(key, content), { ...content, payload: payload && copyOf(payload) });
     if (2 * this.#bytes < this.#bytesMax) return;
     this.#older = this.#newer;
     this.#newer = new Map();
@@ -30,8 +30,8 @@ export class Proposals {
   }
 
   get(key: string, revision: Revision): Content | undefined {
-    const name = nameOf(key, revision);
-    return this.#newer.get(name) ?? this.#older.get(name);
+    const cacheKey = cacheKeyOf(key, revision);
+    return this.#newer.get(cacheKey) ?? this.#older.get(cacheKey);
   }
 
   clear(): void {
@@ -41,6 +41,6 @@ export class Proposals {
   }
 }
 
-function nameOf(key: string, revision: Revision): string {
+function cacheKeyOf(key: string, revision: Revision): string {
   return `${revisionOf(revision)} ${key}`;
 }

@@ -7,7 +7,7 @@ interface Entry<Value> {
   readonly range: KeyRange;
   readonly value: Value;
   /** The highest end among this range and all earlier ones. Undefined if any of them is unbounded. */
-  reach: string | undefined;
+  maxEnd: string | undefined;
 }
 
 /** Finds the values of the ranges that contain a key, without scanning all ranges. */
@@ -19,60 +19,61 @@ export class RangeIndex<Value> {
 
   /** Adds a value. Several values may have the same range. */
   add(range: KeyRange, value: Value): void {
-    if (isSingle(range)) return void this.#single.set(range.from, [...(this.#single.get(range.from) ?? []), value]);
-    const index = this.#firstAbove(range.from);
-    this.#wide.splice(index, 0, { range, value, reach: undefined });
-    this.#reachFrom(index);
+    if (isSingleKeyRange(range))
+      return void this.#single.set(range.from, [...(this.#single.get(range.from) ?? []), value]);
+    const index = this.#firstIndexAbove(range.from);
+    this.#wide.splice(index, 0, { range, value, maxEnd: undefined });
+    this.#updateMaxEnds(index);
   }
 
   remove(range: KeyRange, value: Value): void {
-    if (isSingle(range)) {
+    if (isSingleKeyRange(range)) {
       const others = this.#single.get(range.from)?.filter((each) => each !== value) ?? [];
       return void (others.length === 0 ? this.#single.delete(range.from) : this.#single.set(range.from, others));
     }
     const index = this.#wide.findIndex((entry) => entry.value === value);
     if (index < 0) return;
     this.#wide.splice(index, 1);
-    this.#reachFrom(index);
+    this.#updateMaxEnds(index);
   }
 
-  of(key: string): readonly Value[] {
+  valuesFor(key: string): readonly Value[] {
     const found: Value[] = [];
     const single = this.#single.get(key);
     if (single !== undefined) found.push(...single);
     if (this.#wide.length === 0) return found;
-    for (let index = this.#firstAbove(key) - 1; index >= 0; index--) {
-      const { range, value, reach } = this.#wide[index] as Entry<Value>;
-      if (reach !== undefined && compareKeys(reach, key) <= 0) break;
+    for (let index = this.#firstIndexAbove(key) - 1; index >= 0; index--) {
+      const { range, value, maxEnd } = this.#wide[index] as Entry<Value>;
+      if (maxEnd !== undefined && compareKeys(maxEnd, key) <= 0) break;
       if (isInRange(key, range)) found.push(value);
     }
     return found;
   }
 
   /** Returns the index of the first range that starts above the key. */
-  #firstAbove(key: string): number {
+  #firstIndexAbove(key: string): number {
     const wide = this.#wide;
-    return findFirstIndex(wide.length, (place) => compareKeys((wide[place] as Entry<Value>).range.from, key) > 0);
+    return findFirstIndex(wide.length, (position) => compareKeys((wide[position] as Entry<Value>).range.from, key) > 0);
   }
 
-  #reachFrom(start: number): void {
-    let reach = start === 0 ? "" : this.#wide[start - 1]?.reach;
+  #updateMaxEnds(start: number): void {
+    let maxEnd = start === 0 ? "" : this.#wide[start - 1]?.maxEnd;
     for (const entry of this.#wide.slice(start)) {
       const { end } = entry.range;
-      if (reach !== undefined && (end === undefined || compareKeys(end, reach) > 0)) reach = end;
-      entry.reach = reach;
+      if (maxEnd !== undefined && (end === undefined || compareKeys(end, maxEnd) > 0)) maxEnd = end;
+      entry.maxEnd = maxEnd;
     }
   }
 }
 
 /** Returns the smallest range that contains both ranges. */
-export function hullOf(a: KeyRange, b: KeyRange): KeyRange {
+export function coveringRangeOf(a: KeyRange, b: KeyRange): KeyRange {
   const from = compareKeys(a.from, b.from) <= 0 ? a.from : b.from;
   if (a.end === undefined || b.end === undefined) return { from, end: undefined };
   return { from, end: compareKeys(a.end, b.end) >= 0 ? a.end : b.end };
 }
 
 /** Returns whether a range contains exactly one possible key. */
-export function isSingle({ from, end }: KeyRange): boolean {
+export function isSingleKeyRange({ from, end }: KeyRange): boolean {
   return end === keyAfter(from);
 }

@@ -7,7 +7,7 @@ import { Watcher } from "./watcher.ts";
 /** A payload that fills a batch of events. */
 const large = new Uint8Array(1024 ** 2);
 
-function range() {
+function createWatchedRange() {
   let position = 0;
   const view = new View(() => ++position);
   const write = (key: string, payload: Uint8Array | undefined): void => {
@@ -16,11 +16,11 @@ function range() {
   };
   const watch = (after: number): Watcher =>
     new Watcher({
-      follower: { view, mark: (grant) => grant() },
+      rangeLearner: { view, requestProgress: (grant) => grant() },
       keysOnly: false,
       after,
-      print: String,
-      payloadOf: () => Promise.resolve(undefined),
+      formatPosition: String,
+      loadPayload: () => Promise.resolve(undefined),
       onClose: () => {},
     });
   /** Deletes "a" twice, with the end of a batch between the first deletion and the key's next write. */
@@ -35,35 +35,35 @@ function range() {
   return { view, write, watch, deleteTwice };
 }
 
-async function next(watcher: Watcher): Promise<readonly string[]> {
-  const nameOf = (event: WatchEvent) => ("key" in event ? `${event.kind} ${event.key}` : event.kind);
-  return ((await watcher.next()) ?? []).map(nameOf);
+async function nextEvents(watcher: Watcher): Promise<readonly string[]> {
+  const formatEvent = (event: WatchEvent) => ("key" in event ? `${event.kind} ${event.key}` : event.kind);
+  return ((await watcher.next()) ?? []).map(formatEvent);
 }
 
 describe("a key that is deleted, recreated and deleted again (R22)", () => {
   it("is reported as deleted if a batch ended after the first deletion", async () => {
-    const { write, watch, deleteTwice } = range();
+    const { write, watch, deleteTwice } = createWatchedRange();
     const watcher = watch(0);
-    expect(await next(watcher)).toEqual(["put a", "synced"]);
+    expect(await nextEvents(watcher)).toEqual(["put a", "synced"]);
     deleteTwice();
-    expect(await next(watcher)).toEqual(["put b"]);
-    expect(await next(watcher)).toEqual(["delete a", "put c"]);
+    expect(await nextEvents(watcher)).toEqual(["put b"]);
+    expect(await nextEvents(watcher)).toEqual(["delete a", "put c"]);
     write("a", Uint8Array.of(3));
     write("a", undefined);
     write("c", Uint8Array.of(2));
-    expect(await next(watcher)).toEqual(["put c"]);
+    expect(await nextEvents(watcher)).toEqual(["put c"]);
   });
 
   it("is reported as deleted to a watch that resumes after the first deletion", async () => {
-    const { view, watch, deleteTwice } = range();
+    const { view, watch, deleteTwice } = createWatchedRange();
     deleteTwice();
-    expect(await next(watch(view.get("b")?.at ?? 0))).toEqual(["delete a", "put c", "synced"]);
+    expect(await nextEvents(watch(view.get("b")?.at ?? 0))).toEqual(["delete a", "put c", "synced"]);
   });
 
   it("is not reported to a watch that starts afterwards", async () => {
-    const { watch, deleteTwice } = range();
+    const { watch, deleteTwice } = createWatchedRange();
     deleteTwice();
     const watcher = watch(0);
-    expect([...(await next(watcher)), ...(await next(watcher))]).toEqual(["put b", "put c", "synced"]);
+    expect([...(await nextEvents(watcher)), ...(await nextEvents(watcher))]).toEqual(["put b", "put c", "synced"]);
   });
 });

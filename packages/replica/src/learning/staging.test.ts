@@ -1,8 +1,8 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { Content } from "../content/envelope.ts";
-import { Payloads } from "./payloads.ts";
-import { Proposals } from "./proposals.ts";
+import { PayloadCache } from "./payloads.ts";
+import { ProposalCache } from "./proposals.ts";
 import { Staging } from "./staging.ts";
 import { View } from "./view.ts";
 import { Watcher } from "./watcher.ts";
@@ -11,109 +11,113 @@ const ballotAt = (counter: number): Ballot =>
   counter === 0 ? zeroBallot : { epoch: 1, counter, proposer: "p" as ProposerId };
 
 /** The content at revision `counter`. The last transaction, if any, replaced revision `previous`. */
-function at(counter: number, transaction?: string, previous = 0): Content {
+function contentAt(counter: number, transaction?: string, previous = 0): Content {
   const content = { ballot: ballotAt(counter), index: 0, version: 1, payload: Uint8Array.of(counter) };
   const stamp = transaction && { transaction, previous: { ballot: ballotAt(previous), index: 0 } };
   return stamp ? { ...content, stamp } : content;
 }
 
 /** A range in which the keys a, b and c are published at revision 1. */
-function range(payloadBytesMax = 1e6) {
+function createStagedRange(payloadBytesMax = 1e6) {
   let position = 0;
   const nextPosition = () => ++position;
-  const [view, proposals, payloads] = [new View(nextPosition), new Proposals(1e6), new Payloads(payloadBytesMax)];
+  const [view, proposals, payloads] = [
+    new View(nextPosition),
+    new ProposalCache(1e6),
+    new PayloadCache(payloadBytesMax),
+  ];
   const staging = new Staging({ view, proposals, payloads, nextPosition, isBypassed: false });
   const learn = (key: string, content?: Content) =>
     staging.learn(key, { accepted: content?.ballot ?? zeroBallot, content }, position);
   /** Runs a barrier, during which `learning` is called, and returns the published revisions. */
   const barrier = (learning = (): unknown => undefined): string => {
-    const number = staging.begin();
+    const number = staging.beginBarrier();
     learning();
-    staging.end(number);
+    staging.endBarrier(number);
     return shown();
   };
   const shown = () =>
     view
-      .present()
+      .presentKeys()
       .map((key) => `${key}${view.get(key)?.content.ballot.counter}`)
       .join(" ");
-  for (const key of ["a", "b", "c"]) learn(key, at(1));
+  for (const key of ["a", "b", "c"]) learn(key, contentAt(1));
   return { view, staging, proposals, learn, barrier, shown };
 }
 
 describe("staging of watch events (R32)", () => {
   it("publishes a single-key write immediately, even while a transaction on other keys is staged", () => {
-    const { learn, barrier, shown } = range();
-    learn("a", at(2, "t", 1));
-    learn("c", at(2));
+    const { learn, barrier, shown } = createStagedRange();
+    learn("a", contentAt(2, "t", 1));
+    learn("c", contentAt(2));
     expect(shown()).toBe("a1 b1 c2");
     barrier();
-    learn("a", at(3, "t", 1));
+    learn("a", contentAt(3, "t", 1));
     expect(shown()).toBe("a3 b1 c2");
   });
 
   it("publishes a transaction only after a barrier that began after one of its writes was learned", () => {
-    const { learn, barrier } = range();
-    expect(barrier(() => learn("a", at(2, "t", 1)))).toBe("a1 b1 c1");
-    expect(barrier(() => learn("b", at(2, "t", 1)))).toBe("a2 b2 c1");
+    const { learn, barrier } = createStagedRange();
+    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a1 b1 c1");
+    expect(barrier(() => learn("b", contentAt(2, "t", 1)))).toBe("a2 b2 c1");
   });
 
   it("publishes one more transaction at every barrier while transactions overlap", () => {
-    const { learn, barrier } = range();
-    learn("a", at(2, "t2", 1));
+    const { learn, barrier } = createStagedRange();
+    learn("a", contentAt(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
       const shown = barrier(() => {
-        learn("b", at(counter, `t${counter}`, counter - 1));
-        learn("a", at(counter + 1, `t${counter + 1}`, counter));
+        learn("b", contentAt(counter, `t${counter}`, counter - 1));
+        learn("a", contentAt(counter + 1, `t${counter + 1}`, counter));
       });
       expect(shown).toBe(`a${counter} b${counter} c1`);
     }
   });
 
   it("holds back a complete transaction that follows an incomplete one on a key", () => {
-    const { learn, barrier } = range();
-    learn("c", at(3, "u", 1));
-    expect(barrier(() => [learn("b", at(2, "t", 1)), learn("b", at(3, "u", 2))])).toBe("a1 b1 c1");
-    expect(barrier(() => learn("a", at(2, "t", 1)))).toBe("a2 b3 c3");
+    const { learn, barrier } = createStagedRange();
+    learn("c", contentAt(3, "u", 1));
+    expect(barrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
+    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c3");
   });
 
   it("holds back a transaction whose other write may be among missed states", () => {
-    const { learn, barrier } = range();
-    learn("a", at(2, "t", 1));
-    expect(barrier(() => learn("b", at(3, "u", 2)))).toBe("a1 b1 c1");
-    barrier(() => learn("c", at(3, "u", 1)));
+    const { learn, barrier } = createStagedRange();
+    learn("a", contentAt(2, "t", 1));
+    expect(barrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a1 b1 c1");
+    barrier(() => learn("c", contentAt(3, "u", 1)));
     expect(barrier()).toBe("a2 b3 c3");
   });
 
   it("holds back missed states that may include a transaction which is held back", () => {
-    const { learn, barrier } = range();
-    learn("c", at(4, "v", 3));
-    expect(barrier(() => [learn("b", at(2, "t", 1)), learn("b", at(3, "u", 2))])).toBe("a1 b1 c1");
-    expect(barrier(() => learn("a", at(2, "t", 1)))).toBe("a2 b3 c4");
+    const { learn, barrier } = createStagedRange();
+    learn("c", contentAt(4, "v", 3));
+    expect(barrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
+    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c4");
   });
 
   it("recovers missed states from the proposals to the local store", () => {
-    const { learn, barrier, proposals } = range();
-    proposals.add("b", at(2, "t", 1));
-    learn("a", at(2, "t", 1));
-    expect(barrier(() => learn("b", at(3, "u", 2)))).toBe("a2 b2 c1");
+    const { learn, barrier, proposals } = createStagedRange();
+    proposals.add("b", contentAt(2, "t", 1));
+    learn("a", contentAt(2, "t", 1));
+    expect(barrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a2 b2 c1");
   });
 
   it.each([
     { after: "absent", content: undefined, shown: "b2 c1" },
-    { after: "created again", content: at(5), shown: "a5 b2 c1" },
+    { after: "created again", content: contentAt(5), shown: "a5 b2 c1" },
   ])("holds back a deletion whose stamp was garbage-collected: the key is $after", ({ content, shown }) => {
-    const { staging, learn, barrier } = range();
-    staging.proposed("a", ballotAt(3), { ...at(2, "t", 1), payload: undefined });
+    const { staging, learn, barrier } = createStagedRange();
+    staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
     expect(barrier(() => learn("a", content))).toBe("a1 b1 c1");
-    barrier(() => learn("b", at(2, "t", 1)));
+    barrier(() => learn("b", contentAt(2, "t", 1)));
     expect(barrier()).toBe(shown);
   });
 
   it("merges states and evicts payloads while no barrier ends", () => {
-    const { view, learn, barrier } = range(1_000);
-    const contents = Array.from({ length: 200 }, (_, index) => at(index + 2, `t${index}`, index + 1));
-    learn("b", at(2, "t0", 1));
+    const { view, learn, barrier } = createStagedRange(1_000);
+    const contents = Array.from({ length: 200 }, (_, index) => contentAt(index + 2, `t${index}`, index + 1));
+    learn("b", contentAt(2, "t0", 1));
     for (const content of contents) learn("a", content);
     expect(barrier()).toBe("a201 b2 c1");
     expect(view.get("b")?.content.payload).toBeUndefined();
@@ -123,11 +127,11 @@ describe("staging of watch events (R32)", () => {
 describe("grouping of watch events (R32)", () => {
   function watch(view: View, after: number) {
     const watcher = new Watcher({
-      follower: { view, mark: (grant) => grant() },
+      rangeLearner: { view, requestProgress: (grant) => grant() },
       keysOnly: true,
       after,
-      print: String,
-      payloadOf: () => Promise.resolve(undefined),
+      formatPosition: String,
+      loadPayload: () => Promise.resolve(undefined),
       onClose: () => {},
     });
     return async () =>
@@ -137,25 +141,25 @@ describe("grouping of watch events (R32)", () => {
   }
 
   it("groups events if a later write has moved part of a transaction behind other changes", async () => {
-    const { view, learn, barrier } = range();
+    const { view, learn, barrier } = createStagedRange();
     const next = watch(view, 0);
     expect(await next()).toEqual(["a", "b", "c", "synced"]);
-    learn("a", at(2, "t", 1));
-    barrier(() => learn("b", at(2, "t", 1)));
-    learn("c", at(3));
-    learn("a", at(3, "t", 1));
+    learn("a", contentAt(2, "t", 1));
+    barrier(() => learn("b", contentAt(2, "t", 1)));
+    learn("c", contentAt(3));
+    learn("a", contentAt(3, "t", 1));
     expect(await next()).toEqual(["b+", "c+", "a"]);
-    learn("c", at(4));
-    learn("a", at(4, "t", 1));
+    learn("c", contentAt(4));
+    learn("a", contentAt(4, "t", 1));
     expect(await next()).toEqual(["c", "a"]);
   });
 
   it("completes a transaction's group after a watch is resumed in the middle of it", async () => {
-    const { view, learn, barrier } = range();
-    learn("a", at(2, "t", 1));
-    barrier(() => learn("b", at(2, "t", 1)));
-    learn("c", at(3));
-    learn("b", at(3, "t", 1));
+    const { view, learn, barrier } = createStagedRange();
+    learn("a", contentAt(2, "t", 1));
+    barrier(() => learn("b", contentAt(2, "t", 1)));
+    learn("c", contentAt(3));
+    learn("b", contentAt(3, "t", 1));
     expect(await watch(view, view.get("a")?.at ?? 0)()).toEqual(["c+", "b", "synced"]);
   });
 });

@@ -1,11 +1,11 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
-import { type Step, heldBack } from "./closure.ts";
-import type { Payloads } from "./payloads.ts";
-import type { Proposals } from "./proposals.ts";
+import { type StateTransition, selectHeldBack } from "./closure.ts";
+import type { PayloadCache } from "./payloads.ts";
+import type { ProposalCache } from "./proposals.ts";
 import {
   type Chosen,
-  type Known,
+  type KeyState,
   type Revision,
   type View,
   compareContents,
@@ -17,16 +17,16 @@ export interface StagingOptions {
   readonly view: View;
   /** Publishes every state immediately. A range of one key cannot show part of a transaction. */
   readonly isBypassed: boolean;
-  readonly payloads: Pick<Payloads, "keep">;
-  readonly proposals: Pick<Proposals, "get">;
+  readonly payloads: Pick<PayloadCache, "add">;
+  readonly proposals: Pick<ProposalCache, "get">;
   readonly nextPosition: () => number;
 }
 
 /** A learned state of a key. */
-type State = Pick<Known, "accepted" | "content" | "isPresent" | "at" | "repeatedAt" | "put">;
+type State = Pick<KeyState, "accepted" | "content" | "isPresent" | "at" | "repeatedAt" | "put">;
 
 /** A state that is not published yet, with the step that led to it. */
-interface Staged extends State, Step {
+interface Staged extends State, StateTransition {
   /** Whether the register may have been garbage-collected during the step, together with a stamp that was not learned. */
   readonly mayLackStamp: boolean;
 }
@@ -72,14 +72,14 @@ export class Staging {
 
   /** Returns, in no particular order, the keys whose absence from a scan would indicate a deletion. */
   keys(): readonly string[] {
-    return [...new Set([...this.#options.view.present(), ...this.#staged.keys(), ...this.#deletions.keys()])];
+    return [...new Set([...this.#options.view.presentKeys(), ...this.#staged.keys(), ...this.#deletions.keys()])];
   }
 
   /**
    * Records a content that the local store was asked to accept. Garbage collection removes a tombstone with its stamp,
    * but only after every member has accepted it (R14).
    */
-  proposed(key: string, ballot: Ballot, content: Content): void {
+  onProposed(key: string, ballot: Ballot, content: Content): void {
     if (content.payload !== undefined || content.stamp === undefined) return;
     const latest = this.latest(key)?.content ?? emptyEnvelope;
     if (compareContents(content, latest) <= 0 || content.stamp.transaction === latest.stamp?.transaction) return;
@@ -93,24 +93,26 @@ export class Staging {
   }
 
   /** Like {@link View.learn}, but stages the state if it may include a transaction's write. */
-  learn(key: string, chosen: Chosen, askedAt: number): boolean {
+  learn(key: string, chosen: Chosen, requestedAt: number): boolean {
     const { accepted } = chosen;
     // A register that is locked, but has never been written, has no revision.
     const content =
-      chosen.content && !isZeroBallot(chosen.content.ballot) ? this.#options.view.shown(chosen.content) : undefined;
+      chosen.content && !isZeroBallot(chosen.content.ballot)
+        ? this.#options.view.applyFilter(chosen.content)
+        : undefined;
     const latest = this.latest(key);
     if (latest !== undefined && content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, latest.accepted) < 0) return true;
-      if (learnedAt(latest) > askedAt && (latest.isPresent || this.#staged.has(key))) return false;
+      if (learnedAt(latest) > requestedAt && (latest.isPresent || this.#staged.has(key))) return false;
     }
     const before = latest?.content ?? emptyEnvelope;
     const isNewer = content === undefined ? latest?.isPresent === true : compareContents(content, before) > 0;
-    const mayLackStamp = this.#passesDeletion(key, { accepted, content }, askedAt) && (isNewer || !content);
+    const mayLackStamp = this.#maySkipDeletion(key, { accepted, content }, requestedAt) && (isNewer || !content);
     const stamp = isNewer ? content?.stamp : undefined;
     const transaction = stamp?.transaction === before.stamp?.transaction ? undefined : stamp?.transaction;
     const isSingleKey = transaction === undefined && !mayLackStamp;
     if (this.#options.isBypassed || (isSingleKey && !this.#staged.has(key))) {
-      return this.#publish(key, { accepted, content }, askedAt);
+      return this.#publish(key, { accepted, content }, requestedAt);
     }
     if (isNewer || mayLackStamp) this.#stage(key, { accepted, content }, { transaction, mayLackStamp });
     else if (latest !== undefined) latest.accepted = maxBallot(latest.accepted, accepted);
@@ -118,7 +120,7 @@ export class Staging {
   }
 
   /** Must be called before a barrier begins. Returns its number. */
-  begin(): number {
+  beginBarrier(): number {
     return ++this.#begun;
   }
 
@@ -126,10 +128,10 @@ export class Staging {
    * Must be called when every write committed before a barrier began has been learned or overwritten. Publishes what it
    * can, and returns the first barrier during or after which a state that remains staged was learned.
    */
-  end(barrier: number): number {
+  endBarrier(barrier: number): number {
     this.#ended = barrier;
-    for (const [key, states] of this.#staged) this.#staged.set(key, this.#explained(key, states));
-    const held = heldBack(this.#staged.values(), barrier);
+    for (const [key, states] of this.#staged) this.#staged.set(key, this.#fillGaps(key, states));
+    const held = selectHeldBack(this.#staged.values(), barrier);
     let oldest = Number.POSITIVE_INFINITY;
     for (const [key, states] of this.#staged) {
       const ready = states.splice(0, held.get(states) ?? states.length);
@@ -142,7 +144,7 @@ export class Staging {
   }
 
   /** Resolves when the staged states of a key, if it has any, may have been published. */
-  async published(key: string): Promise<void> {
+  async waitUntilPublished(key: string): Promise<void> {
     if (this.#staged.has(key)) await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
@@ -159,10 +161,10 @@ export class Staging {
    * Returns whether a state may be later than a stamped tombstone that was not learned. Stops tracking tombstones that
    * the state supersedes.
    */
-  #passesDeletion(key: string, { accepted, content }: Chosen, askedAt: number): boolean {
+  #maySkipDeletion(key: string, { accepted, content }: Chosen, requestedAt: number): boolean {
     const deletion = this.#deletions.size === 0 ? undefined : this.#deletions.get(key);
     if (deletion === undefined) return false;
-    const isPast = isZeroBallot(accepted) ? askedAt >= deletion.at : compareBallots(accepted, deletion.ballot) >= 0;
+    const isPast = isZeroBallot(accepted) ? requestedAt >= deletion.at : compareBallots(accepted, deletion.ballot) >= 0;
     if (isPast) this.#deletions.delete(key);
     if (content !== undefined) return compareContents(content, deletion.first) > 0;
     return isPast || isZeroBallot(accepted) || compareBallots(accepted, deletion.first.ballot) > 0;
@@ -186,43 +188,44 @@ export class Staging {
     };
     // A run of single-key writes needs only its last state.
     const last = states.at(-1);
-    if (last !== undefined && isPlain(last) && isPlain(state)) states[states.length - 1] = merged(last, state);
+    if (last !== undefined && isSingleKeyStep(last) && isSingleKeyStep(state))
+      states[states.length - 1] = mergeSteps(last, state);
     else states.push(state);
-    payloads.keep(states.at(-1) as Staged);
+    payloads.add(states.at(-1) as Staged);
     if (states.length > stagedMax) {
-      states.splice(0, 2, merged(states[0] as Staged, states[1] as Staged));
-      payloads.keep(states[0] as Staged);
+      states.splice(0, 2, mergeSteps(states[0] as Staged, states[1] as Staged));
+      payloads.add(states[0] as Staged);
     }
     this.#staged.set(key, states);
   }
 
   /** Resolves the gaps in the states of a key, by following each stamp back to the state before it. */
-  #explained(key: string, states: Staged[]): Staged[] {
+  #fillGaps(key: string, states: Staged[]): Staged[] {
     if (!states.some(({ isGap }) => isGap)) return states;
-    const published = this.#options.view.get(key)?.content ?? emptyEnvelope;
+    const publishedContent = this.#options.view.get(key)?.content ?? emptyEnvelope;
     return states.flatMap((state, index) => {
-      const before = states[index - 1]?.content ?? published;
-      const chain = state.isGap ? this.#chain(key, before, state) : undefined;
-      if (chain === undefined || states.length + chain.length > 2 * stagedMax) return [state];
-      for (const each of chain) this.#options.payloads.keep(each);
-      return chain;
+      const before = states[index - 1]?.content ?? publishedContent;
+      const reconstructed = state.isGap ? this.#reconstructStates(key, before, state) : undefined;
+      if (reconstructed === undefined || states.length + reconstructed.length > 2 * stagedMax) return [state];
+      for (const each of reconstructed) this.#options.payloads.add(each);
+      return reconstructed;
     });
   }
 
   /** Returns one state for each transaction that wrote the key from `before` to `state`, or undefined if one is missing. */
-  #chain(key: string, before: Content, state: Staged): Staged[] | undefined {
+  #reconstructStates(key: string, before: Content, state: Staged): Staged[] | undefined {
     if (state.transaction === undefined) return undefined;
-    const chain: Staged[] = [];
-    for (let last = state; chain.length < stagedMax; ) {
+    const reconstructed: Staged[] = [];
+    for (let last = state; reconstructed.length < stagedMax; ) {
       const { transaction, previous } = last.content.stamp as NonNullable<Content["stamp"]>;
-      chain.unshift({ ...last, transaction, isGap: false });
-      if (isZeroBallot(previous.ballot)) return state.mayLackStamp ? undefined : chain;
-      if (isSameContent(previous, before)) return chain;
+      reconstructed.unshift({ ...last, transaction, isGap: false });
+      if (isZeroBallot(previous.ballot)) return state.mayLackStamp ? undefined : reconstructed;
+      if (isSameContent(previous, before)) return reconstructed;
       const proposal = this.#options.proposals.get(key, previous);
-      const content = proposal && this.#options.view.shown(proposal);
+      const content = proposal && this.#options.view.applyFilter(proposal);
       if (content === undefined || compareContents(content, before) < 0) return undefined;
-      if (content.stamp === undefined) return state.mayLackStamp ? undefined : chain;
-      if (content.stamp.transaction === before.stamp?.transaction) return chain;
+      if (content.stamp === undefined) return state.mayLackStamp ? undefined : reconstructed;
+      if (content.stamp.transaction === before.stamp?.transaction) return reconstructed;
       last = { ...state, accepted: content.ballot, content, isPresent: content.payload !== undefined };
     }
     return undefined;
@@ -234,28 +237,28 @@ export class Staging {
     const isCollected = !isPresent && isSameContent(content, view.get(key)?.content ?? emptyEnvelope);
     const chosen = isCollected ? { accepted, content: undefined } : { accepted, content, isEvicted: isPresent };
     this.#publish(key, chosen, Number.POSITIVE_INFINITY);
-    if (!states.every(isPlain)) view.markTransactional(key);
+    if (!states.every(isSingleKeyStep)) view.markTransactional(key);
   }
 
-  #publish(key: string, chosen: Chosen, askedAt: number): boolean {
+  #publish(key: string, chosen: Chosen, requestedAt: number): boolean {
     const { view, payloads } = this.#options;
     const before = view.get(key)?.content;
-    const isLearned = view.learn(key, chosen, askedAt);
+    const isLearned = view.learn(key, chosen, requestedAt);
     const known = view.get(key);
-    if (known !== undefined && known.content !== before) payloads.keep(known);
+    if (known !== undefined && known.content !== before) payloads.add(known);
     return isLearned;
   }
 }
 
-function isPlain({ transaction, isGap }: Step): boolean {
+function isSingleKeyStep({ transaction, isGap }: StateTransition): boolean {
   return transaction === undefined && !isGap;
 }
 
 /** Combines two consecutive steps of a key into one, which leads to the later state. */
-function merged(earlier: Staged, later: Staged): Staged {
+function mergeSteps(earlier: Staged, later: Staged): Staged {
   return {
     ...later,
-    isGap: !isPlain(earlier) || !isPlain(later),
+    isGap: !isSingleKeyStep(earlier) || !isSingleKeyStep(later),
     mayLackStamp: earlier.mayLackStamp || later.mayLackStamp,
     from: earlier.from,
   };

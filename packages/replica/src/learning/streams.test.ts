@@ -11,25 +11,25 @@ const members = [a, b, c].map((store): Member => ({ store, node: store as string
 const all = { from: "", end: undefined };
 
 /** Creates streams for three members, of which those in `unresponsive` never respond. */
-function streamsOf(silent: Set<StoreId>) {
+function createStreams(unresponsive: Set<StoreId>) {
   const clock = createManualClock();
   const context = { cluster: "c", epoch: 1, configuration: "1" };
   const asked: RequestBody[] = [];
   const streams = new Streams({
     exchange: {
-      open: ({ store }: Member, _: unknown, answer: OnResponse) => ({
+      open: ({ store }: Member, _: unknown, respond: OnResponse) => ({
         send: (body) => {
           asked.push(body);
-          if (silent.has(store) || body.kind !== "follow") return;
-          answer(store, { kind: "told", number: body.number, after: 7, upTo: 7, keys: [], ballots: [] });
+          if (unresponsive.has(store) || body.kind !== "follow") return;
+          respond(store, { kind: "told", number: body.number, after: 7, upTo: 7, keys: [], ballots: [] });
         },
         cancel: () => {},
       }),
     },
-    inForce: { dataElectorate: () => ({ context, members, quorum: quorumOf([a, b, c]), since: 1 }) },
+    currentConfiguration: { dataQuorumContext: () => ({ context, members, quorum: quorumOf([a, b, c]), since: 1 }) },
     peers: { supports: () => true },
     clock,
-    onTold: () => {},
+    onAcceptReported: () => {},
     onChange: () => {},
   });
   return { streams, clock, asked };
@@ -37,25 +37,25 @@ function streamsOf(silent: Set<StoreId>) {
 
 describe("accept notification streams", () => {
   it("end a member's run when it times out, and start a new run at its next response", async () => {
-    const silent = new Set<StoreId>([c]);
-    const { streams, clock } = streamsOf(silent);
-    const number = streams.follow(all);
+    const unresponsive = new Set<StoreId>([c]);
+    const { streams, clock } = createStreams(unresponsive);
+    const number = streams.subscribe(all);
     await clock.settle();
     const run = streams.runs(number).get(b) ?? 0;
     expect([...streams.runs(number).keys()]).toEqual([a, b]);
-    silent.add(b);
+    unresponsive.add(b);
     await clock.advance(2_500);
-    expect(streams.isHeard(b, run, number)).toBe(true);
+    expect(streams.hasAcknowledged(b, run, number)).toBe(true);
     await clock.advance(1_500);
-    expect([streams.isHeard(b, run, number), streams.hasQuorum(number)]).toEqual([false, false]);
-    silent.clear();
+    expect([streams.hasAcknowledged(b, run, number), streams.hasQuorum(number)]).toEqual([false, false]);
+    unresponsive.clear();
     await clock.advance(1_000);
-    expect([streams.isHeard(b, run, number), streams.hasQuorum(number)]).toEqual([false, true]);
+    expect([streams.hasAcknowledged(b, run, number), streams.hasQuorum(number)]).toEqual([false, true]);
   });
 
   it("renew each subscription about once per second, and stop when no range is watched", async () => {
-    const { streams, clock, asked } = streamsOf(new Set());
-    streams.follow(all);
+    const { streams, clock, asked } = createStreams(new Set());
+    streams.subscribe(all);
     await clock.advance(4_900);
     expect(asked).toHaveLength(15);
     streams.narrow(undefined);

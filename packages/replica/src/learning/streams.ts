@@ -3,18 +3,18 @@ import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
 import { GapDetector } from "./gap-detector.ts";
 
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "open">;
-  readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
   readonly peers: Pick<Peers, "supports">;
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
-  readonly onTold: (store: StoreId, key: string, ballot: Ballot) => void;
+  readonly onAcceptReported: (store: StoreId, key: string, ballot: Ballot) => void;
   /** Called when an awaited response may have arrived, or a notification was missed. */
   readonly onChange: () => void;
 }
@@ -24,16 +24,16 @@ interface Stream {
   readonly member: Member;
   readonly attempt: OpenAttempt;
   readonly gaps: GapDetector;
-  askedAtMs: number;
-  heardAtMs: number;
+  requestedAtMs: number;
+  receivedAtMs: number;
 }
 
 /** How often members are checked, and how often a subscription is renewed unless a response is outstanding. */
-const lookMs = 250;
+const pollMs = 250;
 const renewMs = 1_000;
 
 /** After this long without a message, a member's notifications are assumed to have been lost. */
-const silentMs = 3_000;
+const streamTimeoutMs = 3_000;
 
 /**
  * Subscribes to the values that each member accepts in this node's watched range (R22), and tracks since when each
@@ -47,16 +47,16 @@ export class Streams {
   #number = 0;
   #runs = 0;
   #isDue = false;
-  #cancelLook: (() => void) | undefined;
+  #cancelPoll: (() => void) | undefined;
 
   constructor(options: StreamsOptions) {
     this.#options = options;
   }
 
   /** Subscribes to a range. Notifications start with each member's response to this request. */
-  follow(range: KeyRange): number {
+  subscribe(range: KeyRange): number {
     this.#range = range;
-    return this.echo();
+    return this.requestAcknowledgement();
   }
 
   /** Narrows the subscription to a part of its range, or ends it if `range` is undefined. */
@@ -69,14 +69,14 @@ export class Streams {
    * Requests a response from all members. A response proves that the member has reported everything it accepted before.
    * Pass the result to {@link hasAcknowledged}.
    */
-  echo(): number {
+  requestAcknowledgement(): number {
     if (this.#isDue) return this.#number;
     this.#number++;
     this.#isDue = true;
     // Callers in the same tick share one request.
     this.#options.clock.defer(() => {
       this.#isDue = false;
-      this.#look(true);
+      this.#pollMembers(true);
     });
     return this.#number;
   }
@@ -92,25 +92,25 @@ export class Streams {
    * Returns whether a member has acknowledged request `number` in the given run. While that run lasts, none of its
    * accepts is missed.
    */
-  isHeard(store: StoreId, run: number, number: number): boolean {
+  hasAcknowledged(store: StoreId, run: number, number: number): boolean {
     const gaps = this.#streams.get(store)?.gaps;
     return gaps !== undefined && gaps.run === run && gaps.number >= number;
   }
 
   /** Returns whether a quorum has acknowledged request `number`. */
   hasQuorum(number: number): boolean {
-    const { quorum } = this.#options.inForce.dataElectorate();
+    const { quorum } = this.#options.currentConfiguration.dataQuorumContext();
     return this.#range !== undefined && isQuorum(quorum, [...this.runs(number).keys()]);
   }
 
   /** Whether a quorum supports subscriptions. Release 0.1.0 does not (R26). */
-  get isPossible(): boolean {
-    const { inForce, peers } = this.#options;
-    const { members, quorum } = inForce.dataElectorate();
-    const able = members.filter(({ store }) => peers.supports(store, "follow"));
+  get isSupported(): boolean {
+    const { currentConfiguration, peers } = this.#options;
+    const { members, quorum } = currentConfiguration.dataQuorumContext();
+    const supporting = members.filter(({ store }) => peers.supports(store, "follow"));
     return isQuorum(
       quorum,
-      able.map(({ store }) => store),
+      supporting.map(({ store }) => store),
     );
   }
 
@@ -118,53 +118,59 @@ export class Streams {
   restart(): void {
     for (const { attempt } of this.#streams.values()) attempt.cancel();
     this.#streams.clear();
-    this.#cancelLook?.();
-    this.#cancelLook = undefined;
-    if (this.#range !== undefined) this.echo();
+    this.#cancelPoll?.();
+    this.#cancelPoll = undefined;
+    if (this.#range !== undefined) this.requestAcknowledgement();
   }
 
   /** Sends the requests that are due, and times out unresponsive members. */
-  #look(asksAll: boolean): void {
-    const { clock, inForce, peers, onChange } = this.#options;
+  #pollMembers(requestsAll: boolean): void {
+    const { clock, currentConfiguration, peers, onChange } = this.#options;
     // Skip this poll if a request to all members is already scheduled, because its range may still grow.
-    if (this.#range === undefined || (!asksAll && this.#isDue)) return;
+    if (this.#range === undefined || (!requestsAll && this.#isDue)) return;
     const now = clock.now();
-    const question = { kind: "follow", ...this.#range, number: this.#number } as const;
+    const request = { kind: "follow", ...this.#range, number: this.#number } as const;
     let isMissing = false;
-    for (const member of inForce.dataElectorate().members) {
+    for (const member of currentConfiguration.dataQuorumContext().members) {
       if (!peers.supports(member.store, "follow")) {
         // A member may be downgraded to a release that sends no notifications (R26).
         isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
         continue;
       }
       const stream = this.#streams.get(member.store) ?? this.#open(member);
-      if (now - stream.heardAtMs > silentMs) isMissing = stream.gaps.restart() || isMissing;
-      isMissing = stream.gaps.look(now) || isMissing;
-      if (!asksAll && stream.gaps.number === this.#number && now - stream.askedAtMs < renewMs) continue;
-      stream.askedAtMs = now;
-      stream.attempt.send(question);
+      if (now - stream.receivedAtMs > streamTimeoutMs) isMissing = stream.gaps.restart() || isMissing;
+      isMissing = stream.gaps.expireGap(now) || isMissing;
+      if (!requestsAll && stream.gaps.number === this.#number && now - stream.requestedAtMs < renewMs) continue;
+      stream.requestedAtMs = now;
+      stream.attempt.send(request);
     }
-    this.#cancelLook?.();
-    this.#cancelLook = clock.after(lookMs, () => this.#look(false));
+    this.#cancelPoll?.();
+    this.#cancelPoll = clock.after(pollMs, () => this.#pollMembers(false));
     if (isMissing) onChange();
   }
 
   #open(member: Member): Stream {
-    const { exchange, inForce, clock } = this.#options;
-    const { context } = inForce.dataElectorate();
-    const attempt = exchange.open(member, context, (store, body) => this.#hear(store, body));
-    const stream = { member, attempt, gaps: new GapDetector(() => ++this.#runs), askedAtMs: 0, heardAtMs: clock.now() };
+    const { exchange, currentConfiguration, clock } = this.#options;
+    const { context } = currentConfiguration.dataQuorumContext();
+    const attempt = exchange.open(member, context, (store, body) => this.#onNotification(store, body));
+    const stream = {
+      member,
+      attempt,
+      gaps: new GapDetector(() => ++this.#runs),
+      requestedAtMs: 0,
+      receivedAtMs: clock.now(),
+    };
     this.#streams.set(member.store, stream);
     return stream;
   }
 
-  #hear(store: StoreId, body: ResponseBody): void {
+  #onNotification(store: StoreId, body: ResponseBody): void {
     const stream = this.#streams.get(store);
     if (stream === undefined || body.kind !== "told") return;
-    const { clock, onTold, onChange } = this.#options;
-    stream.heardAtMs = clock.now();
+    const { clock, onAcceptReported, onChange } = this.#options;
+    stream.receivedAtMs = clock.now();
     // Do this before recording the response, because callers waiting for it rely on all earlier notifications.
-    for (const [index, key] of body.keys.entries()) onTold(store, key, body.ballots[index] as Ballot);
-    if (stream.gaps.take(body, stream.heardAtMs)) onChange();
+    for (const [index, key] of body.keys.entries()) onAcceptReported(store, key, body.ballots[index] as Ballot);
+    if (stream.gaps.receive(body, stream.receivedAtMs)) onChange();
   }
 }

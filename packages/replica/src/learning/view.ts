@@ -14,7 +14,7 @@ export interface Chosen {
 }
 
 /** The state of one key as reported to watchers. */
-export interface Known {
+export interface KeyState {
   readonly key: string;
   accepted: Ballot;
   /** The latest content. Its payload may be evicted and read again later. */
@@ -27,28 +27,30 @@ export interface Known {
   /** The position of its last change that included a transaction's write, or 0. */
   transactionAt: number;
   /** The most recent positions at which the key was alternately created and deleted. */
-  turns: readonly number[];
+  presenceChanges: readonly number[];
   /** The cached event for the content, built for the first watcher and evicted with the payload. */
   put: Extract<WatchEvent, { readonly kind: "put" }> | undefined;
 }
 
 /** The position at which the latest content of a key was learned. */
-export function learnedAt({ at, repeatedAt = 0 }: Pick<Known, "at" | "repeatedAt">): number {
+export function learnedAt({ at, repeatedAt = 0 }: Pick<KeyState, "at" | "repeatedAt">): number {
   return Math.max(at, repeatedAt);
 }
 
 /** The limit on `presenceChanges` for a key that is repeatedly created and deleted. Must be even. */
-const turnsMax = 16;
+const presenceChangesMax = 16;
 
 /** Whether a key existed at a position. May return a false positive for old positions. */
-export function wasPresentAt({ turns }: Known, position: number): boolean {
-  const next = turns.findIndex((turn) => turn > position);
-  return next < 0 ? turns.length % 2 === 1 : next % 2 === 1 || (next === 0 && turns.length >= turnsMax);
+export function wasPresentAt({ presenceChanges }: KeyState, position: number): boolean {
+  const next = presenceChanges.findIndex((turn) => turn > position);
+  return next < 0
+    ? presenceChanges.length % 2 === 1
+    : next % 2 === 1 || (next === 0 && presenceChanges.length >= presenceChangesMax);
 }
 
 /** Whether a key was created or deleted after position `after`, and no later than `upTo`. */
-export function hasTurnedIn({ turns }: Known, after: number, upTo: number): boolean {
-  return turns.some((turn) => turn > after && turn <= upTo);
+export function wasCreatedOrDeletedIn({ presenceChanges }: KeyState, after: number, upTo: number): boolean {
+  return presenceChanges.some((turn) => turn > after && turn <= upTo);
 }
 
 /** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
@@ -58,13 +60,13 @@ const deletedMax = 10_000;
 const staleMin = 1_000;
 
 /** A change of a key. */
-export interface Place {
+export interface LogEntry {
   readonly at: number;
-  readonly known: Known;
+  readonly known: KeyState;
 }
 
 /** Returns whether the entry is still the latest change of its key. */
-export function isLast({ at, known }: Place): boolean {
+export function isLatestChange({ at, known }: LogEntry): boolean {
   return known.at === at;
 }
 
@@ -75,10 +77,10 @@ export function isLast({ at, known }: Place): boolean {
 export class View {
   readonly #nextPosition: () => number;
   readonly #filter: WatchFilter | undefined;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, KeyState>();
   /** The deleted keys, in order of deletion. */
-  readonly #deleted = new Map<string, Known>();
-  #log: Place[] = [];
+  readonly #deleted = new Map<string, KeyState>();
+  #log: LogEntry[] = [];
   #last = 0;
   #forgotten = 0;
   #hasTransactions = false;
@@ -104,18 +106,18 @@ export class View {
   }
 
   /** The content, or a tombstone with its revision if the filter hides it. */
-  shown(content: Content): Content {
+  applyFilter(content: Content): Content {
     const { payload, tag } = content;
     const isHidden = payload !== undefined && this.#filter?.isAbsent({ payload, tag }) === true;
     return isHidden ? { ...content, payload: undefined, tag: undefined } : content;
   }
 
-  get(key: string): Known | undefined {
+  get(key: string): KeyState | undefined {
     return this.#known.get(key);
   }
 
   /** Returns the keys that currently exist, in no particular order. */
-  present(): readonly string[] {
+  presentKeys(): readonly string[] {
     return [...this.#known.values()].filter(({ isPresent }) => isPresent).map(({ key }) => key);
   }
 
@@ -123,7 +125,7 @@ export class View {
    * Records the state of a key from requests sent at position `requestedAt`. Returns false if its order relative to the
    * known state is unclear, in which case the key must be read again.
    */
-  learn(key: string, { accepted, content, isEvicted = false }: Chosen, askedAt: number): boolean {
+  learn(key: string, { accepted, content, isEvicted = false }: Chosen, requestedAt: number): boolean {
     const known = this.#known.get(key);
     const isPresent = isEvicted || content?.payload !== undefined;
     if (known === undefined) {
@@ -135,14 +137,14 @@ export class View {
     // An absent key has no revision, so it can be ordered only by ballot and by the time of the request.
     if (content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
-      if (known.isPresent && learnedAt(known) > askedAt) return false;
+      if (known.isPresent && learnedAt(known) > requestedAt) return false;
       known.accepted = maxBallot(known.accepted, accepted);
-      if (known.isPresent) this.#change(known, { ...known.content, payload: undefined }, false);
+      if (known.isPresent) this.#recordChange(known, { ...known.content, payload: undefined }, false);
       return true;
     }
     known.accepted = maxBallot(known.accepted, accepted);
     const order = compareContents(content, known.content);
-    if (order > 0) this.#change(known, content, isPresent);
+    if (order > 0) this.#recordChange(known, content, isPresent);
     else if (order === 0 && known.isPresent && known.content.payload === undefined) known.content = content;
     return true;
   }
@@ -158,34 +160,34 @@ export class View {
    * Returns the latest log entry of each key that changed after a position, up to a limit, and the position that they
    * reach.
    */
-  after(position: number, placesMax: number): { readonly places: readonly Place[]; readonly upTo: number } {
-    const places: Place[] = [];
-    for (let index = this.#firstAfter(position); index < this.#log.length; index++) {
-      const place = this.#log[index] as Place;
-      if (!isLast(place)) continue;
-      places.push(place);
-      if (places.length === placesMax) return { places, upTo: place.at };
+  after(position: number, entriesMax: number): { readonly places: readonly LogEntry[]; readonly upTo: number } {
+    const places: LogEntry[] = [];
+    for (let index = this.#firstIndexAfter(position); index < this.#log.length; index++) {
+      const entry = this.#log[index] as LogEntry;
+      if (!isLatestChange(entry)) continue;
+      places.push(entry);
+      if (places.length === entriesMax) return { places, upTo: entry.at };
     }
     return { places, upTo: this.#last };
   }
 
   #add(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
-    const known: Known = {
+    const known: KeyState = {
       key,
       accepted,
       content,
       isPresent: false,
       at: 0,
       transactionAt: 0,
-      turns: [],
+      presenceChanges: [],
       put: undefined,
     };
     this.#known.set(key, known);
-    if (isPresent) this.#change(known, content, true);
-    else this.#bury(known);
+    if (isPresent) this.#recordChange(known, content, true);
+    else this.#recordDeletion(known);
   }
 
-  #change(known: Known, content: Content, isPresent: boolean): void {
+  #recordChange(known: KeyState, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
     const isRepeat = wasPresent && this.#isRepeat(known.content, content);
     known.content = content;
@@ -200,13 +202,14 @@ export class View {
     this.#last = known.at;
     if (isPresent !== wasPresent) {
       // Drop positions in pairs, so that the first one is always a creation.
-      const kept = known.turns.length > turnsMax ? known.turns.slice(2) : known.turns;
-      known.turns = [...kept, known.at];
+      const kept =
+        known.presenceChanges.length > presenceChangesMax ? known.presenceChanges.slice(2) : known.presenceChanges;
+      known.presenceChanges = [...kept, known.at];
     }
     if (!wasPresent) this.#deleted.delete(known.key);
     this.#log.push({ at: known.at, known });
-    if (!isPresent) this.#bury(known);
-    if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLast);
+    if (!isPresent) this.#recordDeletion(known);
+    if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLatestChange);
   }
 
   #isRepeat(before: Content, after: Content): boolean {
@@ -217,7 +220,7 @@ export class View {
     );
   }
 
-  #bury(known: Known): void {
+  #recordDeletion(known: KeyState): void {
     this.#deleted.set(known.key, known);
     if (this.#deleted.size <= deletedMax) return;
     const [oldest] = this.#deleted.values();
@@ -228,8 +231,8 @@ export class View {
     oldest.at = -1;
   }
 
-  #firstAfter(position: number): number {
-    return findFirstIndex(this.#log.length, (place) => (this.#log[place] as Place).at > position);
+  #firstIndexAfter(position: number): number {
+    return findFirstIndex(this.#log.length, (entry) => (this.#log[entry] as LogEntry).at > position);
   }
 }
 

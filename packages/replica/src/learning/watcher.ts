@@ -2,18 +2,18 @@ import type { OperationError } from "../api/error.ts";
 import type { Watch, WatchEvent } from "../api/watching.ts";
 import { revisionOf } from "../content/envelope.ts";
 import { copyForCaller } from "../content/slab.ts";
-import type { Follower } from "./follower.ts";
-import { type Known, type Place, hasTurnedIn, isLast, wasPresentAt } from "./view.ts";
+import type { RangeLearner } from "./follower.ts";
+import { type KeyState, type LogEntry, wasCreatedOrDeletedIn, isLatestChange, wasPresentAt } from "./view.ts";
 
 export interface WatcherOptions {
-  readonly follower: Pick<Follower, "view" | "mark">;
+  readonly rangeLearner: Pick<RangeLearner, "view" | "requestProgress">;
   readonly keysOnly: boolean;
   /** The last position delivered. Undefined for a reset, and 0 for a new watch. */
   readonly after: number | undefined;
   /** Encodes a position as the string that clients receive. */
-  readonly print: (position: number) => string;
+  readonly formatPosition: (position: number) => string;
   /** Reads an evicted payload. Resolves to undefined if the key has changed since. */
-  readonly payloadOf: (known: Known) => Promise<Uint8Array | undefined>;
+  readonly loadPayload: (known: KeyState) => Promise<Uint8Array | undefined>;
   readonly onClose: (watcher: Watcher) => void;
 }
 
@@ -21,9 +21,9 @@ export interface WatcherOptions {
 const eventsMax = 1_000;
 const bytesMax = 1024 * 1024;
 /** The number of payloads that are read together. */
-const togetherMax = 32;
+const concurrentLoadsMax = 32;
 
-const nothing = new Uint8Array(0);
+const emptyPayload = new Uint8Array(0);
 
 type Change = Extract<WatchEvent, { readonly kind: "put" | "delete" }>;
 
@@ -47,8 +47,8 @@ export class Watcher implements Watch {
   #isSynced = false;
   #isProgress = false;
   /** Whether a progress marker is pending, and whether another was requested since. */
-  #isAsked = false;
-  #isAskedAgain = false;
+  #isProgressPending = false;
+  #isProgressRequestedAgain = false;
   /**
    * Whether the view has caught up with the start of the watch. A client from another node may have seen newer state.
    */
@@ -64,31 +64,32 @@ export class Watcher implements Watch {
     this.#at = options.after ?? 0;
     this.#isReset = options.after === undefined;
     // The earlier watch may have ended in the middle of a transaction.
-    this.#isPartial = this.#at > 0 && options.follower.view.hasTransactions;
-    options.follower.mark(this.#grantSynced, this.#isWatching);
+    this.#isPartial = this.#at > 0 && options.rangeLearner.view.hasTransactions;
+    options.rangeLearner.requestProgress(this.#grantSynced, this.#isWatching);
   }
 
   next(): Promise<readonly WatchEvent[] | undefined> {
     const before = this.#last;
-    const take = (): Promise<readonly WatchEvent[] | undefined> => this.#next();
+    const readNext = (): Promise<readonly WatchEvent[] | undefined> => this.#next();
     this.#calls++;
-    const taken = before === undefined ? take() : before.then(take, take);
+    const result = before === undefined ? readNext() : before.then(readNext, readNext);
     // The call may already have completed synchronously.
-    if (this.#calls > 0) this.#last = taken;
-    return taken;
+    if (this.#calls > 0) this.#last = result;
+    return result;
   }
 
   progress(): void {
     // A marker that is already pending may have been granted too early for this request.
-    if (!this.#isAsked) this.#isProgress = false;
-    if (this.#isAsked) this.#isAskedAgain = true;
-    else this.#options.follower.mark(this.#grantProgress, this.#isWatching);
-    this.#isAsked = true;
+    if (!this.#isProgressPending) this.#isProgress = false;
+    if (this.#isProgressPending) this.#isProgressRequestedAgain = true;
+    else this.#options.rangeLearner.requestProgress(this.#grantProgress, this.#isWatching);
+    this.#isProgressPending = true;
   }
 
   /** Schedules an unsolicited progress marker, unless the client requests one first. */
-  remind(): void {
-    if (!this.#isAsked && this.#isOpen) this.#options.follower.mark(this.#grantReminder, this.#isWatching);
+  schedulePeriodicProgress(): void {
+    if (!this.#isProgressPending && this.#isOpen)
+      this.#options.rangeLearner.requestProgress(this.#grantPeriodicProgress, this.#isWatching);
   }
 
   close(): void {
@@ -104,7 +105,7 @@ export class Watcher implements Watch {
   }
 
   /** Wakes a pending `next` call, because there may be new events. */
-  look(): void {
+  wakeUp(): void {
     this.#wake?.();
   }
 
@@ -113,16 +114,16 @@ export class Watcher implements Watch {
   readonly #grantSynced = (): void => {
     this.#isOpen = true;
     this.#isSynced = true;
-    this.look();
+    this.wakeUp();
   };
 
   readonly #grantProgress = (): void => {
     this.#isProgress = true;
-    this.look();
+    this.wakeUp();
   };
 
-  readonly #grantReminder = (): void => {
-    if (!this.#isAsked) this.#grantProgress();
+  readonly #grantPeriodicProgress = (): void => {
+    if (!this.#isProgressPending) this.#grantProgress();
   };
 
   async #next(): Promise<readonly WatchEvent[] | undefined> {
@@ -130,10 +131,10 @@ export class Watcher implements Watch {
       for (;;) {
         if (this.#end === "closed") return undefined;
         if (this.#end !== undefined) throw this.#end;
-        const taken = this.#take();
+        const result = this.#takeEvents();
         // Avoid an unnecessary await: the events are usually available synchronously, and this runs thousands of times
         // per second.
-        const events = taken instanceof Promise ? await taken : taken;
+        const events = result instanceof Promise ? await result : result;
         if (this.#end === undefined && events.length > 0) return events;
         if (this.#end !== undefined || this.#hasMore) continue;
         await new Promise<void>((resolve) => {
@@ -147,49 +148,53 @@ export class Watcher implements Watch {
   }
 
   get #hasMore(): boolean {
-    const isMarked = this.#isReset || this.#isSynced || this.#isProgress;
-    return this.#isOpen && (isMarked || this.#options.follower.view.last > this.#at);
+    const hasMarker = this.#isReset || this.#isSynced || this.#isProgress;
+    return this.#isOpen && (hasMarker || this.#options.rangeLearner.view.last > this.#at);
   }
 
-  #take(): readonly WatchEvent[] | Promise<readonly WatchEvent[]> {
-    const { view } = this.#options.follower;
-    if (this.#at > 0 && this.#at < view.forgotten) this.#beginAnew();
+  #takeEvents(): readonly WatchEvent[] | Promise<readonly WatchEvent[]> {
+    const { view } = this.#options.rangeLearner;
+    if (this.#at > 0 && this.#at < view.forgotten) this.#reset();
     if (!this.#isOpen) return [];
     const events: WatchEvent[] = [];
-    if (this.#isReset) events.push({ kind: "reset", position: this.#options.print(0) });
+    if (this.#isReset) events.push({ kind: "reset", position: this.#options.formatPosition(0) });
     this.#isReset = false;
     const before = this.#at;
     if (before === 0) this.#prunedAt = view.last;
     const { places, upTo } = view.after(before, eventsMax);
-    if (!places.every((place) => this.#isAtHand(place))) return this.#lookUp(events, places, upTo);
+    if (!places.every((entry) => this.#isPayloadAvailable(entry))) return this.#loadEvictedEvents(events, places, upTo);
     let bytes = 0;
-    for (const place of places) {
+    for (const entry of places) {
       if (bytes >= bytesMax) break;
-      bytes += this.#add(events, place, before, place.known.content.payload);
-      this.#at = place.at;
+      bytes += this.#addEvent(events, entry, before, entry.known.content.payload);
+      this.#at = entry.at;
     }
-    return this.#taken(events, places, upTo);
+    return this.#finishBatch(events, places, upTo);
   }
 
   /** Reads evicted payloads in batches. */
-  async #lookUp(events: WatchEvent[], places: readonly Place[], upTo: number): Promise<readonly WatchEvent[]> {
+  async #loadEvictedEvents(
+    events: WatchEvent[],
+    places: readonly LogEntry[],
+    upTo: number,
+  ): Promise<readonly WatchEvent[]> {
     const before = this.#at;
     for (let [start, bytes] = [0, 0]; start < places.length && bytes < bytesMax; ) {
       // A payload may exceed a mebibyte, so size the next batch by the average of the payloads loaded so far.
       const fitting = start === 0 ? 1 : Math.ceil(((bytesMax - bytes) * start) / Math.max(bytes, 1));
-      const some = places.slice(start, start + Math.min(togetherMax, fitting));
-      start += some.length;
-      const payloads = await Promise.all(some.map((place) => this.#payloadOf(place)));
-      for (const [index, place] of some.entries()) bytes += this.#add(events, place, before, payloads[index]);
-      this.#at = (some.at(-1) as Place).at;
+      const batch = places.slice(start, start + Math.min(concurrentLoadsMax, fitting));
+      start += batch.length;
+      const payloads = await Promise.all(batch.map((entry) => this.#payloadOf(entry)));
+      for (const [index, entry] of batch.entries()) bytes += this.#addEvent(events, entry, before, payloads[index]);
+      this.#at = (batch.at(-1) as LogEntry).at;
     }
-    return this.#taken(events, places, upTo);
+    return this.#finishBatch(events, places, upTo);
   }
 
   /** Appends the pending synced and progress markers if the batch has caught up with the view. */
-  #taken(events: WatchEvent[], places: readonly Place[], upTo: number): readonly WatchEvent[] {
-    const { view } = this.#options.follower;
-    if (places.length > 0 && this.#at < (places.at(-1) as Place).at) return events;
+  #finishBatch(events: WatchEvent[], places: readonly LogEntry[], upTo: number): readonly WatchEvent[] {
+    const { view } = this.#options.rangeLearner;
+    if (places.length > 0 && this.#at < (places.at(-1) as LogEntry).at) return events;
     this.#at = upTo;
     if (upTo < view.last) return events;
     if (this.#withheld !== undefined) events.push(this.#withheld);
@@ -198,61 +203,66 @@ export class Watcher implements Watch {
     this.#caughtUpAt = upTo;
     this.#prunedAt = upTo;
     if (!this.#isSynced && !this.#isProgress) return events;
-    const position = this.#options.print(upTo);
+    const position = this.#options.formatPosition(upTo);
     if (this.#isSynced) events.push({ kind: "synced", position });
     this.#isSynced = false;
     if (this.#isProgress) {
       events.push({ kind: "progress", position });
-      this.#toldProgress();
+      this.#onProgressDelivered();
     }
     return events;
   }
 
   /** Resets the watch, because it may have missed deletions that are no longer remembered. */
-  #beginAnew(): void {
+  #reset(): void {
     this.#at = 0;
     this.#caughtUpAt = 0;
     this.#withheld = undefined;
     this.#isReset = true;
     this.#isOpen = false;
-    this.#options.follower.mark(this.#grantSynced, this.#isWatching);
+    this.#options.rangeLearner.requestProgress(this.#grantSynced, this.#isWatching);
   }
 
-  #toldProgress(): void {
-    const isAskedAgain = this.#isAskedAgain;
+  #onProgressDelivered(): void {
+    const isProgressRequestedAgain = this.#isProgressRequestedAgain;
     this.#isProgress = false;
-    this.#isAsked = false;
-    this.#isAskedAgain = false;
-    if (isAskedAgain) this.progress();
+    this.#isProgressPending = false;
+    this.#isProgressRequestedAgain = false;
+    if (isProgressRequestedAgain) this.progress();
   }
 
-  #isAtHand({ known }: Place): boolean {
+  #isPayloadAvailable({ known }: LogEntry): boolean {
     return this.#options.keysOnly || !known.isPresent || known.content.payload !== undefined;
   }
 
-  async #payloadOf(place: Place): Promise<Uint8Array | undefined> {
-    return this.#isAtHand(place) ? place.known.content.payload : await this.#options.payloadOf(place.known);
+  async #payloadOf(entry: LogEntry): Promise<Uint8Array | undefined> {
+    return this.#isPayloadAvailable(entry) ? entry.known.content.payload : await this.#options.loadPayload(entry.known);
   }
 
   /**
    * Adds the event for a position and returns the size of its payload. Skips a key that was both created and deleted,
    * or that is changing again right now.
    */
-  #add(events: WatchEvent[], place: Place, before: number, payload: Uint8Array | undefined): number {
-    const { print, keysOnly } = this.#options;
-    const { at, known } = place;
-    if (!isLast(place)) return 0;
+  #addEvent(events: WatchEvent[], entry: LogEntry, before: number, payload: Uint8Array | undefined): number {
+    const { formatPosition, keysOnly } = this.#options;
+    const { at, known } = entry;
+    if (!isLatestChange(entry)) return 0;
     const { key, isPresent, content } = known;
     if (known.transactionAt > this.#caughtUpAt) this.#isPartial = true;
     if (!isPresent) {
       // An earlier batch may have skipped a deletion, because the key had changed again.
-      const mayBeKnown = wasPresentAt(known, before) || hasTurnedIn(known, this.#prunedAt, before);
-      if (mayBeKnown) this.#push(events, { kind: "delete", key, position: print(at) });
+      const mayBeKnown = wasPresentAt(known, before) || wasCreatedOrDeletedIn(known, this.#prunedAt, before);
+      if (mayBeKnown) this.#push(events, { kind: "delete", key, position: formatPosition(at) });
       return 0;
     }
     if (keysOnly) {
-      const current = { payload: nothing, revision: revisionOf(content), version: content.version, tag: content.tag };
-      this.#push(events, { kind: "put", key, current, position: print(at) });
+      const current = {
+        payload: emptyPayload,
+        revision: revisionOf(content),
+        version: content.version,
+        tag: content.tag,
+      };
+      this.#push(events, { kind: "put", key, current, position: formatPosition(at) });
       return 0;
     }
     if (payload === undefined) return 0;
@@ -265,7 +275,7 @@ export class Watcher implements Watch {
         version: content.version,
         tag: content.tag,
       },
-      position: print(at),
+      position: formatPosition(at),
     };
     // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;

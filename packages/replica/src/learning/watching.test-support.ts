@@ -5,46 +5,46 @@ import { withPrefix } from "../content/ranges.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 
 /** Consumes a watch and records its events, as a client would. */
-export interface Witness {
+export interface WatchRecorder {
   readonly watch: Watch;
   /** All events in short form: `k=v` for a put, `-k` for a deletion, and the kind for any other event. */
-  readonly told: readonly string[];
+  readonly eventLog: readonly string[];
   /** The key-value state that results from the events so far. */
   readonly state: ReadonlyMap<string, string>;
   readonly revisions: readonly (readonly [key: string, revision: string])[];
   readonly position: string | undefined;
   readonly error: unknown;
   /** Pauses or resumes the consumption of events, to simulate a busy client. */
-  readonly rest: (isResting: boolean) => void;
+  readonly setPaused: (isPaused: boolean) => void;
 }
 
-export function witness(node: TestNode, range: KeyRange | string, query: Partial<WatchQuery> = {}): Witness {
+export function recordWatch(node: TestNode, range: KeyRange | string, query: Partial<WatchQuery> = {}): WatchRecorder {
   const watched = typeof range === "string" ? withPrefix(range) : range;
   const watch = node.replica.watch({ ...watched, ...query });
-  const told: string[] = [];
+  const eventLog: string[] = [];
   const state = new Map<string, string>();
   const revisions: (readonly [string, string])[] = [];
   const seen: { position: string | undefined; error: unknown } = { position: undefined, error: undefined };
-  let [resting, wake] = [Promise.resolve(), () => {}];
-  const take = (event: WatchEvent) => {
+  let [paused, wake] = [Promise.resolve(), () => {}];
+  const recordEvent = (event: WatchEvent) => {
     seen.position = event.position;
     if (event.kind === "put") {
       const text = decodeText(event.current.payload);
-      told.push(`${event.key}=${text}`);
+      eventLog.push(`${event.key}=${text}`);
       state.set(event.key, text);
       revisions.push([event.key, event.current.revision]);
     } else if (event.kind === "delete") {
-      told.push(`-${event.key}`);
+      eventLog.push(`-${event.key}`);
       state.delete(event.key);
     } else {
-      told.push(event.kind);
+      eventLog.push(event.kind);
       if (event.kind === "reset") state.clear();
     }
   };
   const listen = async () => {
     for (let events = await watch.next(); events !== undefined; events = await watch.next()) {
-      for (const event of events) take(event);
-      await resting;
+      for (const event of events) recordEvent(event);
+      await paused;
     }
   };
   listen().catch((error: unknown) => {
@@ -52,7 +52,7 @@ export function witness(node: TestNode, range: KeyRange | string, query: Partial
   });
   return {
     watch,
-    told,
+    eventLog,
     state,
     revisions,
     get position() {
@@ -61,10 +61,10 @@ export function witness(node: TestNode, range: KeyRange | string, query: Partial
     get error() {
       return seen.error;
     },
-    rest: (isResting) => {
+    setPaused: (isPaused) => {
       wake();
-      if (isResting) {
-        resting = new Promise((resolve) => {
+      if (isPaused) {
+        paused = new Promise((resolve) => {
           wake = resolve;
         });
       }

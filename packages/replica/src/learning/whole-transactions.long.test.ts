@@ -16,7 +16,7 @@ async function startBank(accounts: number, options: Omit<TestClusterOptions, "cl
   const cluster = await startVirtualCluster(["a", "b", "c"], seed, options);
   const random = seededRandom(seed);
   const counts = { transfers: 0 };
-  let isOver = false;
+  let isStopped = false;
   const transfer = async ({ replica }: TestNode): Promise<void> => {
     const first = random.uint32() % accounts;
     const [from, to] = [`bank/${first}`, `bank/${(first + 1 + (random.uint32() % (accounts - 1))) % accounts}`];
@@ -40,10 +40,10 @@ async function startBank(accounts: number, options: Omit<TestClusterOptions, "cl
   };
   await cluster.put(cluster.node("a"), "bank/0", String(total));
   const tellers = [...cluster.nodes, ...cluster.nodes].map(async (node) => {
-    while (!isOver) await transfer(node).catch(() => cluster.pause(10));
+    while (!isStopped) await transfer(node).catch(() => cluster.pause(10));
   });
   onTestFinished(async () => {
-    isOver = true;
+    isStopped = true;
     await Promise.all(tellers);
     await cluster.close();
   });
@@ -51,7 +51,7 @@ async function startBank(accounts: number, options: Omit<TestClusterOptions, "cl
 }
 
 /** Records the total at the end of each group of changes. */
-function observe(cluster: VirtualCluster, watch: Watch, pauseMs: number) {
+function recordTotals(cluster: VirtualCluster, watch: Watch, pauseMs: number) {
   const seen = { totals: [] as number[] };
   const balances = new Map<string, number>();
   let isSynced = false;
@@ -85,7 +85,7 @@ describe("a watch on a bank with continuous transfers (R32)", () => {
       });
       await cluster.until("the first transfers", () => counts.transfers >= 30);
       const observers = cluster.nodes.map(({ replica }, index) =>
-        observe(cluster, replica.watch(withPrefix("bank/")), index === 0 ? 50 : 0),
+        recordTotals(cluster, replica.watch(withPrefix("bank/")), index === 0 ? 50 : 0),
       );
       await cluster.until("6 groups on every node", () => observers.every(({ totals }) => totals.length >= 6));
       expect(new Set(observers.flatMap(({ totals }) => totals))).toEqual(new Set([total]));

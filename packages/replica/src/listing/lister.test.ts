@@ -12,45 +12,45 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const pageOf = async (node: TestNode, prefix: string, entriesMax = 1_000) => {
+const listPage = async (node: TestNode, prefix: string, entriesMax = 1_000) => {
   const query = { ...withPrefix(prefix), entriesMax, bytesMax: 1_000_000 };
   const { entries, next } = await node.replica.list(query, cluster.now() + 5_000);
   return { texts: entries.map(({ key, current }) => `${key}=${decodeText(current.payload)}`), next };
 };
-const named = (index: number) => `x${String(index).padStart(2, "0")}`;
+const keyAt = (index: number) => `x${String(index).padStart(2, "0")}`;
 
 describe("listing keys", () => {
   it("returns the keys of a prefix in order with their values, omitting deleted keys", async () => {
     const [a, b] = cluster.nodes as [TestNode, TestNode];
     await Promise.all(
-      Array.from({ length: 30 }, (_, index) => cluster.put(index % 2 ? a : b, named(index), `${index}`)),
+      Array.from({ length: 30 }, (_, index) => cluster.put(index % 2 ? a : b, keyAt(index), `${index}`)),
     );
-    await Promise.all([cluster.put(a, "w", "before"), cluster.put(a, "y", "behind"), cluster.remove(b, named(3))]);
+    await Promise.all([cluster.put(a, "w", "before"), cluster.put(a, "y", "behind"), cluster.remove(b, keyAt(3))]);
     const left = Array.from({ length: 30 }, (_, index) => index).filter((index) => index !== 3);
-    const wanted = left.map((index) => `${named(index)}=${index}`);
-    for (const node of cluster.nodes) expect(await pageOf(node, "x")).toEqual({ texts: wanted, next: undefined });
-    const first = await pageOf(a, "x", 4);
-    expect(first).toEqual({ texts: wanted.slice(0, 4), next: named(4) });
+    const wanted = left.map((index) => `${keyAt(index)}=${index}`);
+    for (const node of cluster.nodes) expect(await listPage(node, "x")).toEqual({ texts: wanted, next: undefined });
+    const first = await listPage(a, "x", 4);
+    expect(first).toEqual({ texts: wanted.slice(0, 4), next: keyAt(4) });
     const keys = await a.replica.list(
       { ...withPrefix("x"), entriesMax: 100, bytesMax: 1_000_000, keysOnly: true },
       cluster.now() + 5_000,
     );
     expect(keys.entries.map(({ key, current }) => [key, current.payload.length])).toEqual(
-      left.map((index) => [named(index), 0]),
+      left.map((index) => [keyAt(index), 0]),
     );
-    await expect(pageOf(a, "nothing")).resolves.toEqual({ texts: [], next: undefined });
+    await expect(listPage(a, "nothing")).resolves.toEqual({ texts: [], next: undefined });
   });
 
   it("returns all acknowledged writes even if the local store missed them", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
-    await Promise.all(Array.from({ length: 10 }, (_, index) => cluster.put(a, named(index), "old")));
+    await Promise.all(Array.from({ length: 10 }, (_, index) => cluster.put(a, keyAt(index), "old")));
     for (const { address } of [a, b]) cluster.network.cut(c.address, address);
-    await Promise.all([0, 9].map((index) => cluster.put(a, named(index), "new")));
-    await cluster.remove(b, named(5));
+    await Promise.all([0, 9].map((index) => cluster.put(a, keyAt(index), "new")));
+    await cluster.remove(b, keyAt(5));
     cluster.network.heal();
-    const wanted = [0, 1, 2, 3, 4, 6, 7, 8, 9].map((index) => `${named(index)}=${index % 9 === 0 ? "new" : "old"}`);
+    const wanted = [0, 1, 2, 3, 4, 6, 7, 8, 9].map((index) => `${keyAt(index)}=${index % 9 === 0 ? "new" : "old"}`);
     // Node c missed the writes, so its store lacks the current values of these keys.
-    expect((await pageOf(c, "x")).texts).toEqual(wanted);
+    expect((await listPage(c, "x")).texts).toEqual(wanted);
   });
 });
 
@@ -58,10 +58,10 @@ describe("listing keys in reverse", () => {
   it("returns all keys in descending order across pages, even if the local store missed them", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     for (const { address } of [a, b]) cluster.network.cut(c.address, address);
-    await Promise.all(Array.from({ length: 40 }, (_, index) => cluster.put(a, named(index), `${index}`)));
-    await Promise.all([cluster.remove(b, named(39)), cluster.remove(b, named(20)), cluster.put(a, "w", "before")]);
+    await Promise.all(Array.from({ length: 40 }, (_, index) => cluster.put(a, keyAt(index), `${index}`)));
+    await Promise.all([cluster.remove(b, keyAt(39)), cluster.remove(b, keyAt(20)), cluster.put(a, "w", "before")]);
     cluster.network.heal();
-    const wanted = Array.from({ length: 40 }, (_, index) => named(39 - index)).filter((key) => !/39|20/.test(key));
+    const wanted = Array.from({ length: 40 }, (_, index) => keyAt(39 - index)).filter((key) => !/39|20/.test(key));
     for (const node of [a, c]) {
       const keys: string[] = [];
       const { from, end } = withPrefix("x");
@@ -79,16 +79,16 @@ describe("listing keys in reverse", () => {
 });
 
 describe("snapshot read", () => {
-  const counterOf = (
+  const countersOf = (
     entries: readonly { readonly key: string; readonly current: { readonly payload: Uint8Array } }[],
   ) => entries.map(({ current }) => Number(decodeText(current.payload)));
 
   it("returns a consistent point-in-time state while a client writes, deletes and creates keys", async () => {
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     await Promise.all([cluster.put(a, "x1", "0"), cluster.put(a, "x2", "0"), cluster.put(a, "x3", "0")]);
-    let isOver = false;
+    let isStopped = false;
     const write = async () => {
-      for (let count = 1; !isOver; count++) {
+      for (let count = 1; !isStopped; count++) {
         for (const key of ["x1", "x2", "x3"]) await cluster.put(count % 2 ? a : b, key, `${count}`);
         await cluster.put(a, "x4", `${count}`);
         await cluster.remove(b, "x4");
@@ -99,12 +99,12 @@ describe("snapshot read", () => {
     for (let round = 0; round < 40; round++) {
       const node = round % 2 ? b : c;
       const parts = { ...withPrefix("x"), entriesMax: 100, bytesMax: 1_000_000, before: undefined };
-      const [x1 = 0, x2 = 0, x3 = 0] = counterOf((await node.replica.snapshot(parts, cluster.now() + 5_000)).entries);
+      const [x1 = 0, x2 = 0, x3 = 0] = countersOf((await node.replica.snapshot(parts, cluster.now() + 5_000)).entries);
       expect([x1 - x2, x2 - x3, x1 - x3].every((lead) => lead === 0 || lead === 1)).toBe(true);
-      const keys = counterOf(await node.replica.readTogether(["x1", "x3", "none"], 1_000, cluster.now() + 5_000));
+      const keys = countersOf(await node.replica.readTogether(["x1", "x3", "none"], 1_000, cluster.now() + 5_000));
       expect([0, 1]).toContain((keys[0] ?? 0) - (keys[1] ?? 0));
     }
-    isOver = true;
+    isStopped = true;
     await writing;
   });
 

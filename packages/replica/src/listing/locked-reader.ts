@@ -13,7 +13,7 @@ export interface LockedReaderOptions {
  * Returns a function that reads sorted keys atomically in a read-only transaction (R23). The function resolves with
  * undefined if the cluster's format level has no transactions.
  */
-export function lockedReader({
+export function createLockedReader({
   transactions,
   reader,
 }: LockedReaderOptions): (keys: readonly string[], deadline: number) => Promise<Contents | undefined> {

@@ -1,7 +1,7 @@
 import { OperationError } from "../api/error.ts";
 
 /** The progress of a snapshot read that spans several pages. */
-export interface Mark {
+export interface SnapshotToken {
   /** The process that started the snapshot. Only that process knows its deletion count. */
   readonly process: string;
   readonly epoch: number;
@@ -13,15 +13,15 @@ export interface Mark {
   readonly seen: number | undefined;
 }
 
-const form = /^([^ ]+) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\d{0,16})$/;
+const tokenPattern = /^([^ ]+) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\d{0,16})$/;
 
-export function textOfMark({ process, epoch, deletions, sent, seen }: Mark): string {
+export function formatSnapshotToken({ process, epoch, deletions, sent, seen }: SnapshotToken): string {
   return `${process} ${epoch} ${deletions} ${sent} ${seen ?? ""}`;
 }
 
 /** Parses a snapshot token. Throws INVALID_ARGUMENT if the text is not a valid token. */
-export function markOf(text: string): Mark {
-  const [, process = "", ...numbers] = form.exec(text) ?? [];
+export function parseSnapshotToken(text: string): SnapshotToken {
+  const [, process = "", ...numbers] = tokenPattern.exec(text) ?? [];
   const [epoch = Number.NaN, deletions = Number.NaN, sent = Number.NaN, seen = 0] = numbers.map(Number);
   if (![epoch, deletions, sent, seen].every(Number.isSafeInteger)) {
     throw new OperationError(

@@ -7,7 +7,7 @@ import type { Exchange } from "../rounds/exchange.ts";
 import type { QuorumContext } from "../rounds/phase.ts";
 
 /** The range that a pass requests: a limited number of registers above `after` and below `end`. */
-export interface Part {
+export interface PassRequest {
   readonly after: string;
   readonly end?: string | undefined;
   readonly entriesMax: number;
@@ -15,7 +15,7 @@ export interface Part {
   readonly among?: ((store: StoreId) => boolean) | undefined;
 }
 
-export interface AskingOptions {
+export interface PageRequestOptions {
   readonly self: StoreId;
   readonly exchange: Pick<Exchange, "request">;
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export interface AskingOptions {
 }
 
 /** The fraction of the timeout to wait for the local store before the peers are queried without its checksum. */
-const ownShare = 1 / 8;
+const localWaitShare = 1 / 8;
 
 /**
  * Requests the pages of a quorum, including the local store if it responds. The result is undefined after a round
@@ -33,68 +33,70 @@ const ownShare = 1 / 8;
  * The local store is read first, and the others return only a checksum if they match it. Each page still includes
  * everything that its store had accepted before the pass began.
  */
-export function askPages(
-  { self, exchange, clock, roundMs }: AskingOptions,
+export function requestQuorumPages(
+  { self, exchange, clock, roundMs }: PageRequestOptions,
   { members: all, context, quorum }: QuorumContext,
-  { among, ...part }: Part,
-  { deadline, restMs }: { readonly deadline: number; readonly restMs: number },
+  { among, ...part }: PassRequest,
+  { deadline, backoffMs }: { readonly deadline: number; readonly backoffMs: number },
 ): Promise<ReadonlyMap<StoreId, ScanPage> | undefined> {
   return new Promise((resolve) => {
     const members = among === undefined ? all : all.filter(({ store }) => among(store));
     const pages = new Map<StoreId, ScanPage>();
-    const refusing = new Set<StoreId>();
-    const forgets: (() => void)[] = [];
-    let areOthersAsked = false;
-    const left = Math.max(0, Math.min(roundMs, deadline - clock.now()));
-    const isEnough = (): boolean => isQuorum(quorum, [...pages.keys()]);
+    const rejecting = new Set<StoreId>();
+    const cancels: (() => void)[] = [];
+    let arePeersRequested = false;
+    const remainingMs = Math.max(0, Math.min(roundMs, deadline - clock.now()));
+    const hasQuorum = (): boolean => isQuorum(quorum, [...pages.keys()]);
     const end = (): void => {
-      for (const forget of forgets) forget();
-      resolve(isEnough() ? pages : undefined);
+      for (const cancel of cancels) cancel();
+      resolve(hasQuorum() ? pages : undefined);
     };
-    const askOthers = (): void => {
-      if (areOthersAsked) return;
-      areOthersAsked = true;
+    const requestFromPeers = (): void => {
+      if (arePeersRequested) return;
+      arePeersRequested = true;
       const others = members.filter(({ store }) => store !== self);
-      const own = pages.get(self);
-      const question = own === undefined ? scan(part, false) : comparison(own, part);
-      forgets.push(exchange.request(others, context, question, (store, body) => hear(store, body, own)));
+      const local = pages.get(self);
+      const request = local === undefined ? scanRequest(part, false) : checksumRequest(local, part);
+      cancels.push(exchange.request(others, context, request, (store, body) => onResponse(store, body, local)));
     };
-    const hear = (store: StoreId, body: ResponseBody, own?: ScanPage): void => {
-      if (body.kind === "scanned") pages.set(store, own === undefined ? body.page : completed(body.page, own));
-      else refusing.add(store);
-      if (store === self) askOthers();
+    const onResponse = (store: StoreId, body: ResponseBody, local?: ScanPage): void => {
+      if (body.kind === "scanned")
+        pages.set(store, local === undefined ? body.page : expandChecksumResponse(body.page, local));
+      else rejecting.add(store);
+      if (store === self) requestFromPeers();
       // Wait for the local store too: without its values, every key would need an individual read.
-      if (isEnough() && (pages.has(self) || refusing.has(self))) return end();
-      const willing = members.flatMap((member) => (refusing.has(member.store) ? [] : [member.store]));
+      if (hasQuorum() && (pages.has(self) || rejecting.has(self))) return end();
+      const notRejecting = members.flatMap((member) => (rejecting.has(member.store) ? [] : [member.store]));
       // The rejecting stores may have adopted a newer configuration, which this node will learn shortly.
-      if (body.kind !== "scanned" && !isQuorum(quorum, willing)) forgets.push(clock.after(Math.min(restMs, left), end));
+      if (body.kind !== "scanned" && !isQuorum(quorum, notRejecting))
+        cancels.push(clock.after(Math.min(backoffMs, remainingMs), end));
     };
-    forgets.push(clock.after(left, end), clock.after(left * ownShare, askOthers));
-    const own = members.filter(({ store }) => store === self);
-    forgets.push(exchange.request(own, context, scan(part, true), hear));
-    if (own.length === 0) askOthers();
+    cancels.push(clock.after(remainingMs, end), clock.after(remainingMs * localWaitShare, requestFromPeers));
+    const local = members.filter(({ store }) => store === self);
+    cancels.push(exchange.request(local, context, scanRequest(part, true), onResponse));
+    if (local.length === 0) requestFromPeers();
   });
 }
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
-function scan({ after, end, entriesMax }: Part, values: boolean): ScanBody {
+function scanRequest({ after, end, entriesMax }: PassRequest, values: boolean): ScanBody {
   return { kind: "scan", after, values, entriesMax, ...(end === undefined ? {} : { end }) };
 }
 
 /**
  * Builds a scan request that asks whether a store has the same keys and ballots as this page, within the page's range.
  */
-function comparison({ keys, end, sum }: ScanPage, part: Part): ScanBody {
+function checksumRequest({ keys, end, sum }: ScanPage, part: PassRequest): ScanBody {
   const covered = { ...part, end: end === undefined ? part.end : keyAfter(end), entriesMax: Math.max(1, keys.length) };
-  return { ...scan(covered, false), ...(sum === undefined ? {} : { sum }) };
+  return { ...scanRequest(covered, false), ...(sum === undefined ? {} : { sum }) };
 }
 
 /**
  * Converts the response to a checksum request into a full page. If the checksums match, it shares the local page's keys
  * and ballots.
  */
-function completed(page: ScanPage, { keys, ballots, end, sum }: ScanPage): ScanPage {
+function expandChecksumResponse(page: ScanPage, { keys, ballots, end, sum }: ScanPage): ScanPage {
   const isSame = sum !== undefined && page.sum === sum && page.end === undefined;
   // Keys beyond the end of the local page were not compared.
   const { end: reached = end } = page;

@@ -1,12 +1,12 @@
 import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { judged } from "./pass.ts";
+import { mergeQuorumPages } from "./pass.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 const context = { self: a, epoch: 2, since: 2, quorum: quorumOf([a, b, c]) };
 const all = { from: "k", end: "l" };
-const at = (counter: number, epoch = 2): Ballot => ({ epoch, counter, proposer: "p" as ProposerId });
+const ballotAt = (counter: number, epoch = 2): Ballot => ({ epoch, counter, proposer: "p" as ProposerId });
 
 /**
  * Builds a page with these keys and ballots. `end` is set unless it is the last page, and only the local store's page
@@ -18,17 +18,20 @@ function page(accepted: Readonly<Record<string, Ballot>>, { end, own = false }: 
   return { keys, ballots: Object.values(accepted), values, end, total: 9 } satisfies ScanPage;
 }
 
-const settled = (pages: ReadonlyMap<StoreId, ScanPage>) => {
-  const { found, upTo } = judged(pages, all, context);
+const mergeAndDescribe = (pages: ReadonlyMap<StoreId, ScanPage>) => {
+  const { found, upTo } = mergeQuorumPages(pages, all, context);
   return { found: found.map(({ key, value }) => `${key} ${value === undefined ? "to be read" : "stands"}`), upTo };
 };
 
 describe("merging the pages of a quorum (R21)", () => {
   it("treats a value as chosen only if a quorum accepted the same ballot since the last membership change", () => {
-    const own = page({ k1: at(5), k2: at(5), k3: at(5, 1), k4: at(7), k5: at(4) }, { own: true });
-    const other = page({ k1: at(5), k2: at(6), k3: at(5, 1), k4: at(5), k6: at(4) });
+    const own = page(
+      { k1: ballotAt(5), k2: ballotAt(5), k3: ballotAt(5, 1), k4: ballotAt(7), k5: ballotAt(4) },
+      { own: true },
+    );
+    const other = page({ k1: ballotAt(5), k2: ballotAt(6), k3: ballotAt(5, 1), k4: ballotAt(5), k6: ballotAt(4) });
     expect(
-      settled(
+      mergeAndDescribe(
         new Map([
           [a, own],
           [b, other],
@@ -41,32 +44,32 @@ describe("merging the pages of a quorum (R21)", () => {
   });
 
   it("does not treat a value as chosen if its ballot is from a later epoch than the request", () => {
-    const own = page({ k1: at(5), k2: at(5, 3) }, { own: true });
+    const own = page({ k1: ballotAt(5), k2: ballotAt(5, 3) }, { own: true });
     const found = ["k1 stands", "k2 to be read"];
-    const other = page({ k1: at(5), k2: at(5, 3) });
+    const other = page({ k1: ballotAt(5), k2: ballotAt(5, 3) });
     for (const theirs of [other, { ...other, keys: own.keys }]) {
       const pages = new Map([
         [a, own],
         [b, theirs],
       ]);
-      expect(settled(pages)).toEqual({ found, upTo: undefined });
+      expect(mergeAndDescribe(pages)).toEqual({ found, upTo: undefined });
     }
   });
 
   it("stops at the lowest page end, because that store may have more keys", () => {
-    const own = page({ k1: at(5), k4: at(5) }, { own: true });
-    const short = page({ k1: at(5), k2: at(5) }, { end: "k2" });
+    const own = page({ k1: ballotAt(5), k4: ballotAt(5) }, { own: true });
+    const short = page({ k1: ballotAt(5), k2: ballotAt(5) }, { end: "k2" });
     expect(
-      settled(
+      mergeAndDescribe(
         new Map([
           [a, own],
           [b, short],
         ]),
       ),
     ).toEqual({ found: ["k1 stands", "k2 to be read"], upTo: "k2" });
-    const behind = page({ k1: at(5), l1: at(5) }, { end: "l1" });
+    const behind = page({ k1: ballotAt(5), l1: ballotAt(5) }, { end: "l1" });
     expect(
-      settled(
+      mergeAndDescribe(
         new Map([
           [a, own],
           [b, behind],

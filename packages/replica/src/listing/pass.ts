@@ -13,7 +13,7 @@ import { compareKeys } from "../content/keys.ts";
 import { findFirstIndex } from "../content/search.ts";
 
 /** The result of a listing pass for one key. */
-export interface Found {
+export interface ScannedKey {
   readonly key: string;
   /** The highest ballot at which any store accepted a value. */
   readonly ballot: Ballot;
@@ -24,9 +24,9 @@ export interface Found {
   readonly value: Uint8Array | undefined;
 }
 
-export interface Passed {
+export interface PassResult {
   /** The keys found, in order. */
-  readonly found: readonly Found[];
+  readonly found: readonly ScannedKey[];
   /** The last key that the pass covers, or undefined if it covers the whole range. */
   readonly upTo: string | undefined;
   /** The stores whose pages were merged. */
@@ -56,40 +56,47 @@ interface Cursor {
  * store had accepted. So a key that existed throughout is on at least one page, and its value was chosen if a quorum
  * shows its highest ballot (R8). Only the local store supplies values.
  */
-export function judged(pages: ReadonlyMap<StoreId, ScanPage>, { from, end }: KeyRange, context: Context): Passed {
-  const own = pages.get(context.self);
+export function mergeQuorumPages(
+  pages: ReadonlyMap<StoreId, ScanPage>,
+  { from, end }: KeyRange,
+  context: Context,
+): PassResult {
+  const local = pages.get(context.self);
   const stores = [...pages.keys()];
-  if (own !== undefined && [...pages.values()].every(({ keys }) => keys === own.keys)) {
-    return { ...agreed(own, { from, end }, isQuorum(context.quorum, stores) ? context : undefined), stores };
+  if (local !== undefined && [...pages.values()].every(({ keys }) => keys === local.keys)) {
+    return {
+      ...mergeIdenticalPages(local, { from, end }, isQuorum(context.quorum, stores) ? context : undefined),
+      stores,
+    };
   }
   const ends = [...pages.values()].flatMap((page) => (page.end === undefined ? [] : [page.end]));
   const least = ends.toSorted(compareKeys)[0];
-  const isWhole = least === undefined || (end !== undefined && compareKeys(least, end) >= 0);
-  const found: Found[] = [];
+  const coversRange = least === undefined || (end !== undefined && compareKeys(least, end) >= 0);
+  const found: ScannedKey[] = [];
   const cursors = [...pages].map(([store, page]): Cursor => ({ store, page, at: 0 }));
-  for (let key = leastKey(cursors); key !== undefined; key = leastKey(cursors)) {
+  for (let key = lowestKey(cursors); key !== undefined; key = lowestKey(cursors)) {
     if (end !== undefined && compareKeys(key, end) >= 0) break;
     if (least !== undefined && compareKeys(key, least) > 0) break;
     const holders = cursors.filter(({ page, at }) => page.keys[at] === key);
     if (compareKeys(key, from) >= 0) {
-      found.push({ key, ballot: holders.map(ballotOf).reduce(maxBallot), value: chosenOf(holders, context) });
+      found.push({ key, ballot: holders.map(ballotOf).reduce(maxBallot), value: chosenValueOf(holders, context) });
     }
     for (const cursor of holders) cursor.at++;
   }
-  return { found, upTo: isWhole ? undefined : least, stores };
+  return { found, upTo: coversRange ? undefined : least, stores };
 }
 
 /** The fast path for when all checksums matched the local page, so that no keys need to be compared. */
-function agreed(
+function mergeIdenticalPages(
   { keys, ballots, values, end: upTo }: ScanPage,
   { from, end }: KeyRange,
   context: Context | undefined,
-): Omit<Passed, "stores"> {
-  const found: Found[] = [];
-  const past = end === undefined ? keys.length : placeOf(end, keys);
-  for (let index = placeOf(from, keys); index < past; index++) {
+): Omit<PassResult, "stores"> {
+  const found: ScannedKey[] = [];
+  const past = end === undefined ? keys.length : lowerBoundOf(end, keys);
+  for (let index = lowerBoundOf(from, keys); index < past; index++) {
     const ballot = ballots[index] as Ballot;
-    const isChosen = context !== undefined && isPresent(ballot, context);
+    const isChosen = context !== undefined && isFromCurrentMembers(ballot, context);
     found.push({ key: keys[index] as string, ballot, value: isChosen ? values?.[index] : undefined });
   }
   const isPast = upTo !== undefined && end !== undefined && compareKeys(upTo, end) >= 0;
@@ -100,17 +107,17 @@ function agreed(
  * Whether a quorum's acceptance of this ballot proves that it was chosen (R8). A page is read after its request
  * arrives, and may show accepts from a later epoch with other members.
  */
-function isPresent(ballot: Ballot, { epoch, since }: Context): boolean {
+function isFromCurrentMembers(ballot: Ballot, { epoch, since }: Context): boolean {
   return ballot.epoch >= since && ballot.epoch <= epoch;
 }
 
 /** Returns the index of the first of the sorted keys that is not below `key`. */
-function placeOf(key: string, keys: readonly string[]): number {
-  return findFirstIndex(keys.length, (place) => compareKeys(keys[place] as string, key) >= 0);
+function lowerBoundOf(key: string, keys: readonly string[]): number {
+  return findFirstIndex(keys.length, (index) => compareKeys(keys[index] as string, key) >= 0);
 }
 
 /** Returns the lowest key that any cursor points at. */
-function leastKey(cursors: readonly Cursor[]): string | undefined {
+function lowestKey(cursors: readonly Cursor[]): string | undefined {
   let least: string | undefined;
   for (const { page, at } of cursors) {
     const key = page.keys[at];
@@ -123,11 +130,11 @@ function leastKey(cursors: readonly Cursor[]): string | undefined {
  * Returns the local store's value if a quorum accepted it at the highest ballot seen, and the members have not changed
  * since.
  */
-function chosenOf(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
+function chosenValueOf(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
   const { self, quorum } = context;
-  const own = holders.find(({ store }) => store === self);
-  const ballot = own && ballotOf(own);
-  if (own === undefined || ballot === undefined || !isPresent(ballot, context)) return undefined;
+  const local = holders.find(({ store }) => store === self);
+  const ballot = local && ballotOf(local);
+  if (local === undefined || ballot === undefined || !isFromCurrentMembers(ballot, context)) return undefined;
   const agreeing = holders.filter((each) => sameBallot(ballotOf(each), ballot));
   if (agreeing.length < holders.length && holders.some((each) => compareBallots(ballotOf(each), ballot) > 0)) {
     return undefined;
@@ -136,7 +143,7 @@ function chosenOf(holders: readonly Cursor[], context: Context): Uint8Array | un
     quorum,
     agreeing.map(({ store }) => store),
   );
-  return isChosen ? own.page.values?.[own.at] : undefined;
+  return isChosen ? local.page.values?.[local.at] : undefined;
 }
 
 function ballotOf({ page, at }: Cursor): Ballot {

@@ -15,11 +15,14 @@ afterEach(() => cluster.close());
  * Lets the joining node respond to probes but receive no configuration. If `listing` is "drop", no keys are copied
  * either.
  */
-function keepIgnorant({ address }: TestNode, { listing = "deliver" }: { listing?: "deliver" | "drop" } = {}): void {
+function dropAdoptRequestsTo(
+  { address }: TestNode,
+  { listing = "deliver" }: { listing?: "deliver" | "drop" } = {},
+): void {
   cluster.network.filter(({ messages }, _, to) => {
-    const asks = (kind: string) => messages.some((each) => each.kind === "question" && each.body.kind === kind);
-    if (asks("list") || asks("scan")) return listing;
-    return to === address && asks("adopt") ? "drop" : "deliver";
+    const hasRequest = (kind: string) => messages.some((each) => each.kind === "question" && each.body.kind === kind);
+    if (hasRequest("list") || hasRequest("scan")) return listing;
+    return to === address && hasRequest("adopt") ? "drop" : "deliver";
   });
 }
 
@@ -29,7 +32,7 @@ describe("a store that never received the configuration of its aborted addition 
     const b = await cluster.add("b");
     const { store } = b.replica.status();
     await cluster.put(a, "k", "v");
-    keepIgnorant(b);
+    dropAdoptRequestsTo(b);
     await expect(reconfigure(a, [a, b])).rejects.toMatchObject({ reason: "RECONFIG_ABORTED" });
     expect(b.replica.status().stage).toEqual({ kind: "blank" });
     cluster.network.filter(undefined);
@@ -48,7 +51,7 @@ describe("a store that never received the configuration of its aborted addition 
     const [b, c, d] = [await cluster.add("b"), await cluster.add("c"), await cluster.add("d")];
     await reconfigure(a, [a, b, c]);
     await cluster.put(a, "k", "v");
-    keepIgnorant(d, { listing: "drop" });
+    dropAdoptRequestsTo(d, { listing: "drop" });
     const change = reconfigure(a, [a, b, c, d]).catch((error: unknown) => error);
     await cluster.until("the change is joint", () => b.replica.status().configuration?.kind === "joint");
     await a.replica.abort(Number.POSITIVE_INFINITY);

@@ -1,42 +1,42 @@
 /** The maximum number of outstanding attempts of one request whose replies are still accepted. */
 const attemptsKept = 8;
 
-interface Question {
+interface PendingRequest {
   /** The batch of copies that the request belongs to. */
   readonly batch: number | undefined;
-  readonly forgets: (() => void)[];
+  readonly cancels: (() => void)[];
 }
 
 /** Tracks the outstanding requests of a membership change, with the cancel functions of their latest attempts. */
-export class Attempts {
-  readonly #questions = new Map<string, Question>();
+export class PendingRequests {
+  readonly #requests = new Map<string, PendingRequest>();
 
   /**
    * Records an attempt of a request, and cancels the oldest beyond `attemptsKept`. Each batch counts as a separate
    * request, because on a slow link the attempts of several batches alternate.
    */
-  keep(name: string, forget: () => void, batch?: number): void {
+  track(name: string, cancel: () => void, batch?: number): void {
     const id = batch === undefined ? name : `${name} ${batch}`;
-    const question = this.#questions.get(id) ?? { batch, forgets: [] };
-    question.forgets.push(forget);
-    if (question.forgets.length > attemptsKept) question.forgets.shift()?.();
-    this.#questions.set(id, question);
+    const request = this.#requests.get(id) ?? { batch, cancels: [] };
+    request.cancels.push(cancel);
+    if (request.cancels.length > attemptsKept) request.cancels.shift()?.();
+    this.#requests.set(id, request);
   }
 
   /** Cancels the requests of all batches except these. */
-  forgetOtherBatches(batches: readonly number[]): void {
-    this.#forget(({ batch }) => batch !== undefined && !batches.includes(batch));
+  cancelOtherBatches(batches: readonly number[]): void {
+    this.#cancelWhere(({ batch }) => batch !== undefined && !batches.includes(batch));
   }
 
-  forgetAll(): void {
-    this.#forget(() => true);
+  cancelAll(): void {
+    this.#cancelWhere(() => true);
   }
 
-  #forget(isOver: (question: Question) => boolean): void {
-    for (const [id, question] of this.#questions) {
-      if (!isOver(question)) continue;
-      for (const forget of question.forgets) forget();
-      this.#questions.delete(id);
+  #cancelWhere(shouldCancel: (request: PendingRequest) => boolean): void {
+    for (const [id, request] of this.#requests) {
+      if (!shouldCancel(request)) continue;
+      for (const cancel of request.cancels) cancel();
+      this.#requests.delete(id);
     }
   }
 }

@@ -18,7 +18,7 @@ const shrinkage = 0.5;
  */
 export class BatchSizer {
   readonly #delayMaxMs: number;
-  readonly #quickestMs = new Map<StoreId, number>();
+  readonly #fastestMs = new Map<StoreId, number>();
   #bytes = bytesMin;
   #bytesPerEntry: number | undefined;
 
@@ -33,16 +33,16 @@ export class BatchSizer {
   }
 
   /** Estimates the size of the next registers from those of a page. */
-  scanned({ keys, values }: ScanPage): void {
+  recordPage({ keys, values }: ScanPage): void {
     if (values === undefined || keys.length === 0) return;
     this.#bytesPerEntry = [...keys, ...values].reduce((sum, { length }) => sum + length, 0) / keys.length;
   }
 
   /** Records the time from sending a batch to its acknowledgement. */
-  filled(store: StoreId, tookMs: number): void {
-    const quickestMs = Math.min(tookMs, this.#quickestMs.get(store) ?? tookMs);
-    this.#quickestMs.set(store, quickestMs);
-    const bytes = this.#bytes * (tookMs > quickestMs + this.#delayMaxMs ? shrinkage : growth);
+  recordAcknowledgement(store: StoreId, tookMs: number): void {
+    const fastestMs = Math.min(tookMs, this.#fastestMs.get(store) ?? tookMs);
+    this.#fastestMs.set(store, fastestMs);
+    const bytes = this.#bytes * (tookMs > fastestMs + this.#delayMaxMs ? shrinkage : growth);
     this.#bytes = Math.min(bytesMax, Math.max(bytesMin, bytes));
   }
 }

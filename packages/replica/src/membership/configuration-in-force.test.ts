@@ -21,7 +21,7 @@ let cluster: TestCluster | undefined;
 afterEach(() => cluster?.close());
 
 /** Starts three nodes, and keeps the last one down until all other members that it knew have been replaced. */
-async function sleepThroughChanges(): Promise<Record<"sleeper" | "e" | "f", TestNode>> {
+async function replaceMembersDuringOutage(): Promise<Record<"sleeper" | "e" | "f", TestNode>> {
   cluster = await startTestCluster(["a", "b", "c"], seed);
   const [a, b, sleeper] = cluster.nodes as [TestNode, TestNode, TestNode];
   await put(a, "k", "v");
@@ -39,7 +39,7 @@ async function sleepThroughChanges(): Promise<Record<"sleeper" | "e" | "f", Test
 
 describe("configuration history on every node (R3)", () => {
   it("lets newer members update a member that was down when they joined", async () => {
-    const { sleeper, e, f } = await sleepThroughChanges();
+    const { sleeper, e, f } = await replaceMembersDuringOutage();
     await sleeper.restart();
     await until("the sleeper knows of epoch 9", () => sleeper.replica.status().configuration?.epoch === 9);
     // The returning member's vote is now required for a quorum.
@@ -70,8 +70,8 @@ describe("a member whose address is changing", () => {
     node.request(node.b, link, { kind: "adopt", links: [link] });
     // The change's coordinator is unresponsive, so this node takes over and first queries the old members.
     await node.clock.advance(1_000);
-    const asked = await node.take("prepare");
-    expect(new Set(asked.map(({ to }) => to))).toEqual(new Set([moved.address, node.c.address]));
+    const prepares = await node.take("prepare");
+    expect(new Set(prepares.map(({ to }) => to))).toEqual(new Set([moved.address, node.c.address]));
     await node.replica.close();
   });
 });

@@ -26,18 +26,18 @@ it.each(stepNames)(
   "a coordinator crash at %s ends with the old or new members, loses no write, and does not block clients",
   { timeout: 60_000 },
   async (step) => {
-    const { a, b, c, killed } = await startDeadly(step);
+    const { a, b, c, killed } = await startClusterWithCrashAt(step);
     await Promise.all(Array.from({ length: keysTotal }, (_, key) => cluster.put(a, `k${key}`, "v")));
     const writing = startWriting(b);
     const epoch = a.replica.status().configuration?.epoch ?? 0;
     await killed();
-    const living = cluster.nodes.filter((node) => node !== c);
-    const speaking = step.endsWith("abort") ? living.filter(({ node }) => !"de".includes(node)) : living;
+    const alive = cluster.nodes.filter((node) => node !== c);
+    const reachable = step.endsWith("abort") ? alive.filter(({ node }) => !"de".includes(node)) : alive;
     const wanted = undecided.includes(step) ? epoch : epoch + 2;
-    await cluster.until("the reachable nodes agree on a stable configuration", () => isInForce(speaking, wanted));
+    await cluster.until("the reachable nodes agree on a stable configuration", () => hasConverged(reachable, wanted));
     cluster.network.filter(undefined);
-    await cluster.until("the previously isolated nodes agree too", () => isInForce(living, wanted));
-    const members = agreedMembers(living);
+    await cluster.until("the previously isolated nodes agree too", () => hasConverged(alive, wanted));
+    const members = agreedMembers(alive);
     const configuration = members[0]?.replica.status().configuration;
     const names = configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).join("") : "none";
     const possible = undecided.includes(step) || step.endsWith("abort") ? ["abc"] : ["abc", "bcd"];
@@ -57,7 +57,7 @@ it.each(stepNames)(
  * coordinator c has crashed at `step`. Normally the change replaces a with d. To reach the abort steps, it also adds e,
  * and d and e are then isolated. To reach the consult step, c is asked to abort a change that b coordinates.
  */
-async function startDeadly(step: StepName) {
+async function startClusterWithCrashAt(step: StepName) {
   cluster = await startVirtualCluster(["a"], seed);
   const a = cluster.node("a");
   const dead = Promise.withResolvers<void>();
@@ -70,7 +70,7 @@ async function startDeadly(step: StepName) {
   });
   const c = await cluster.add("c", async (name) => {
     if (!isArmed) return;
-    if (step.endsWith("abort") && name === "reconfig-adopt-joint") silence("memory://d", "memory://e");
+    if (step.endsWith("abort") && name === "reconfig-adopt-joint") isolateAddresses("memory://d", "memory://e");
     if (name !== step) return;
     c.crash();
     dead.resolve();
@@ -93,7 +93,7 @@ async function startDeadly(step: StepName) {
   return { a, b, c, killed };
 }
 
-function silence(...addresses: readonly string[]): void {
+function isolateAddresses(...addresses: readonly string[]): void {
   cluster.network.filter((_, from, to) => (addresses.includes(from) || addresses.includes(to) ? "drop" : "deliver"));
 }
 
@@ -101,7 +101,7 @@ function silence(...addresses: readonly string[]): void {
  * Returns whether the members among these nodes share one stable configuration at `epoch`, and all other nodes are
  * blank or retired.
  */
-function isInForce(nodes: readonly TestNode[], epoch: number): boolean {
+function hasConverged(nodes: readonly TestNode[], epoch: number): boolean {
   const members = agreedMembers(nodes);
   const others = nodes.filter((node) => !members.includes(node)).map(({ replica }) => replica.status().stage.kind);
   const isWanted = members.length > 1 && members[0]?.replica.status().configuration?.epoch === epoch;
@@ -111,23 +111,23 @@ function isInForce(nodes: readonly TestNode[], epoch: number): boolean {
 /** Writes a new key every 20 ms until it is stopped; only acknowledged writes count. */
 function startWriting(node: TestNode) {
   const acknowledged = new Set<string>();
-  let isOver = false;
+  let isStopped = false;
   const write = async (): Promise<void> => {
-    for (let turn = 0; !isOver; turn++) {
+    for (let turn = 0; !isStopped; turn++) {
       const key = `w${turn}`;
       await cluster.put(node, key, "v").then(
         () => acknowledged.add(key),
         () => undefined,
       );
       const nextMs = cluster.now() + 20;
-      await cluster.until("the next write", () => isOver || cluster.now() >= nextMs);
+      await cluster.until("the next write", () => isStopped || cluster.now() >= nextMs);
     }
   };
   const writing = write();
   return {
     acknowledged,
     stop: async () => {
-      isOver = true;
+      isStopped = true;
       await writing;
     },
   };

@@ -7,7 +7,7 @@ import type { ResponseBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 
 const newcomer = memberOf("n");
-const askMs = 500;
+const confirmTimeoutMs = 500;
 
 describe("identity round during catch-up", () => {
   let clock: ManualClock;
@@ -26,9 +26,9 @@ describe("identity round during catch-up", () => {
     [copied, rounds, found, accepted] = [[], 0, { ...emptyEnvelope, payload: new Uint8Array(1) }, undefined];
     copies = new CopyRounds({
       proposer: {
-        intervene: (_, intervention) => {
+        runStep: (_, step) => {
           rounds++;
-          const { output } = intervention(found, emptyEnvelope);
+          const { output } = step(found, emptyEnvelope);
           return Promise.resolve({ output, revision: undefined, version: 1 });
         },
       },
@@ -41,16 +41,16 @@ describe("identity round during catch-up", () => {
           return () => {};
         },
       },
-      inForce: { context: () => ({ cluster: "c", epoch: 2, configuration: "j" }) },
+      currentConfiguration: { context: () => ({ cluster: "c", epoch: 2, configuration: "j" }) },
       clock,
-      askMs,
+      confirmTimeoutMs,
       onCopied: (key) => copied.push(key),
     });
   });
 
   async function copy(): Promise<readonly string[]> {
     copies.copy(["k"], [newcomer]);
-    await clock.advance(askMs);
+    await clock.advance(confirmTimeoutMs);
     return copied;
   }
 

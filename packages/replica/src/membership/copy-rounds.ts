@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { ResponseBody } from "../api/frame.ts";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./configuration-in-force.ts";
 import type { Clock } from "../api/ports.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 
@@ -12,16 +12,16 @@ const roundMs = 5_000;
 
 /** Runs a round that reads a key's value from a quorum and writes it back. */
 export interface IdentityRounds {
-  intervene<Output>(key: string, look: TransactionStep<Output>, deadline: number): Promise<Applied<Output>>;
+  runStep<Output>(key: string, step: TransactionStep<Output>, deadline: number): Promise<Applied<Output>>;
 }
 
 export interface CopyRoundsOptions {
   readonly proposer: IdentityRounds;
   readonly exchange: Pick<Exchange, "request">;
-  readonly inForce: Pick<ConfigurationInForce, "context">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "context">;
   readonly clock: Clock;
   /** How long to wait until the holders confirm that they have a key's value. */
-  readonly askMs: number;
+  readonly confirmTimeoutMs: number;
   readonly onCopied: (key: string) => void;
 }
 
@@ -39,7 +39,7 @@ export class CopyRounds {
   }
 
   copy(keys: readonly string[], holders: readonly Member[]): void {
-    const { epoch } = this.#options.inForce.context();
+    const { epoch } = this.#options.currentConfiguration.context();
     for (const key of keys) {
       if (this.#running.has(key)) continue;
       this.#running.add(key);
@@ -55,22 +55,33 @@ export class CopyRounds {
 
   async #copy(key: string, holders: readonly Member[], epoch: number): Promise<boolean> {
     const { proposer, clock } = this.#options;
-    const { output: isGone } = await proposer.intervene(key, showsNothing, clock.now() + roundMs);
-    return holders.length === 0 || this.#isHeld(key, holders, (body) => holds(body, epoch, isGone));
+    const { output: isAbsent } = await proposer.runStep(key, checkIsEmpty, clock.now() + roundMs);
+    return (
+      holders.length === 0 || this.#confirmOnHolders(key, holders, (body) => hasCurrentValue(body, epoch, isAbsent))
+    );
   }
 
   /** Whether all holders confirm in time that they have the key's value. */
-  #isHeld(key: string, holders: readonly Member[], isHeldBy: (body: ResponseBody) => boolean): Promise<boolean> {
-    const { exchange, inForce, clock, askMs } = this.#options;
+  #confirmOnHolders(
+    key: string,
+    holders: readonly Member[],
+    isConfirmation: (body: ResponseBody) => boolean,
+  ): Promise<boolean> {
+    const { exchange, currentConfiguration, clock, confirmTimeoutMs } = this.#options;
     return new Promise((resolve) => {
       const missing = new Set<StoreId>(holders.map(({ store }) => store));
-      const forget = exchange.request(holders, inForce.context(), { kind: "read", key }, (store, body) => {
-        if (!isHeldBy(body)) return resolve(false);
-        missing.delete(store);
-        if (missing.size === 0) resolve(true);
-      });
-      clock.after(askMs, () => {
-        forget();
+      const cancelRequest = exchange.request(
+        holders,
+        currentConfiguration.context(),
+        { kind: "read", key },
+        (store, body) => {
+          if (!isConfirmation(body)) return resolve(false);
+          missing.delete(store);
+          if (missing.size === 0) resolve(true);
+        },
+      );
+      clock.after(confirmTimeoutMs, () => {
+        cancelRequest();
         resolve(false);
       });
     });
@@ -80,7 +91,7 @@ export class CopyRounds {
 /**
  * A step that leaves the register unchanged, and returns whether it has neither a value nor transaction state (R23).
  */
-const showsNothing: TransactionStep<boolean> = ({ payload, transactionState }) => {
+const checkIsEmpty: TransactionStep<boolean> = ({ payload, transactionState }) => {
   return { kind: "keep", output: payload === undefined && transactionState === undefined };
 };
 
@@ -88,7 +99,7 @@ const showsNothing: TransactionStep<boolean> = ({ payload, transactionState }) =
  * Returns whether a store has the value chosen before the joint epoch, or a newer one: any value accepted in the joint
  * epoch followed promises from both majorities. For an absent or deleted key, the store may have no value.
  */
-function holds(body: ResponseBody, epoch: number, isAbsent: boolean): boolean {
+function hasCurrentValue(body: ResponseBody, epoch: number, isAbsent: boolean): boolean {
   if (body.kind !== "observed") return false;
   return body.accepted.epoch === epoch || (isAbsent && body.value === undefined);
 }

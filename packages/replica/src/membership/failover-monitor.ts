@@ -5,7 +5,7 @@ import {
   type FailoverAction,
   type FailoverLimits,
   type FailoverState,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type Outage,
   awaitsHandover,
@@ -15,21 +15,21 @@ import {
   initialFailoverState,
   membersOf,
   stepFailover,
-  unreachableIn,
+  unreachableMembersOf,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
-import { endInWords } from "./reconfiguration-failures.ts";
+import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";
 import type { ConfigurationRegister } from "./register.ts";
 
 export interface FailoverMonitorOptions {
   readonly self: StoreId;
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly register: Pick<ConfigurationRegister, "decide">;
   readonly reconfigurations: Reconfigurations;
   readonly exchange: Pick<Exchange, "open">;
@@ -50,7 +50,7 @@ export interface FailoverMonitorOptions {
  */
 const heartbeat = { kind: "read", key: configurationKey } as const;
 
-const outageInWords: Readonly<Record<Outage, string>> = {
+const outageDescriptions: Readonly<Record<Outage, string>> = {
   unreachable: "is unreachable",
   full: "has a full disk",
   leaving: "is shutting down",
@@ -68,7 +68,7 @@ export class FailoverMonitor {
   #answered = new Set<StoreId>();
   /** The kinds of action that are in progress. */
   readonly #running = new Set<FailoverAction["kind"]>();
-  #lastReport: string | undefined;
+  #lastLogged: string | undefined;
   #cancelTick: (() => void) | undefined;
   #shutdown: "none" | "draining" | "announced" = "none";
   #isStopped = false;
@@ -76,14 +76,14 @@ export class FailoverMonitor {
   constructor(options: FailoverMonitorOptions) {
     this.#options = options;
     this.#state = initialFailoverState(options.clock.now());
-    options.inForce.onAdopted(() => this.#restart());
+    options.currentConfiguration.onAdopted(() => this.#restart());
     // The first heartbeat waits until all parts of the replica exist, because its frame is built from them.
     if (this.#monitored !== undefined) this.#cancelTick = options.clock.after(0, () => this.#restart());
   }
 
   /** The members that do not answer heartbeats. Undefined unless the configuration has a witness. */
   get unreachable(): readonly StoreId[] | undefined {
-    return this.#monitored && unreachableIn(this.#state, this.#options.limits);
+    return this.#monitored && unreachableMembersOf(this.#state, this.#options.limits);
   }
 
   /** Whether this node's frames ask the other voter to take over. */
@@ -123,7 +123,7 @@ export class FailoverMonitor {
 
   /** The current configuration, if it has a witness and this node is a member. */
   get #monitored(): Configuration | undefined {
-    const { configuration, role } = this.#options.inForce;
+    const { configuration, role } = this.#options.currentConfiguration;
     if (this.#isStopped || configuration === undefined || role === undefined) return undefined;
     return hasWitness(configuration) ? configuration : undefined;
   }
@@ -136,18 +136,18 @@ export class FailoverMonitor {
 
   /** Opens the heartbeats of the current epoch. Timeouts that began in an earlier epoch keep running. */
   #restart(): void {
-    const { self, inForce, exchange, clock } = this.#options;
+    const { self, currentConfiguration, exchange, clock } = this.#options;
     this.#cancelTick?.();
     for (const { cancel } of this.#heartbeats) cancel();
     const configuration = this.#monitored;
     if (configuration === undefined || this.#heartbeats.length === 0) this.#state = initialFailoverState(clock.now());
     this.#heartbeats = [];
     if (configuration === undefined) return;
-    const onAnswer: Parameters<Exchange["open"]>[2] = (store, { kind }) => {
+    const onResponse: Parameters<Exchange["open"]>[2] = (store, { kind }) => {
       if (kind === "observed") this.#answered.add(store);
     };
     const others = membersOf(configuration).filter(({ store }) => store !== self);
-    this.#heartbeats = others.map((member) => exchange.open(member, inForce.context(), onAnswer));
+    this.#heartbeats = others.map((member) => exchange.open(member, currentConfiguration.context(), onResponse));
     // The other listeners of this adoption run first.
     this.#cancelTick = clock.after(0, () => this.#tick(configuration));
   }
@@ -175,8 +175,8 @@ export class FailoverMonitor {
   }
 
   #start(action: FailoverAction): void {
-    const { inForce, onFatal } = this.#options;
-    const { adopted } = inForce;
+    const { currentConfiguration, onFatal } = this.#options;
+    const { adopted } = currentConfiguration;
     // A repeated abort is not suppressed, because it may target a change that started after the previous abort.
     if (adopted === undefined || (action.kind !== "abort" && this.#running.has(action.kind))) return;
     this.#running.add(action.kind);
@@ -186,31 +186,31 @@ export class FailoverMonitor {
     );
   }
 
-  async #perform(action: FailoverAction, current: Link): Promise<void> {
-    const { self, inForce, register, reconfigurations, newId } = this.#options;
+  async #perform(action: FailoverAction, current: ConfigurationEntry): Promise<void> {
+    const { self, currentConfiguration, register, reconfigurations, newId } = this.#options;
     const { configuration } = current;
-    if (action.kind === "return") return this.#restore(action.peer, current);
-    const cause = `${action.peer.node} ${outageInWords[action.outage]}`;
+    if (action.kind === "return") return this.#restoreVoter(action.peer, current);
+    const cause = `${action.peer.node} ${outageDescriptions[action.outage]}`;
     if (action.kind === "abort") {
-      this.#report(`aborting the membership change of epoch ${configuration.epoch}: ${cause}`);
+      this.#logOnce(`aborting the membership change of epoch ${configuration.epoch}: ${cause}`);
       const reason = `because ${cause}, and writes need it during the change`;
       if (reconfigurations.abort(reason) === undefined) await reconfigurations.resume(current, true);
       return;
     }
-    this.#report(`proposing a failover from epoch ${configuration.epoch}: ${cause}`);
+    this.#logOnce(`proposing a failover from epoch ${configuration.epoch}: ${cause}`);
     const next = failOver(configuration, self, newId());
     const result = await register.decide(configuration.id, next);
     if (result.kind !== "chosen") return;
     // Whichever successor was chosen, the next step starts from it. The heartbeats bring it to the other members.
-    await inForce.adopt([result.link]);
+    await currentConfiguration.adopt([result.link]);
     if (result.link.configuration.id !== next.id) return;
-    this.#report(
+    this.#logOnce(
       `failover complete: ${action.peer.node} is suspended, and this node is the only voter as of epoch ${next.epoch}`,
     );
   }
 
-  async #restore(peer: Member, current: Link): Promise<void> {
-    const { inForce, reconfigurations, narrate } = this.#options;
+  async #restoreVoter(peer: Member, current: ConfigurationEntry): Promise<void> {
+    const { currentConfiguration, reconfigurations, narrate } = this.#options;
     const { configuration } = current;
     narrate(`restoring the suspended voter ${peer.node}: it answers again`);
     const request = {
@@ -219,15 +219,17 @@ export class FailoverMonitor {
       expectedEpoch: configuration.epoch,
       dryRun: false,
     };
-    const result = await reconfigurations.begin(request, current, inForce.context().cluster, () => {});
+    const result = await reconfigurations.begin(request, current, currentConfiguration.context().cluster, () => {});
     narrate(
-      result.kind === "done" ? `${peer.node} is a voter again` : `${peer.node} was not restored: ${endInWords(result)}`,
+      result.kind === "done"
+        ? `${peer.node} is a voter again`
+        : `${peer.node} was not restored: ${describeChangeResult(result)}`,
     );
   }
 
   /** Logs a message once, although its action is retried at every heartbeat. */
-  #report(message: string): void {
-    if (message !== this.#lastReport) this.#options.narrate(message);
-    this.#lastReport = message;
+  #logOnce(message: string): void {
+    if (message !== this.#lastLogged) this.#options.narrate(message);
+    this.#lastLogged = message;
   }
 }

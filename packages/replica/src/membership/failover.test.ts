@@ -102,20 +102,20 @@ describe("failover", () => {
   });
 
   it("suspends a voter whose disk is full, and restores it when it has space", async () => {
-    const rooms: FreeSpace[] = [];
+    const freeSpace: FreeSpace[] = [];
     const cluster = await startWitnessCluster(7, {
       store: (store) => {
-        const index = rooms.push("ample") - 1;
-        return Object.assign(store, { room: () => rooms[index] ?? "ample" });
+        const index = freeSpace.push("ample") - 1;
+        return Object.assign(store, { room: () => freeSpace[index] ?? "ample" });
       },
     });
-    rooms[1] = "low";
+    freeSpace[1] = "low";
     await cluster.untilLayout(withoutB, cluster.a);
     await cluster.put(cluster.a, "k", "1");
     const epoch = epochOf(cluster.a);
     await cluster.pause(4 * failoverMs);
     expect(epochOf(cluster.a)).toBe(epoch);
-    rooms[1] = "ample";
+    freeSpace[1] = "ample";
     await cluster.untilLayout(healthy, cluster.a, cluster.b);
   });
 

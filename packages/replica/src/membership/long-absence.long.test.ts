@@ -1,4 +1,4 @@
-import { defaultRetainedLinks, newestLevel } from "@quorate/membership";
+import { defaultRetainedEntries, newestLevel } from "@quorate/membership";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "../api/ports.ts";
 import { type TestClusterOptions, type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
@@ -11,14 +11,14 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** The names of the history records on each node's disk, in the order in which the nodes were first started. */
-let storedLinks: Set<string>[] = [];
+let storedEntries: Set<string>[] = [];
 
 async function start(options: TestClusterOptions = {}): Promise<Record<"n1" | "n2" | "n3", TestNode>> {
-  storedLinks = [];
+  storedEntries = [];
   const store = (inner: AcceptorStore): AcceptorStore => {
     const names = new Set<string>();
     const write = inner.write.bind(inner);
-    storedLinks.push(names);
+    storedEntries.push(names);
     inner.write = (batch) => {
       for (const [name, value] of batch.meta) {
         if (value === undefined) names.delete(name);
@@ -43,19 +43,19 @@ async function upgrade(by: TestNode, members: readonly TestNode[]): Promise<void
 
 const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch;
 
-async function catchUp(node: TestNode, other: TestNode): Promise<void> {
+async function waitForSameEpoch(node: TestNode, other: TestNode): Promise<void> {
   await cluster.until(`${node.node} reaches the epoch of ${other.node}`, () => epochOf(node) === epochOf(other));
 }
 
 /** Replaces n2 with n4, crashes n1, and restarts n3. Only the new member can then update n3, whose vote is required. */
-async function returnToNewcomer({ n1, n2, n3 }: Record<"n1" | "n2" | "n3", TestNode>): Promise<void> {
+async function rejoinThroughNewMember({ n1, n2, n3 }: Record<"n1" | "n2" | "n3", TestNode>): Promise<void> {
   await cluster.put(n1, "key", "written without n3");
   const n4 = await cluster.add("n4");
   await reconfigure(n1, [n1, n3, n4]);
   n1.crash();
   n2.crash();
   await n3.restart();
-  await catchUp(n3, n4);
+  await waitForSameEpoch(n3, n4);
   expect(await cluster.get(n3, "key")).toBe("written without n3");
   await cluster.put(n3, "key", "written by n3");
   n3.crash();
@@ -68,16 +68,16 @@ describe("T3: a member that was down for many epochs", () => {
     const nodes = await start();
     nodes.n3.crash();
     await backUp(nodes.n1, 300);
-    await returnToNewcomer(nodes);
-    expect(Math.max(...storedLinks.map(({ size }) => size))).toBe(defaultRetainedLinks);
+    await rejoinThroughNewMember(nodes);
+    expect(Math.max(...storedEntries.map(({ size }) => size))).toBe(defaultRetainedEntries);
   });
 
   it("forms a majority with a new member at format level 3, where the history is not truncated", async () => {
     const nodes = await start({ firstLevel: 3 });
     nodes.n3.crash();
     await backUp(nodes.n1, 300);
-    await returnToNewcomer(nodes);
-    expect(storedLinks[0]?.size).toBeGreaterThan(300);
+    await rejoinThroughNewMember(nodes);
+    expect(storedEntries[0]?.size).toBeGreaterThan(300);
   });
 
   it("learns that it was removed, and stays retired after a restart", async () => {
@@ -86,7 +86,7 @@ describe("T3: a member that was down for many epochs", () => {
     await reconfigure(n1, [n1, n2]);
     await backUp(n1, 5);
     await n3.restart();
-    await catchUp(n3, n1);
+    await waitForSameEpoch(n3, n1);
     expect(n3.events).toContainEqual({ kind: "retired", reason: "removed" });
     n3.crash();
     await n3.restart();
@@ -100,7 +100,7 @@ describe("T3: a member that was down for many epochs", () => {
     n3.crash();
     await backUp(n1, 5);
     await n3.restart();
-    await catchUp(n3, n1);
+    await waitForSameEpoch(n3, n1);
     await cluster.pause(1_000);
     const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
     const before = batches();
@@ -117,10 +117,10 @@ describe("T5: the upgrade from level 3", () => {
     n3.crash();
     await backUp(n1, 300);
     await expect(upgrade(n1, [n1, n2, n3])).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
-    expect(storedLinks[0]?.size).toBe(epochOf(n1));
+    expect(storedEntries[0]?.size).toBe(epochOf(n1));
     await n3.restart();
     await upgrade(n1, [n1, n2, n3]);
-    expect(storedLinks.slice(0, 2).map(({ size }) => size)).toEqual([defaultRetainedLinks, defaultRetainedLinks]);
+    expect(storedEntries.slice(0, 2).map(({ size }) => size)).toEqual([defaultRetainedEntries, defaultRetainedEntries]);
     await cluster.pause(1_000);
     const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
     const before = batches();
@@ -138,7 +138,7 @@ describe("T5: the upgrade from level 3", () => {
     await upgrade(n1, [n1, n2, n3]);
     expect(n3.replica.status()).toMatchObject({ level: newestLevel, configuration: { level: 3 } });
     await backUp(n1, 5);
-    await returnToNewcomer({ n1, n2, n3 });
+    await rejoinThroughNewMember({ n1, n2, n3 });
   });
 });
 

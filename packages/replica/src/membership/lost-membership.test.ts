@@ -9,47 +9,47 @@ console.info(`lost membership tests: SEED=${seed}`);
 let cluster: VirtualCluster;
 /** The disk of the node that will be rolled back. The flag below is set while that node's store is being opened. */
 let disk: MemoryDisk;
-let isLoser: boolean;
+let useRollbackDisk: boolean;
 /** The links that are cut, each as the first letters of sender and receiver. */
 const cut = new Set<string>();
 
 async function start(names: readonly string[]): Promise<void> {
   disk = createMemoryDisk();
-  isLoser = false;
+  useRollbackDisk = false;
   cut.clear();
   cluster = await startVirtualCluster(names, seed, {
-    store: (given) => (isLoser ? createMemoryStore(disk) : given),
+    store: (given) => (useRollbackDisk ? createMemoryStore(disk) : given),
   });
   cluster.network.filter((_, from, to) => (cut.has(`${nameOf(from)}${nameOf(to)}`) ? "drop" : "deliver"));
 }
 afterEach(() => cluster.close());
 
 const nameOf = (address: string) => address.replace("memory://", "");
-const fatal = (node: TestNode) => node.events.filter(({ kind }) => kind === "fatal");
+const fatalEventsOf = (node: TestNode) => node.events.filter(({ kind }) => kind === "fatal");
 const lost = [{ error: { message: expect.stringContaining("lost durable data") } }];
 
 function cutBothWays(...pairs: readonly string[]): void {
   for (const [a, b] of pairs) cut.add(`${a}${b}`).add(`${b}${a}`);
 }
 
-function mendBothWays(...pairs: readonly string[]): void {
+function healBothWays(...pairs: readonly string[]): void {
   for (const [a, b] of pairs) for (const way of [`${a}${b}`, `${b}${a}`]) cut.delete(way);
 }
 
-async function addLoser(name: string): Promise<TestNode> {
-  isLoser = true;
+async function addRollbackNode(name: string): Promise<TestNode> {
+  useRollbackDisk = true;
   const node = await cluster.add(name);
-  isLoser = false;
+  useRollbackDisk = false;
   return node;
 }
 
-async function restart(loser: TestNode): Promise<void> {
-  isLoser = true;
-  await loser.restart();
-  isLoser = false;
+async function restart(node: TestNode): Promise<void> {
+  useRollbackDisk = true;
+  await node.restart();
+  useRollbackDisk = false;
 }
 
-async function pass(ms: number): Promise<void> {
+async function waitMs(ms: number): Promise<void> {
   const endMs = cluster.now() + ms;
   await cluster.until("time passed", () => cluster.now() >= endMs);
 }
@@ -64,44 +64,44 @@ describe("a member whose disk was rolled back to before it adopted a configurati
    * Node `s` already knows `p` and `t`. It accepts a write together with the new member `r`, and its disk is then
    * rolled back.
    */
-  async function lostTail() {
+  async function rollBackPastAdoption() {
     await start(["p"]);
     const p = cluster.node("p");
-    const s = await addLoser("s");
+    const s = await addRollbackNode("s");
     const t = await cluster.add("t");
     await reconfigure(p, [p, s, t]);
     const r = await cluster.add("r");
     cutBothWays("sp", "st", "sr");
     await reconfigure(p, [p, s, r]);
     const behind = disk.clone();
-    mendBothWays("sr");
+    healBothWays("sr");
     cutBothWays("pr");
     await cluster.put(r, "k", "acknowledged");
     s.crash();
     disk = behind;
-    mendBothWays("sp", "st");
+    healBothWays("sp", "st");
     return { p, s };
   }
 
   it("waits for the new member before it votes, and so detects the data loss", async () => {
-    const { p, s } = await lostTail();
+    const { p, s } = await rollBackPastAdoption();
     await restart(s);
     expect(await readFrom(p, "k")).toBe("no answer");
-    expect(fatal(s)).toMatchObject(lost);
+    expect(fatalEventsOf(s)).toMatchObject(lost);
   });
 
   it("detects the data loss after another restart, even if it has served without the new member", async () => {
-    const { p, s } = await lostTail();
+    const { p, s } = await rollBackPastAdoption();
     cutBothWays("sr");
     await restart(s);
     for (let batch = 0; batch < 20; batch++) await cluster.put(p, `x${batch}`, "y");
-    expect(fatal(s)).toEqual([]);
+    expect(fatalEventsOf(s)).toEqual([]);
     s.crash();
     await restart(s);
-    await pass(2_000);
-    mendBothWays("sr", "pr");
-    await cluster.until("the new member has reported the data loss", () => fatal(s).length > 0);
-    expect(fatal(s)).toMatchObject(lost);
+    await waitMs(2_000);
+    healBothWays("sr", "pr");
+    await cluster.until("the new member has reported the data loss", () => fatalEventsOf(s).length > 0);
+    expect(fatalEventsOf(s)).toMatchObject(lost);
   });
 });
 
@@ -110,27 +110,27 @@ describe("a blank store that an earlier process formatted (R12, R19)", () => {
     await start(["s", "p"]);
     const [s, p] = [cluster.node("s"), cluster.node("p")];
     cutBothWays("pr");
-    const r = await addLoser("r");
+    const r = await addRollbackNode("r");
     const formatted = disk.clone();
     await reconfigure(s, [s, p, r]);
     cutBothWays("sp");
     await cluster.put(s, "k", "acknowledged");
     r.crash();
     disk = formatted;
-    mendBothWays("pr");
+    healBothWays("pr");
     await restart(r);
     expect(await readFrom(p, "k")).toBe("no answer");
-    expect(fatal(r)).toMatchObject(lost);
+    expect(fatalEventsOf(r)).toMatchObject(lost);
   });
 });
 
 describe("the only member that can detect a rollback, while its outgoing messages are dropped (R19)", () => {
   it.each([1, 2, 20])(
     "still reports the rollback after the affected store has been reopened %s times",
-    async (lives) => {
+    async (restarts) => {
       await start(["p"]);
       const p = cluster.node("p");
-      const s = await addLoser("s");
+      const s = await addRollbackNode("s");
       const q = await cluster.add("q");
       await reconfigure(p, [p, s, q]);
       cutBothWays("qs", "qp");
@@ -142,19 +142,19 @@ describe("the only member that can detect a rollback, while its outgoing message
       });
       s.crash();
       disk = behind;
-      mendBothWays("qs");
+      healBothWays("qs");
       cut.add("ps");
-      for (let life = 0; life < lives; life++) {
+      for (let life = 0; life < restarts; life++) {
         if (life > 0) s.crash();
         await restart(s);
         for (let batch = 0; batch < 10; batch++) await cluster.put(q, `x${life}.${batch}`, "y");
         // Wait, so that p also receives the periodic messages of s.
-        await pass(200);
+        await waitMs(200);
       }
-      expect(fatal(s)).toEqual([]);
+      expect(fatalEventsOf(s)).toEqual([]);
       cut.clear();
-      await cluster.until("p has reported the data loss", () => fatal(s).length > 0);
-      expect(fatal(s)).toMatchObject(lost);
+      await cluster.until("p has reported the data loss", () => fatalEventsOf(s).length > 0);
+      expect(fatalEventsOf(s)).toMatchObject(lost);
     },
   );
 });

@@ -15,13 +15,13 @@ const keysTotal = 120;
 const changes = ["a b c d", "a b d", "a b c d e"] as const;
 
 /** The nodes that crash or are isolated when b, the coordinator, reaches a step. They recover after `backMs`. */
-interface Loss {
+interface Outage {
   readonly dead?: string;
   readonly cut?: string;
   readonly backMs: number;
 }
 
-const losses: readonly (readonly [what: string, loss: Loss])[] = [
+const losses: readonly (readonly [what: string, loss: Outage])[] = [
   ["dies", { dead: "d", backMs: 5_000 }],
   ["is isolated", { cut: "d", backMs: 5_000 }],
   ["is briefly isolated", { cut: "d", backMs: 500 }],
@@ -41,50 +41,54 @@ it.each(losses)(
   async (_, loss) => {
     for (const [index, step] of steps.entries()) {
       const target = changes[(index + losses.findIndex(([, each]) => each === loss)) % changes.length] as string;
-      const { inForce, said } = await change(target, loss, step);
-      const isMade = loss.backMs < 1_000 || decided.includes(step);
-      expect(inForce, `${step}: ${said}`).toBe(isMade ? target : "a b c");
-      if (loss.dead !== "d b") expect(said, step).toMatch(isMade ? /^done$/ : /d at memory:\/\/d/);
+      const { memberNames: currentConfiguration, said } = await changeWithOutage(target, loss, step);
+      const isCommitted = loss.backMs < 1_000 || decided.includes(step);
+      expect(currentConfiguration, `${step}: ${said}`).toBe(isCommitted ? target : "a b c");
+      if (loss.dead !== "d b") expect(said, step).toMatch(isCommitted ? /^done$/ : /d at memory:\/\/d/);
       await cluster.close();
     }
   },
 );
 
 /** Changes the members, and injects an outage at the given step. Resolves once all resulting members have all data. */
-async function change(target: string, loss: Loss, step: StepName): Promise<{ inForce: string; said: string }> {
+async function changeWithOutage(
+  target: string,
+  loss: Outage,
+  step: StepName,
+): Promise<{ memberNames: string; said: string }> {
   cluster = await startVirtualCluster(["a"], seed);
   const a = cluster.node("a");
   let back: Promise<unknown> | undefined;
   let isReady = false;
   const b = await cluster.add("b", async (name) => {
-    if (isReady && name === step) back ??= lose(loss);
+    if (isReady && name === step) back ??= injectOutage(loss);
   });
   await reconfigure(a, [a, b, await cluster.add("c")]);
   for (const name of "de") await cluster.add(name);
   await Promise.all(Array.from({ length: keysTotal }, (_, key) => cluster.put(a, `k${key}`, "v")));
   isReady = true;
-  const said = await reconfigure(b, nodesIn(target)).then(() => "done", String);
+  const said = await reconfigure(b, nodesNamed(target)).then(() => "done", String);
   await back;
-  let inForce = "";
+  let memberNames = "";
   await cluster.until(`all members have all data after ${step}: ${said}`, () => {
     const members = agreedMembers(cluster.nodes);
-    inForce = members.map(({ node }) => node).join(" ");
+    memberNames = members.map(({ node }) => node).join(" ");
     return members.length > 0 && members.every(({ replica }) => replica.status().registers === keysTotal + 1);
   });
-  return { inForce, said };
+  return { memberNames, said };
 }
 
 /** Crashes or isolates the nodes, and resolves when they have recovered. */
-async function lose({ dead = "", cut = "", backMs }: Loss): Promise<void> {
-  for (const node of nodesIn(dead)) node.crash();
-  const addresses = nodesIn(cut).map(({ address }) => address);
+async function injectOutage({ dead = "", cut = "", backMs }: Outage): Promise<void> {
+  for (const node of nodesNamed(dead)) node.crash();
+  const addresses = nodesNamed(cut).map(({ address }) => address);
   cluster.network.filter((_, from, to) => (addresses.includes(from) || addresses.includes(to) ? "drop" : "deliver"));
   const endMs = cluster.now() + backMs;
   await cluster.until("the outage is over", () => cluster.now() >= endMs);
   cluster.network.filter(undefined);
-  await Promise.all(nodesIn(dead).map((node) => node.restart()));
+  await Promise.all(nodesNamed(dead).map((node) => node.restart()));
 }
 
-function nodesIn(names: string): readonly TestNode[] {
+function nodesNamed(names: string): readonly TestNode[] {
   return names.split(" ").flatMap((name) => (name === "" ? [] : [cluster.node(name)]));
 }

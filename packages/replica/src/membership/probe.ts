@@ -1,4 +1,4 @@
-import type { ProbeAnswer } from "@quorate/membership";
+import type { ProbeResponse } from "@quorate/membership";
 import type { Clock } from "../api/ports.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
@@ -12,14 +12,14 @@ export function probeAddress(
   clock: Clock,
   address: string,
   deadline: number,
-): Promise<ProbeAnswer | undefined> {
+): Promise<ProbeResponse | undefined> {
   return new Promise((resolve) => {
-    const end = (answer?: ProbeAnswer): void => {
+    const end = (response?: ProbeResponse): void => {
       cancel();
-      forget();
-      resolve(answer);
+      cancelRequest();
+      resolve(response);
     };
-    const forget = exchange.requestAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
+    const cancelRequest = exchange.requestAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
       if (body.kind !== "probed") return;
       // Both values come from the header of the frame that carried this response.
       const [process, isFull] = [peers.processOf(body.answer.store), peers.isFull(body.answer.store)];

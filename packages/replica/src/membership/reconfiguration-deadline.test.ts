@@ -36,7 +36,7 @@ const unknown = {
 const isJoint = () => a.replica.status().configuration?.kind === "joint";
 const request = () => ({ target: targets([a, b, c, d]), replace: [], expectedEpoch: undefined, dryRun: false });
 /** Commits a change to four members, whose coordinator then waits for d (R11) because d never receives epoch 5. */
-async function committedButForD(): Promise<{ readonly end: Promise<void> }> {
+async function commitWithoutNotifyingD(): Promise<{ readonly end: Promise<void> }> {
   cluster.network.filter(({ messages }, _, to) => {
     const links = messages.flatMap((each) =>
       each.kind === "question" && each.body.kind === "adopt" ? each.body.links : [],
@@ -78,7 +78,7 @@ describe("membership request deadlines", () => {
   });
 
   it("a change that times out while queued behind another one is never started", async () => {
-    const { end: first } = await committedButForD();
+    const { end: first } = await commitWithoutNotifyingD();
     const second = a.replica.reconfigure({ ...request(), target: targets([a, b]) }, () => {}, cluster.now() + 1);
     await expect(second).rejects.toMatchObject({ reason: "RECONFIG_IN_PROGRESS", outcome: "not-applied" });
     await first;
@@ -88,12 +88,12 @@ describe("membership request deadlines", () => {
   });
 
   it("a change whose deadline has already passed is not started", async () => {
-    const heard: Progress[] = [];
-    const change = a.replica.reconfigure(request(), (progress) => heard.push(progress), cluster.now() - 1);
+    const reports: Progress[] = [];
+    const change = a.replica.reconfigure(request(), (progress) => reports.push(progress), cluster.now() - 1);
     await expect(change).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
     const later = cluster.now() + 5_000;
     await cluster.until("it would have begun", () => cluster.now() > later);
-    expect(heard).toEqual([]);
+    expect(reports).toEqual([]);
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 3 });
   });
 
@@ -136,7 +136,7 @@ describe("aborting a membership change", () => {
   });
 
   it("is rejected after the commit, with an error that names the current members", async () => {
-    const { end } = await committedButForD();
+    const { end } = await commitWithoutNotifyingD();
     await expect(a.replica.abort(cluster.now() + 20_000)).rejects.toMatchObject({
       reason: "EPOCH_MISMATCH",
       outcome: "not-applied",

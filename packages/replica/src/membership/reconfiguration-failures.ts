@@ -1,14 +1,14 @@
-import { type ChangeResult, type Link, membersOf } from "@quorate/membership";
+import { type ChangeResult, type ConfigurationEntry, membersOf } from "@quorate/membership";
 import { OperationError } from "../api/error.ts";
 
 /** Returns the configuration that a successful change ended with, and throws for any other result. */
-export function linkInForce(result: ChangeResult): Link {
+export function unwrapChangeResult(result: ChangeResult): ConfigurationEntry {
   if (result.kind === "done") return result.link;
-  throw failureOf(result);
+  throw changeFailureError(result);
 }
 
 /** The error for a change that did not complete as requested. */
-export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" }>): OperationError {
+export function changeFailureError(result: Exclude<ChangeResult, { readonly kind: "done" }>): OperationError {
   switch (result.kind) {
     case "refused":
       return new OperationError(result.refusal.reason, "not-applied", result.refusal.detail);
@@ -24,10 +24,10 @@ export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" 
 }
 
 /** Describes the result of a change, for logs and the node's status. */
-export function endInWords(result: ChangeResult): string {
+export function describeChangeResult(result: ChangeResult): string {
   switch (result.kind) {
     case "done":
-      return `the membership change is complete: the members are ${namesIn(result.link)} as of epoch ${result.link.configuration.epoch}`;
+      return `the membership change is complete: the members are ${formatMemberNames(result.link)} as of epoch ${result.link.configuration.epoch}`;
     case "refused":
       return `the membership change was rejected with ${result.refusal.reason}: ${result.refusal.detail}`;
     case "aborted":
@@ -41,7 +41,7 @@ export function endInWords(result: ChangeResult): string {
  * The error for an abort when no change is in progress. Only a quorum can confirm that, so without one the abort may be
  * retried.
  */
-export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): OperationError {
+export function nothingToAbortError(adopted: ConfigurationEntry | undefined, isKnown: boolean): OperationError {
   const epoch = adopted?.configuration.epoch ?? 0;
   if (isKnown || epoch === 0) {
     return new OperationError("EPOCH_MISMATCH", "not-applied", `no membership change is in progress at epoch ${epoch}`);
@@ -51,29 +51,29 @@ export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): Ope
 }
 
 /** The error for an abort that lost the race against the commit (R9), and had no effect. */
-export function tooLate(link: Link): OperationError {
-  const { epoch } = link.configuration;
-  const members = namesIn(link);
+export function abortTooLateError(entry: ConfigurationEntry): OperationError {
+  const { epoch } = entry.configuration;
+  const members = formatMemberNames(entry);
   const detail = `too late to abort: the membership change was committed, and the members are ${members} as of epoch ${epoch}`;
   const metadata = { epoch: String(epoch), members: members.replaceAll(", ", ",") };
   return new OperationError("EPOCH_MISMATCH", "not-applied", detail, metadata);
 }
 
-function namesIn({ configuration }: Link): string {
+function formatMemberNames({ configuration }: ConfigurationEntry): string {
   return membersOf(configuration)
     .map(({ node }) => node)
     .join(", ");
 }
 
 /** The error for a change that continues after the caller's deadline (R9, R16). */
-export function goesOn(): OperationError {
+export function changeContinuesError(): OperationError {
   const detail =
     "the membership change did not finish before the deadline and continues in the background; check the status of the membership change";
   return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
 }
 
 /** The error for a dry run that timed out. */
-export function changesNothing(): OperationError {
+export function dryRunTimeoutError(): OperationError {
   const detail = "the dry run timed out waiting for the nodes to answer; nothing was changed";
   return new OperationError("NO_QUORUM", "not-applied", detail);
 }

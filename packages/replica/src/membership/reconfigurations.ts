@@ -2,21 +2,21 @@ import {
   type ChangeResult,
   type ChangeStep,
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   type Progress,
   beginChange,
   resumeChange,
 } from "@quorate/membership";
-import { endInWords } from "./reconfiguration-failures.ts";
+import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { formatVersion } from "../acceptor/fence.ts";
 import type { ReconfigureRequest } from "../api/replica.ts";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./configuration-in-force.ts";
 import { type ReconfigurationsOptions, RunningReconfiguration } from "./running-reconfiguration.ts";
 
 interface Options extends ReconfigurationsOptions {
-  readonly inForce: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   /** Adopts a configuration that was chosen without this node's knowledge. */
-  readonly look: () => Promise<unknown>;
+  readonly refreshConfiguration: () => Promise<unknown>;
 }
 
 /**
@@ -26,7 +26,7 @@ interface Options extends ReconfigurationsOptions {
 export class Reconfigurations {
   readonly #options: Options;
   #running: RunningReconfiguration | undefined;
-  #lastEnd: string | undefined;
+  #lastResult: string | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -38,8 +38,8 @@ export class Reconfigurations {
   }
 
   /** A description of the result of the last change that this node coordinated. */
-  get lastEnd(): string | undefined {
-    return this.#lastEnd;
+  get lastResult(): string | undefined {
+    return this.#lastResult;
   }
 
   /**
@@ -48,25 +48,25 @@ export class Reconfigurations {
    */
   async begin(
     request: ReconfigureRequest,
-    current: Link,
+    current: ConfigurationEntry,
     cluster: string,
     onProgress: (progress: Progress) => void,
   ): Promise<ChangeResult> {
-    const { self, limits, clock, inForce, look } = this.#options;
-    const options = { self, limits, ids: this.#ids(), now: clock.now() };
-    const { since } = inForce.dataElectorate();
+    const { self, limits, clock, currentConfiguration, refreshConfiguration } = this.#options;
+    const options = { self, limits, ids: this.#newConfigurationIds(), now: clock.now() };
+    const { since } = currentConfiguration.dataQuorumContext();
     const step = beginChange({ ...options, current, since, request, cluster, version: formatVersion });
     const result = await this.#run(step, onProgress);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
-    await look();
+    await refreshConfiguration();
     // Another change may have started in the meantime.
     if (this.#running !== undefined) return result;
-    const { adopted } = inForce;
+    const { adopted } = currentConfiguration;
     const { epoch } = current.configuration;
-    const isOvertaken = adopted !== undefined && adopted.configuration.epoch > epoch;
+    const isSuperseded = adopted !== undefined && adopted.configuration.epoch > epoch;
     // A voter that was suspended meanwhile must not coordinate: only the survivor decides when it returns (W9).
-    if (inForce.role !== "voter") return result;
-    if (!isOvertaken || inForce.dataElectorate().since > epoch) return result;
+    if (currentConfiguration.role !== "voter") return result;
+    if (!isSuperseded || currentConfiguration.dataQuorumContext().since > epoch) return result;
     // If the caller expected the previous epoch, expect the new one instead. Any other expected epoch is still
     // rejected.
     const expectedEpoch = request.expectedEpoch === epoch ? adopted.configuration.epoch : request.expectedEpoch;
@@ -74,16 +74,16 @@ export class Reconfigurations {
   }
 
   /** Takes over a joint phase (R9). */
-  resume(joint: Link, abort: boolean): Promise<ChangeResult> {
+  resume(joint: ConfigurationEntry, abort: boolean): Promise<ChangeResult> {
     const { self, limits, clock } = this.#options;
-    const options = { self, limits, ids: this.#ids(), now: clock.now() };
+    const options = { self, limits, ids: this.#newConfigurationIds(), now: clock.now() };
     return this.#run(resumeChange({ ...options, joint, abort }), () => {});
   }
 
   /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
   abort(reason?: string): Promise<ChangeResult> | undefined {
     const running = this.#running;
-    running?.tell({ kind: "abort", reason });
+    running?.enqueueEvent({ kind: "abort", reason });
     return running?.result;
   }
 
@@ -91,9 +91,9 @@ export class Reconfigurations {
    * If the running change is committed and only waits for the last members to adopt it (R11), returns a promise of its
    * end; otherwise undefined. A new change can wait for this instead of being rejected.
    */
-  ending(): Promise<unknown> | undefined {
+  pendingCompletion(): Promise<unknown> | undefined {
     const running = this.#running;
-    const isStable = this.#options.inForce.configuration?.kind === "stable";
+    const isStable = this.#options.currentConfiguration.configuration?.kind === "stable";
     return isStable && running?.progress.phase === "ADOPTING" ? running.result : undefined;
   }
 
@@ -101,7 +101,7 @@ export class Reconfigurations {
     this.#running?.stop();
   }
 
-  #ids(): { joint: ConfigurationId; stable: ConfigurationId; aborted: ConfigurationId } {
+  #newConfigurationIds(): { joint: ConfigurationId; stable: ConfigurationId; aborted: ConfigurationId } {
     const { newId } = this.#options;
     return { joint: newId(), stable: newId(), aborted: newId() };
   }
@@ -112,7 +112,7 @@ export class Reconfigurations {
     running.start(step);
     try {
       const result = await running.result;
-      this.#lastEnd = endInWords(result);
+      this.#lastResult = describeChangeResult(result);
       return result;
     } finally {
       if (this.#running === running) this.#running = undefined;

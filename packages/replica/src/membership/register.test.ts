@@ -17,16 +17,16 @@ function jointWith(node: string, id: string): Configuration {
  * Creates a register whose quorum promises and returns this configuration. `written` collects the values sent in
  * accepts.
  */
-function holding(found: Configuration): {
+function registerHolding(found: Configuration): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
 } {
   const written: Configuration[] = [];
   const context = { cluster: "cluster", epoch: stable.epoch, configuration: stable.id };
   const register = new ConfigurationRegister({
-    inForce: {
-      linkAt: () => undefined,
-      registerElectorate: () => ({ context, members: [memberOf("a")], quorum: { groups: [] }, since: stable.epoch }),
+    currentConfiguration: {
+      entryAt: () => undefined,
+      registerQuorumContext: () => ({ context, members: [memberOf("a")], quorum: { groups: [] }, since: stable.epoch }),
     },
     rounds: {
       prepare: () =>
@@ -47,7 +47,7 @@ function holding(found: Configuration): {
 
 describe("configuration register (R9)", () => {
   it("replaces the configuration if it is the expected one", async () => {
-    const { register, written } = holding(stable);
+    const { register, written } = registerHolding(stable);
     const mine = jointWith("b", "mine");
     expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "chosen", link: { configuration: mine } });
     expect(written).toEqual([mine]);
@@ -55,7 +55,7 @@ describe("configuration register (R9)", () => {
 
   it("completes another coordinator's possibly chosen proposal instead of overwriting it", async () => {
     const theirs = jointWith("c", "theirs");
-    const { register, written } = holding(theirs);
+    const { register, written } = registerHolding(theirs);
     const result = await register.decide(stable.id, jointWith("b", "mine"));
     expect(result).toMatchObject({ kind: "chosen", link: { configuration: theirs } });
     expect(written).toEqual([theirs]);
@@ -63,13 +63,13 @@ describe("configuration register (R9)", () => {
 
   it("returns the current configuration without a round if the successor is no longer in the history (T4)", async () => {
     const context = { cluster: "cluster", epoch: last.configuration.epoch, configuration: last.configuration.id };
-    const noRound = () => Promise.reject(new Error("no round is expected"));
+    const rejectRound = () => Promise.reject(new Error("no round is expected"));
     const register = new ConfigurationRegister({
-      inForce: {
-        linkAt: (epoch) => (epoch === context.epoch ? last : undefined),
-        registerElectorate: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),
+      currentConfiguration: {
+        entryAt: (epoch) => (epoch === context.epoch ? last : undefined),
+        registerQuorumContext: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),
       },
-      rounds: { prepare: noRound, accept: noRound, read: noRound },
+      rounds: { prepare: rejectRound, accept: rejectRound, read: rejectRound },
       ballots: new Ballots("p" as ProposerId, 1, () => {}),
     });
     expect(await register.decide(stable.id, jointWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
@@ -77,7 +77,7 @@ describe("configuration register (R9)", () => {
 
   it("rewrites the value that it finds, unchanged, when it is consulted", async () => {
     const theirs = jointWith("c", "theirs");
-    const { register, written } = holding(theirs);
+    const { register, written } = registerHolding(theirs);
     expect(await register.consult(stable.epoch)).toMatchObject({ kind: "chosen", link: { configuration: theirs } });
     expect(written).toEqual([theirs]);
   });

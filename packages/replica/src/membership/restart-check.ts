@@ -12,7 +12,7 @@ import { configurationKey } from "../content/keys.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** The retry interval for members that have not answered. */
-const askEveryMs = 100;
+const retryIntervalMs = 100;
 
 /** The number of attempts whose late replies still count. It bounds a wait that never times out. */
 const attemptsMax = 64;
@@ -25,12 +25,12 @@ export interface RestartCheckOptions {
   /** Whether this process formatted the store, so that no peer can have seen an earlier batch. */
   readonly isNew: boolean;
   /** Returns the acceptor's current configuration, which may not be durable yet. */
-  readonly inForce: () => Configuration | undefined;
+  readonly currentConfiguration: () => Configuration | undefined;
   readonly exchange: Exchange;
   readonly clock: Clock;
   readonly roundMs: number;
   /** Called once all other members, if there are any, have answered. Not called on a timeout. */
-  readonly onHeard: () => void;
+  readonly onAllResponded: () => void;
 }
 
 /**
@@ -46,11 +46,11 @@ export interface RestartCheckOptions {
  */
 export class RestartCheck {
   readonly #options: RestartCheckOptions;
-  readonly #heard = new Set<StoreId>();
+  readonly #responded = new Set<StoreId>();
   /** When the wait for each member times out. */
-  readonly #waitedUntilMs = new Map<StoreId, number>();
+  readonly #deadlinesMs = new Map<StoreId, number>();
   /** Whether the check is complete: all other members have answered, or the store is new. */
-  #isSettled: boolean;
+  #isComplete: boolean;
   /** The last configuration in which the store was allowed to vote. */
   #cleared: Configuration | undefined;
   #attempts: (() => void)[] = [];
@@ -58,92 +58,93 @@ export class RestartCheck {
 
   constructor(options: RestartCheckOptions) {
     this.#options = options;
-    this.#isSettled = options.isNew;
+    this.#isComplete = options.isNew;
   }
 
   /** Whether all other members of a configuration have answered or timed out. */
   mayVoteIn(configuration: Configuration): boolean {
     // Cached, because every request checks it and a finished wait stays finished.
-    if (this.#isSettled || configuration === this.#cleared) return true;
+    if (this.#isComplete || configuration === this.#cleared) return true;
     const now = this.#options.clock.now();
-    if (!this.#silentIn(configuration).every(({ store }) => this.#isWaitedOut(store, now))) return false;
-    if (this.#lacksDeciders(configuration)) return false;
+    if (!this.#pendingMembersOf(configuration).every(({ store }) => this.#hasTimedOut(store, now))) return false;
+    if (this.#lacksConfigurationQuorum(configuration)) return false;
     this.#cleared = configuration;
     return true;
   }
 
   /** Starts checking the members of a durably adopted configuration. No member is waited for twice. */
-  hear(configuration: Configuration, context: Context): void {
-    if (this.#isSettled) return;
+  startChecking(configuration: Configuration, context: Context): void {
+    if (this.#isComplete) return;
     this.stop();
-    this.#forgetOthersThan(membersOf(configuration));
+    this.#retainOnly(membersOf(configuration));
     const { clock, roundMs } = this.#options;
     const endMs = clock.now() + timeoutRounds * roundMs;
-    for (const { store } of this.#silentIn(configuration)) {
-      if (!this.#waitedUntilMs.has(store)) this.#waitedUntilMs.set(store, endMs);
+    for (const { store } of this.#pendingMembersOf(configuration)) {
+      if (!this.#deadlinesMs.has(store)) this.#deadlinesMs.set(store, endMs);
     }
-    this.#settle();
-    if (!this.#isSettled) this.#ask(configuration, context);
+    this.#completeIfAllResponded();
+    if (!this.#isComplete) this.#pollMembers(configuration, context);
   }
 
   /** Stops sending requests, and ignores further replies. */
   stop(): void {
     this.#cancel();
-    for (const forget of this.#attempts) forget();
+    for (const cancel of this.#attempts) cancel();
     this.#attempts = [];
   }
 
   /**
    * Repeats the request until the remaining members answer or time out. Late replies to earlier attempts still count.
    */
-  #ask(configuration: Configuration, context: Context): void {
+  #pollMembers(configuration: Configuration, context: Context): void {
     const { exchange, clock } = this.#options;
-    const silent = this.#silentIn(configuration);
+    const pending = this.#pendingMembersOf(configuration);
     // Use an epoch-checked request, so that a member in a later epoch rejects it and sends the newer configuration.
-    const question = { kind: "read", key: configurationKey } as const;
-    const forget = exchange.request(silent, context, question, (store, body) => {
+    const request = { kind: "read", key: configurationKey } as const;
+    const cancel = exchange.request(pending, context, request, (store, body) => {
       if (body.kind === "refused" && body.why === "stale") return;
-      this.#heard.add(store);
-      this.#settle();
+      this.#responded.add(store);
+      this.#completeIfAllResponded();
     });
-    if (this.#attempts.push(forget) > attemptsMax) this.#attempts.shift()?.();
+    if (this.#attempts.push(cancel) > attemptsMax) this.#attempts.shift()?.();
     const now = clock.now();
-    if (silent.every(({ store }) => this.#isWaitedOut(store, now)) && !this.#lacksDeciders(configuration)) return;
-    this.#cancel = clock.after(askEveryMs, () => this.#ask(configuration, context));
+    if (pending.every(({ store }) => this.#hasTimedOut(store, now)) && !this.#lacksConfigurationQuorum(configuration))
+      return;
+    this.#cancel = clock.after(retryIntervalMs, () => this.#pollMembers(configuration, context));
   }
 
   /** Whether this store is a sole voter that a majority of the deciders has not answered yet. */
-  #lacksDeciders(configuration: Configuration): boolean {
+  #lacksConfigurationQuorum(configuration: Configuration): boolean {
     const { self } = this.#options;
     if (!hasWitness(configuration) || !isQuorum(dataQuorum(configuration), [self])) return false;
-    return !isQuorum(registerQuorum(configuration), [self, ...this.#heard]);
+    return !isQuorum(registerQuorum(configuration), [self, ...this.#responded]);
   }
 
-  #settle(): void {
-    const configuration = this.#options.inForce();
-    if (configuration === undefined || this.#othersIn(configuration).length === 0) return;
-    if (this.#silentIn(configuration).length > 0) return;
-    this.#isSettled = true;
+  #completeIfAllResponded(): void {
+    const configuration = this.#options.currentConfiguration();
+    if (configuration === undefined || this.#otherMembersOf(configuration).length === 0) return;
+    if (this.#pendingMembersOf(configuration).length > 0) return;
+    this.#isComplete = true;
     this.stop();
-    this.#options.onHeard();
+    this.#options.onAllResponded();
   }
 
-  #othersIn(configuration: Configuration): readonly Member[] {
+  #otherMembersOf(configuration: Configuration): readonly Member[] {
     return membersOf(configuration).filter(({ store }) => store !== this.#options.self);
   }
 
-  #silentIn(configuration: Configuration): readonly Member[] {
-    return this.#othersIn(configuration).filter(({ store }) => !this.#heard.has(store));
+  #pendingMembersOf(configuration: Configuration): readonly Member[] {
+    return this.#otherMembersOf(configuration).filter(({ store }) => !this.#responded.has(store));
   }
 
-  #isWaitedOut(store: StoreId, now: number): boolean {
-    const endMs = this.#waitedUntilMs.get(store);
+  #hasTimedOut(store: StoreId, now: number): boolean {
+    const endMs = this.#deadlinesMs.get(store);
     return endMs !== undefined && endMs <= now;
   }
 
-  #forgetOthersThan(members: readonly Member[]): void {
+  #retainOnly(members: readonly Member[]): void {
     const stores = new Set(members.map(({ store }) => store));
-    for (const known of [this.#heard, this.#waitedUntilMs]) {
+    for (const known of [this.#responded, this.#deadlinesMs]) {
       for (const store of known.keys()) if (!stores.has(store)) known.delete(store);
     }
   }

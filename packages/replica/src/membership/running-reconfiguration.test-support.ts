@@ -7,17 +7,17 @@ import { type ManualClock, createManualClock } from "../test-support/manual-cloc
 import { RunningReconfiguration } from "./running-reconfiguration.ts";
 
 /** A request to one store whose response is still awaited. */
-export interface Listened {
+export interface PendingRequest {
   readonly store: StoreId;
   readonly body: FencedBody | ControlBody;
-  readonly answer: (body: ResponseBody) => void;
+  readonly respond: (body: ResponseBody) => void;
 }
 
 /**
  * A change from `a` to `a` and `b` in its catch-up phase. The coordinator is not a member, and the test scripts all
  * stores.
  */
-export interface RunningFilling {
+export interface BulkCopyFixture {
   readonly run: RunningReconfiguration;
   readonly clock: ManualClock;
   /** The members' store ids. */
@@ -25,7 +25,7 @@ export interface RunningFilling {
   /** The epoch that the coordinator's own node has adopted. */
   epoch: number;
   /** Returns the outstanding requests of a kind, oldest first. */
-  readonly listened: (kind: FencedBody["kind"]) => readonly Listened[];
+  readonly listened: (kind: FencedBody["kind"]) => readonly PendingRequest[];
   /** Returns the number of requests of a kind that were sent. */
   readonly askedTotal: (kind: FencedBody["kind"]) => number;
   /** The keys of all identity rounds that were started. */
@@ -35,12 +35,12 @@ export interface RunningFilling {
 const [a, b] = [memberOf("a"), memberOf("b")];
 
 /** Runs a change up to the first request of its catch-up. */
-export async function startFilling(limits: Partial<ChangeLimits>): Promise<RunningFilling> {
+export async function startBulkCopy(limits: Partial<ChangeLimits>): Promise<BulkCopyFixture> {
   const { joint } = growthHistory([a, b]);
   const clock = createManualClock();
   const rounds: string[] = [];
-  const listened = new Set<Listened>();
-  const asked: string[] = [];
+  const listened = new Set<PendingRequest>();
+  const sentKinds: string[] = [];
   const change = { ...testLimits.change, ...limits };
   const ids = { joint: "j", stable: "s", aborted: "a" } as Record<"joint" | "stable" | "aborted", ConfigurationId>;
   const first = resumeChange({
@@ -57,28 +57,28 @@ export async function startFilling(limits: Partial<ChangeLimits>): Promise<Runni
   const run = new RunningReconfiguration(
     {
       self: "outside" as StoreId,
-      inForce: {
+      currentConfiguration: {
         configuration: joint.configuration,
         context: () => ({ cluster: "c", epoch: filling.epoch, configuration: joint.configuration.id }),
-        linkAt: () => undefined,
-        linksTo: (link) => [link],
+        entryAt: () => undefined,
+        historyUpTo: (link) => [link],
         onAdopted: () => () => {},
       },
       exchange: {
-        request: ([member], _, body, onAnswer) => {
+        request: ([member], _, body, onResponse) => {
           if (member === undefined) throw new Error("nobody is asked");
-          asked.push(body.kind);
+          sentKinds.push(body.kind);
           const { store } = member;
-          const answer = (said: ResponseBody) => listened.delete(question) && onAnswer(store, said);
-          const question: Listened = { store, body, answer };
-          listened.add(question);
-          return () => listened.delete(question);
+          const respond = (response: ResponseBody) => listened.delete(request) && onResponse(store, response);
+          const request: PendingRequest = { store, body, respond };
+          listened.add(request);
+          return () => listened.delete(request);
         },
         requestAddress: () => () => {},
       },
       register: { consult: () => never, decide: () => never },
       proposer: {
-        intervene: (key: string) => {
+        runStep: (key: string) => {
           rounds.push(key);
           return never;
         },
@@ -96,15 +96,15 @@ export async function startFilling(limits: Partial<ChangeLimits>): Promise<Runni
     () => {},
   );
   run.start(first);
-  run.tell({ kind: "decided", link: joint });
-  for (const { store } of [a, b]) run.tell({ kind: "adopted", store, epoch: joint.configuration.epoch });
+  run.enqueueEvent({ kind: "decided", link: joint });
+  for (const { store } of [a, b]) run.enqueueEvent({ kind: "adopted", store, epoch: joint.configuration.epoch });
   await clock.settle();
   return Object.assign(filling, {
     run,
     clock,
     stores: [a.store, b.store],
     listened: (kind: FencedBody["kind"]) => [...listened].filter(({ body }) => body.kind === kind),
-    askedTotal: (kind: FencedBody["kind"]) => asked.filter((each) => each === kind).length,
+    askedTotal: (kind: FencedBody["kind"]) => sentKinds.filter((each) => each === kind).length,
     rounds,
   });
 }

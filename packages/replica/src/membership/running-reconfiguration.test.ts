@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type RunningFilling, pageOfKeys, startFilling } from "./running-reconfiguration.test-support.ts";
+import { type BulkCopyFixture, pageOfKeys, startBulkCopy } from "./running-reconfiguration.test-support.ts";
 
 describe("identity rounds during catch-up", () => {
   it("start only while this node is in the joint epoch, because they need the joint quorum", async () => {
-    const change = await startFilling({ retryMs: 50 });
-    change.listened("scan")[0]?.answer({ kind: "scanned", page: pageOfKeys(["k"], true) });
+    const change = await startBulkCopy({ retryMs: 50 });
+    change.listened("scan")[0]?.respond({ kind: "scanned", page: pageOfKeys(["k"], true) });
     await change.clock.settle();
     const [copy] = change.listened("fill");
     change.epoch = 3;
     // A key that the new member rejects needs an identity round.
-    copy?.answer({ kind: "filled", refused: ["k"] });
+    copy?.respond({ kind: "filled", refused: ["k"] });
     await change.clock.advance(200);
     expect(change.rounds).toEqual([]);
     change.epoch = 2;
@@ -21,19 +21,19 @@ describe("identity rounds during catch-up", () => {
 
 describe("catch-up scans of a busy store", () => {
   it("are delayed, use smaller pages, and bypass the store's cache", async () => {
-    const change = await startFilling({ retryMs: 50 });
-    const asked = () => change.listened("scan")[0];
-    const page = async (key: string, tookMs: number): Promise<number> => {
+    const change = await startBulkCopy({ retryMs: 50 });
+    const pendingScan = () => change.listened("scan")[0];
+    const respondWithPage = async (key: string, tookMs: number): Promise<number> => {
       await change.clock.advance(tookMs);
-      asked()?.answer({ kind: "scanned", page: pageOfKeys([key], false) });
+      pendingScan()?.respond({ kind: "scanned", page: pageOfKeys([key], false) });
       await change.clock.settle();
-      const body = asked()?.body;
+      const body = pendingScan()?.body;
       return body?.kind === "scan" && body.isPassing === true ? (body.entriesMax ?? 0) : 0;
     };
-    const first = await page("k0", 1);
-    const longer = await page("k1", 1);
+    const first = await respondWithPage("k0", 1);
+    const longer = await respondWithPage("k1", 1);
     expect(longer).toBeGreaterThan(first);
-    expect(await page("k2", 20)).toBe(0);
+    expect(await respondWithPage("k2", 20)).toBe(0);
     await change.clock.advance(20);
     const [next] = change.listened("scan");
     expect(next?.body.kind === "scan" && next.body.entriesMax).toBeLessThan(longer);
@@ -43,48 +43,48 @@ describe("catch-up scans of a busy store", () => {
 
 describe("copy batches on a slow link", () => {
   const fills = 4;
-  let change: RunningFilling;
+  let change: BulkCopyFixture;
 
   /** Sends four batches to the new member, which responds to heartbeats but is slow to acknowledge. */
   beforeEach(async () => {
-    change = await startFilling({ retryMs: 50, reachMs: 1_000 });
+    change = await startBulkCopy({ retryMs: 50, reachMs: 1_000 });
     for (let batch = 0; batch < fills; batch++) {
-      change.listened("scan")[0]?.answer({ kind: "scanned", page: pageOfKeys([`k${batch}`], false) });
+      change.listened("scan")[0]?.respond({ kind: "scanned", page: pageOfKeys([`k${batch}`], false) });
       await change.clock.advance(1);
     }
   });
   afterEach(() => change.run.stop());
 
-  async function pass(ms: number): Promise<void> {
+  async function advanceWithHeartbeats(ms: number): Promise<void> {
     for (let passedMs = 0; passedMs < ms; passedMs += 500) {
-      for (const store of change.stores) change.run.tell({ kind: "reached", store });
+      for (const store of change.stores) change.run.enqueueEvent({ kind: "reached", store });
       await change.clock.advance(500);
     }
   }
 
-  const listened = (key: string) =>
+  const pendingCopiesOf = (key: string) =>
     change.listened("fill").filter(({ body }) => body.kind === "fill" && body.copies.keys.includes(key));
 
   it("accept a late acknowledgement of their first attempt after several retries", async () => {
     const firsts = change.listened("fill");
-    await pass(3_000);
+    await advanceWithHeartbeats(3_000);
     expect(change.askedTotal("fill")).toBeGreaterThan(4 * fills);
-    for (const first of firsts) first.answer({ kind: "filled", refused: [] });
+    for (const first of firsts) first.respond({ kind: "filled", refused: [] });
     await change.clock.settle();
     expect(change.run.progress.keysDone).toBe(fills);
   });
 
   it("cancel their other attempts once one is acknowledged", async () => {
-    await pass(3_000);
-    expect(listened("k1").length).toBeGreaterThan(1);
-    listened("k1").at(-1)?.answer({ kind: "filled", refused: [] });
+    await advanceWithHeartbeats(3_000);
+    expect(pendingCopiesOf("k1").length).toBeGreaterThan(1);
+    pendingCopiesOf("k1").at(-1)?.respond({ kind: "filled", refused: [] });
     await change.clock.settle();
-    expect(listened("k1")).toEqual([]);
-    expect(listened("k0").length).toBeGreaterThan(1);
+    expect(pendingCopiesOf("k1")).toEqual([]);
+    expect(pendingCopiesOf("k0").length).toBeGreaterThan(1);
   });
 
   it("keep a bounded number of attempts outstanding, however long they are retried", async () => {
-    await pass(120_000);
+    await advanceWithHeartbeats(120_000);
     expect(change.askedTotal("fill")).toBeGreaterThan(100);
     expect(change.listened("fill").length).toBeLessThanOrEqual(8 * fills);
   });

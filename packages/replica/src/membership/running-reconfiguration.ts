@@ -7,10 +7,10 @@ import {
   type Configuration,
   type ConfigurationId,
   type Effect,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type Progress,
-  batchesIn,
+  inFlightBatchNumbers,
   hasWitness,
   progressOf,
   stepChange,
@@ -18,20 +18,23 @@ import {
   storesIn,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { Attempts } from "./attempts.ts";
+import { PendingRequests } from "./attempts.ts";
 import { BatchSizer } from "./batch-sizer.ts";
-import { endInWords } from "./reconfiguration-failures.ts";
+import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import { CopyThrottle } from "../rounds/copy-throttle.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./configuration-in-force.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
 import type { ConfigurationRegister, RegisterResult } from "./register.ts";
 
 export interface ReconfigurationsOptions {
   readonly self: StoreId;
-  readonly inForce: Pick<ConfigurationInForce, "configuration" | "context" | "linkAt" | "linksTo" | "onAdopted">;
+  readonly currentConfiguration: Pick<
+    CurrentConfiguration,
+    "configuration" | "context" | "entryAt" | "historyUpTo" | "onAdopted"
+  >;
   readonly exchange: Pick<Exchange, "request" | "requestAddress">;
   readonly register: Pick<ConfigurationRegister, "consult" | "decide">;
   readonly proposer: IdentityRounds;
@@ -54,10 +57,10 @@ export class RunningReconfiguration {
   readonly #options: ReconfigurationsOptions;
   readonly #onProgress: (progress: Progress) => void;
   readonly #events: ChangeEvent[] = [];
-  readonly #attempts = new Attempts();
+  readonly #requests = new PendingRequests();
   readonly #copies: CopyRounds;
-  readonly #settle: (result: ChangeResult) => void;
-  readonly #endListening: () => void;
+  readonly #resolveResult: (result: ChangeResult) => void;
+  readonly #unsubscribe: () => void;
   #state: ChangeState;
   #step: string | undefined;
   readonly #rounds = new Set<string>();
@@ -75,14 +78,14 @@ export class RunningReconfiguration {
     // Even after the longest pause, a store has time to respond before it counts as slow.
     this.#throttle = new CopyThrottle(options.limits.retryMs / 4);
     this.#sizer = new BatchSizer(options.limits.retryMs / 4);
-    let settle: (result: ChangeResult) => void = () => {};
+    let resolveResult: (result: ChangeResult) => void = () => {};
     this.result = new Promise((resolve) => {
-      settle = resolve;
+      resolveResult = resolve;
     });
-    this.#settle = settle;
-    const onCopied = (key: string) => this.tell({ kind: "copied", key });
-    this.#copies = new CopyRounds({ ...options, askMs: options.limits.retryMs, onCopied });
-    this.#endListening = options.inForce.onAdopted((link) => this.tell({ kind: "decided", link }));
+    this.#resolveResult = resolveResult;
+    const onCopied = (key: string) => this.enqueueEvent({ kind: "copied", key });
+    this.#copies = new CopyRounds({ ...options, confirmTimeoutMs: options.limits.retryMs, onCopied });
+    this.#unsubscribe = options.currentConfiguration.onAdopted((link) => this.enqueueEvent({ kind: "decided", link }));
   }
 
   get progress(): Progress {
@@ -90,7 +93,7 @@ export class RunningReconfiguration {
   }
 
   /** Queues an event for the coordinator. */
-  tell(event: ChangeEvent): void {
+  enqueueEvent(event: ChangeEvent): void {
     if (this.#finished) return;
     this.#events.push(event);
     if (!this.#stepping) this.start(undefined);
@@ -122,38 +125,38 @@ export class RunningReconfiguration {
 
   async #run(first: ChangeStep | undefined): Promise<void> {
     if (first !== undefined) {
-      await this.#carryOut(first);
-      this.#tickLater();
+      await this.#applyStep(first);
+      this.#scheduleTick();
     }
     for (let event = this.#events.shift(); event !== undefined; event = this.#events.shift()) {
       if (this.#finished) return;
-      await this.#carryOut(stepChange(this.#state, event, this.#options.clock.now()));
+      await this.#applyStep(stepChange(this.#state, event, this.#options.clock.now()));
     }
   }
 
-  async #carryOut({ state, effects }: ChangeStep): Promise<void> {
+  async #applyStep({ state, effects }: ChangeStep): Promise<void> {
     this.#state = state;
-    this.#attempts.forgetOtherBatches(batchesIn(state));
+    this.#requests.cancelOtherBatches(inFlightBatchNumbers(state));
     const name = stepName(state);
     if (name !== this.#step) {
       this.#step = name;
-      this.#options.narrate(endIn(state) ?? name);
+      this.#options.narrate(describeFailure(state) ?? name);
       await this.#options.failpoint(name);
     }
     for (const effect of effects) if (!this.#finished) this.#perform(effect);
   }
 
   #perform(effect: Effect): void {
-    const { inForce, register } = this.#options;
+    const { currentConfiguration, register } = this.#options;
     // The effects of a catch-up are performed only while its epoch is the current one (R2).
-    if ("epoch" in effect && effect.kind !== "consult" && inForce.context().epoch !== effect.epoch) return;
+    if ("epoch" in effect && effect.kind !== "consult" && currentConfiguration.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
       case "probe":
         return this.#probe(effect.target.address);
       case "announce":
-        return this.#ask(effect.member, { kind: "announce", progress: effect.progress }, (body) =>
+        return this.#sendRequest(effect.member, { kind: "announce", progress: effect.progress }, (body) =>
           body.kind === "announced"
-            ? { kind: "reached", ...this.#withDisk({ store: effect.member.store }), phase: effect.progress.phase }
+            ? { kind: "reached", ...this.#withDiskState({ store: effect.member.store }), phase: effect.progress.phase }
             : undefined,
         );
       case "consult":
@@ -161,38 +164,38 @@ export class RunningReconfiguration {
       case "decide":
         return this.#register(`decide ${effect.to.id}`, () => register.decide(effect.from, effect.to));
       case "install":
-        return this.#ask(effect.member, { kind: "install", link: effect.link }, (body) =>
+        return this.#sendRequest(effect.member, { kind: "install", link: effect.link }, (body) =>
           body.kind === "installed" ? { kind: "installed", store: effect.member.store } : undefined,
         );
       case "adopt":
         return this.#adopt(effect.link, effect.member);
       case "list":
-        return this.#ask(effect.member, { kind: "list", after: effect.after }, (body) =>
+        return this.#sendRequest(effect.member, { kind: "list", after: effect.after }, (body) =>
           body.kind === "page"
             ? { ...body, kind: "paged", store: effect.member.store, after: effect.after }
             : undefined,
         );
       case "scan":
-        return this.#politely(effect.epoch, () => this.#scan(effect));
+        return this.#runThrottled(effect.epoch, () => this.#scan(effect));
       case "fill":
         return this.#fill(effect);
       case "note":
-        return this.#ask(effect.member, { kind: "note", level: effect.level }, (body) =>
+        return this.#sendRequest(effect.member, { kind: "note", level: effect.level }, (body) =>
           body.kind === "noted" ? { kind: "noted", store: effect.member.store, level: body.level } : undefined,
         );
       case "wake":
-        return this.#wake(effect.atMs);
+        return this.#scheduleWakeup(effect.atMs);
       case "copy":
         return this.#copies.copy(effect.keys, effect.holders);
       case "progress":
-        return this.#report(effect.progress);
+        return this.#reportProgress(effect.progress);
       case "finish":
         return this.#finish(effect.result);
     }
   }
 
   /** An exception from the progress callback must not stop the change or the node. */
-  #report(progress: Progress): void {
+  #reportProgress(progress: Progress): void {
     try {
       this.#onProgress(progress);
     } catch (error) {
@@ -200,8 +203,8 @@ export class RunningReconfiguration {
     }
   }
 
-  #withDisk<Answer extends { readonly store: StoreId }>(answer: Answer): Answer {
-    return this.#options.isFull?.(answer.store) === true ? { ...answer, isFull: true } : answer;
+  #withDiskState<StoreResponse extends { readonly store: StoreId }>(response: StoreResponse): StoreResponse {
+    return this.#options.isFull?.(response.store) === true ? { ...response, isFull: true } : response;
   }
 
   #probe(address: string): void {
@@ -209,53 +212,55 @@ export class RunningReconfiguration {
     // The probe omits the cluster ID, so that a store of another cluster reports its own instead of rejecting the
     // probe.
     const context = { cluster: "", epoch: 0, configuration: "" };
-    const forget = exchange.requestAddress(address, context, { kind: "probe" }, (_, body) => {
-      if (body.kind === "probed") this.tell({ kind: "probed", address, answer: this.#withDisk(body.answer) });
+    const cancel = exchange.requestAddress(address, context, { kind: "probe" }, (_, body) => {
+      if (body.kind === "probed")
+        this.enqueueEvent({ kind: "probed", address, answer: this.#withDiskState(body.answer) });
       if (body.kind === "refused" && "detail" in body) {
-        this.tell({ kind: "unreachable", address, detail: body.detail });
+        this.enqueueEvent({ kind: "unreachable", address, detail: body.detail });
       }
     });
-    this.#attempts.keep(`probe ${address}`, forget);
+    this.#requests.track(`probe ${address}`, cancel);
   }
 
   /**
    * Asks a member to adopt a configuration. A lagging store also needs the parent entry, to verify that they connect,
    * and a new member needs the entire history.
    */
-  #adopt(link: Link, member: Member): void {
-    const { inForce } = this.#options;
-    const before = inForce.linkAt(link.configuration.epoch - 1);
-    const isKnown = before !== undefined && isSettled(before.configuration, member.store);
-    const links = isKnown ? [before, link] : inForce.linksTo(link);
-    this.#ask(member, { kind: "adopt", links }, (body) =>
+  #adopt(link: ConfigurationEntry, member: Member): void {
+    const { currentConfiguration } = this.#options;
+    const before = currentConfiguration.entryAt(link.configuration.epoch - 1);
+    const isKnown = before !== undefined && isExistingMember(before.configuration, member.store);
+    const links = isKnown ? [before, link] : currentConfiguration.historyUpTo(link);
+    this.#sendRequest(member, { kind: "adopt", links }, (body) =>
       body.kind === "adopted" ? { kind: "adopted", store: member.store, epoch: body.epoch } : undefined,
     );
   }
 
-  #ask(
+  #sendRequest(
     member: Member,
     body: FencedBody | ControlBody,
     event: (body: ResponseBody) => ChangeEvent | undefined,
     batch?: number,
   ): void {
-    const { exchange, inForce } = this.#options;
-    const forget = exchange.request([member], inForce.context(), body, (_, answer) => {
-      const told = event(answer);
-      if (told !== undefined) this.tell(told);
+    const { exchange, currentConfiguration } = this.#options;
+    const cancel = exchange.request([member], currentConfiguration.context(), body, (_, response) => {
+      const mapped = event(response);
+      if (mapped !== undefined) this.enqueueEvent(mapped);
     });
-    this.#attempts.keep(`${body.kind} ${member.store}`, forget, batch);
+    this.#requests.track(`${body.kind} ${member.store}`, cancel, batch);
   }
 
   #scan({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): void {
     const { store } = member;
-    const { clock, inForce } = this.#options;
-    const askedAtMs = clock.now();
-    const sizer = inForce.configuration && hasWitness(inForce.configuration) ? this.#sizer : undefined;
+    const { clock, currentConfiguration } = this.#options;
+    const sentAtMs = clock.now();
+    const sizer =
+      currentConfiguration.configuration && hasWitness(currentConfiguration.configuration) ? this.#sizer : undefined;
     const entriesMax = Math.min(this.#throttle.entriesMax, sizer?.entriesMax ?? Number.POSITIVE_INFINITY);
-    this.#ask(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
+    this.#sendRequest(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
       if (body.kind !== "scanned") return undefined;
-      this.#throttle.recordPage(store, clock.now() - askedAtMs);
-      sizer?.scanned(body.page);
+      this.#throttle.recordPage(store, clock.now() - sentAtMs);
+      sizer?.recordPage(body.page);
       return { kind: "scanned", store, after, page: body.page };
     });
   }
@@ -263,13 +268,13 @@ export class RunningReconfiguration {
   #fill({ member, copies, batch }: Extract<Effect, { readonly kind: "fill" }>): void {
     const { store } = member;
     const { clock } = this.#options;
-    const askedAtMs = clock.now();
+    const sentAtMs = clock.now();
     const event = (body: ResponseBody): ChangeEvent | undefined => {
       if (body.kind !== "filled") return undefined;
-      this.#sizer.filled(store, clock.now() - askedAtMs);
+      this.#sizer.recordAcknowledgement(store, clock.now() - sentAtMs);
       return { kind: "filled", store, batch, refused: body.refused };
     };
-    this.#ask(member, { kind: "fill", copies }, event, batch);
+    this.#sendRequest(member, { kind: "fill", copies }, event, batch);
   }
 
   #register(name: string, round: () => Promise<RegisterResult>): void {
@@ -279,8 +284,8 @@ export class RunningReconfiguration {
     round().then(
       (result) => {
         this.#rounds.delete(name);
-        if (result.kind === "chosen") this.tell({ kind: "decided", link: result.link });
-        else this.tell({ kind: "undecided", detail: result.detail });
+        if (result.kind === "chosen") this.enqueueEvent({ kind: "decided", link: result.link });
+        else this.enqueueEvent({ kind: "undecided", detail: result.detail });
       },
       (error: unknown) => {
         this.stop();
@@ -290,27 +295,27 @@ export class RunningReconfiguration {
   }
 
   /** Delays a copy while its source stores are busy; otherwise runs it immediately. */
-  #politely(epoch: number, task: () => void): void {
+  #runThrottled(epoch: number, task: () => void): void {
     const { pauseMs } = this.#throttle;
     if (pauseMs === 0) return task();
-    const { clock, inForce } = this.#options;
+    const { clock, currentConfiguration } = this.#options;
     clock.after(pauseMs, () => {
-      if (!this.#finished && inForce.context().epoch === epoch) task();
+      if (!this.#finished && currentConfiguration.context().epoch === epoch) task();
     });
   }
 
-  #wake(atMs: number): void {
+  #scheduleWakeup(atMs: number): void {
     const { clock } = this.#options;
     this.#cancelWake();
-    this.#cancelWake = clock.after(Math.max(1, atMs - clock.now()), () => this.tell({ kind: "tick" }));
+    this.#cancelWake = clock.after(Math.max(1, atMs - clock.now()), () => this.enqueueEvent({ kind: "tick" }));
   }
 
-  #tickLater(): void {
+  #scheduleTick(): void {
     const { clock, limits } = this.#options;
     if (this.#finished) return;
     this.#cancelTick = clock.after(Math.max(1, limits.retryMs / 2), () => {
-      this.tell({ kind: "tick" });
-      this.#tickLater();
+      this.enqueueEvent({ kind: "tick" });
+      this.#scheduleTick();
     });
   }
 
@@ -318,19 +323,19 @@ export class RunningReconfiguration {
     this.#finished = true;
     this.#cancelTick();
     this.#cancelWake();
-    this.#endListening();
-    this.#attempts.forgetAll();
-    this.#settle(result);
+    this.#unsubscribe();
+    this.#requests.cancelAll();
+    this.#resolveResult(result);
   }
 }
 
 /** Describes an unsuccessful result, so that the log does not report an abort or a rejection as success. */
-function endIn({ stage }: ChangeState): string | undefined {
-  return stage.kind !== "finished" || stage.result.kind === "done" ? undefined : endInWords(stage.result);
+function describeFailure({ stage }: ChangeState): string | undefined {
+  return stage.kind !== "finished" || stage.result.kind === "done" ? undefined : describeChangeResult(stage.result);
 }
 
 /** Returns whether a store was a member before the change, and so has a history that the new entry can connect to. */
-function isSettled(configuration: Configuration, store: StoreId): boolean {
+function isExistingMember(configuration: Configuration, store: StoreId): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
   return storesIn(members).includes(store);
 }

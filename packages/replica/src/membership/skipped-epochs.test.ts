@@ -11,7 +11,7 @@ function isolate({ address }: TestNode): void {
   cluster.network.filter((_, from, to) => (from === address || to === address ? "drop" : "deliver"));
 }
 
-async function holds({ replica }: TestNode, key: string): Promise<boolean> {
+async function hasKey({ replica }: TestNode, key: string): Promise<boolean> {
   const { registers } = await replica.inspect({ prefix: key, after: undefined, entriesMax: 1 });
   return registers.length > 0;
 }
@@ -30,7 +30,7 @@ describe("a store that adopts several epochs in one step", () => {
     await (await a.replica.cut(cluster.now() + 5_000)).close();
     await cluster.pause(5_000);
     cluster.network.filter(undefined);
-    await cluster.until("c has the key", () => holds(c, "key"));
+    await cluster.until("c has the key", () => hasKey(c, "key"));
     expect(epochOf(c)).toBe(epochOf(a));
   });
 

@@ -7,7 +7,7 @@ const healthy = "a b w:witness";
 const dataKibibytes = 8 * 1024;
 
 /** Restores a voter behind a slow link while a client writes. Returns the epochs used and the longest write latency. */
-async function returnBehind(megabytesPerSecond: number, valueKibibytes: number) {
+async function restoreOverSlowLink(megabytesPerSecond: number, valueKibibytes: number) {
   const link = slowLinkTo("memory://b", megabytesPerSecond * 1_000_000);
   const cluster = await startWitnessCluster(1, { limits: defaultReplicaLimits, transport: link.transport });
   const { a, b } = cluster;
@@ -32,11 +32,11 @@ it.each([
   [3, 256],
   [1, 16],
 ])("restores a suspended voter over a %d MB/s link with %d KiB values without stalling writes", async (rate, size) => {
-  const { layout, latencyMs } = await returnBehind(rate, size);
+  const { layout, latencyMs } = await restoreOverSlowLink(rate, size);
   expect(layout).toBe(healthy);
   expect(latencyMs).toBeLessThan(defaultReplicaLimits.roundMs);
 });
 
 it("restores a suspended voter even if one value takes longer than the failover timeout to transfer", async () => {
-  expect(await returnBehind(1, 1024)).toMatchObject({ layout: healthy });
+  expect(await restoreOverSlowLink(1, 1024)).toMatchObject({ layout: healthy });
 });

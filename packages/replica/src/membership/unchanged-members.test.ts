@@ -18,23 +18,25 @@ beforeEach(async () => {
   for (const name of ["d", "e"]) await cluster.add(name);
   cluster.network.filter(({ messages }, _, to) => {
     const links = messages.flatMap(({ body }) => ("links" in body ? body.links : []));
-    const isNews = links.some(({ configuration }) => configuration.epoch >= 5);
-    return isNews && to !== a.address && to !== b.address ? "drop" : "deliver";
+    const isNewEpoch = links.some(({ configuration }) => configuration.epoch >= 5);
+    return isNewEpoch && to !== a.address && to !== b.address ? "drop" : "deliver";
   });
   reconfigure(b, cluster.nodes).catch(() => undefined);
   await cluster.until("a adopted", () => a.replica.status().configuration?.epoch === 5);
 });
 afterEach(() => cluster.close());
 
-const again = () => ({ target: targets(cluster.nodes), replace: [], expectedEpoch: undefined });
+const sameMembersRequest = () => ({ target: targets(cluster.nodes), replace: [], expectedEpoch: undefined });
 
 it("a request for the current members succeeds only after a majority has adopted them", async () => {
-  await expect(a.replica.reconfigure({ ...again(), dryRun: false }, () => {}, Infinity)).rejects.toMatchObject({
+  await expect(
+    a.replica.reconfigure({ ...sameMembersRequest(), dryRun: false }, () => {}, Infinity),
+  ).rejects.toMatchObject({
     reason: "NO_QUORUM",
     outcome: "not-applied",
     message: expect.stringContaining("at epoch 5, but no majority of them has confirmed"),
   });
-  const change = a.replica.reconfigure({ ...again(), dryRun: false }, () => {}, Infinity);
+  const change = a.replica.reconfigure({ ...sameMembersRequest(), dryRun: false }, () => {}, Infinity);
   cluster.network.filter(undefined);
   expect((await change).configuration.epoch).toBe(5);
   const adopted = cluster.nodes.filter(({ replica }) => replica.status().configuration?.epoch === 5);
@@ -42,6 +44,6 @@ it("a request for the current members succeeds only after a majority has adopted
 });
 
 it("a dry run for the current members succeeds without waiting for a majority to adopt them", async () => {
-  const link = await a.replica.reconfigure({ ...again(), dryRun: true }, () => {}, Infinity);
+  const link = await a.replica.reconfigure({ ...sameMembersRequest(), dryRun: true }, () => {}, Infinity);
   expect(link.configuration.epoch).toBe(5);
 });

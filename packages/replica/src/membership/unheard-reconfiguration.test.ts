@@ -19,8 +19,8 @@ beforeEach(async () => {
   const d = await cluster.add("d");
   cluster.network.filter(({ messages }, _, to) => {
     const links = messages.flatMap(({ body }) => ("links" in body ? body.links : []));
-    const isNews = links.some(({ configuration }) => configuration.epoch >= 4);
-    return isNews && to !== a.address ? "drop" : "deliver";
+    const isNewEpoch = links.some(({ configuration }) => configuration.epoch >= 4);
+    return isNewEpoch && to !== a.address ? "drop" : "deliver";
   });
   reconfigure(a, [a, b, c, d]).catch(() => undefined);
   await cluster.until("a adopted", () => a.replica.status().configuration?.epoch === 4);

@@ -1,12 +1,19 @@
-import { type ConfigurationId, type Link, type NodeId, enterJoint, formed, leaveJoint } from "@quorate/membership";
+import {
+  type ConfigurationId,
+  type ConfigurationEntry,
+  type NodeId,
+  enterJoint,
+  initialConfiguration,
+  leaveJoint,
+} from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { Watcher, type WatcherOptions } from "./watcher.ts";
+import { MembershipMonitor, type MembershipMonitorOptions } from "./watcher.ts";
 
 const member = (name: string) => ({ node: name as NodeId, store: name as StoreId, address: `memory://${name}` });
-const stable = formed(member("a"), "c1" as ConfigurationId);
+const stable = initialConfiguration(member("a"), "c1" as ConfigurationId);
 const joint = enterJoint(stable, [member("b")], "c2" as ConfigurationId);
 const committed = leaveJoint(joint, "c3" as ConfigurationId);
 
@@ -14,23 +21,30 @@ const committed = leaveJoint(joint, "c3" as ConfigurationId);
  * Returns the configurations that the monitor adopts when its read returns `found`, and the node has moved to `current`
  * during the read.
  */
-async function adoptionsAfterRead(current: Link["configuration"], found: Link["configuration"]) {
-  const adopt = vi.fn<(links: readonly Link[]) => Promise<void>>().mockResolvedValue();
-  const inForce = { configuration: stable as Link["configuration"], onAdopted: () => {}, adopt };
+async function adoptionsAfterRead(
+  current: ConfigurationEntry["configuration"],
+  found: ConfigurationEntry["configuration"],
+) {
+  const adopt = vi.fn<(links: readonly ConfigurationEntry[]) => Promise<void>>().mockResolvedValue();
+  const currentConfiguration = {
+    configuration: stable as ConfigurationEntry["configuration"],
+    onAdopted: () => {},
+    adopt,
+  };
   const look = async () => {
-    inForce.configuration = current;
+    currentConfiguration.configuration = current;
     return { kind: "chosen", link: { configuration: found, ballot: ballotOf(5) } };
   };
   const options = {
-    inForce,
+    inForce: currentConfiguration,
     register: { look },
     clock: createManualClock(),
     random: { uint32: () => 0 },
     watchMs: 100,
   };
-  const watcher = new Watcher(options as unknown as WatcherOptions);
-  onTestFinished(() => watcher.stop());
-  expect(await watcher.look()).toBe(true);
+  const monitor = new MembershipMonitor(options as unknown as MembershipMonitorOptions);
+  onTestFinished(() => monitor.stop());
+  expect(await monitor.refreshConfiguration()).toBe(true);
   return adopt.mock.calls.flatMap(([links]) => links.map(({ configuration }) => configuration));
 }
 

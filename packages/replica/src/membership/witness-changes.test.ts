@@ -20,7 +20,7 @@ const healthy = "a b w:witness";
 const withoutB = "a b:suspended w:witness";
 
 /** Writes new keys through a node until `task` is done. Every write must succeed. Returns the keys. */
-async function writingDuring(cluster: VirtualCluster, node: TestNode, task: Promise<unknown>): Promise<string[]> {
+async function writeDuring(cluster: VirtualCluster, node: TestNode, task: Promise<unknown>): Promise<string[]> {
   const state = { isDone: false };
   const done = task.finally(() => (state.isDone = true));
   const keys: string[] = [];
@@ -54,14 +54,14 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
     cluster.network.cut(a.address, b.address);
     await cluster.put(a, "secret/first", "secret/first");
     cluster.network.heal();
-    const keys = ["secret/first", ...(await writingDuring(cluster, b, changeTo(a, [a, b, withRole(w, "witness")])))];
+    const keys = ["secret/first", ...(await writeDuring(cluster, b, changeTo(a, [a, b, withRole(w, "witness")])))];
     a.crash();
     await untilLayout(cluster, "a:suspended b w:witness", b);
     expect(await readAll(cluster, b, keys)).toEqual(keys);
     await a.restart();
-    keys.push(...(await writingDuring(cluster, b, untilLayout(cluster, healthy, a, b, w))));
+    keys.push(...(await writeDuring(cluster, b, untilLayout(cluster, healthy, a, b, w))));
     const d = await cluster.add("d");
-    keys.push(...(await writingDuring(cluster, a, changeTo(b, [a, b, d]))));
+    keys.push(...(await writeDuring(cluster, a, changeTo(b, [a, b, d]))));
     b.crash();
     expect([layoutOf(d), await readAll(cluster, d, keys)]).toEqual(["a b d", keys]);
     expect(leaked).toEqual([]);

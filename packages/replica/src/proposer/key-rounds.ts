@@ -10,7 +10,7 @@ import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import {
   type KeyQueue,
   type Operation,
@@ -35,7 +35,7 @@ export interface OperationCounter {
 
 export interface KeyRoundsOptions {
   readonly host: Pick<AcceptorHost, "promisedOf" | "registerOf">;
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly rounds: Rounds;
   readonly ballots: Ballots;
   readonly promises: PromiseCache;
@@ -89,7 +89,7 @@ export class KeyRounds {
 
   /** Runs one round for a queue. If it is chosen, its operations complete; otherwise they remain in doubt (R16). */
   run(queue: KeyQueue): Promise<RoundEnd> {
-    const quorumContext = this.#options.currentConfiguration.dataElectorate();
+    const quorumContext = this.#options.currentConfiguration.dataQuorumContext();
     // Batches forwarded in another configuration are declined (R2).
     this.#options.settlement.decline(
       queue,

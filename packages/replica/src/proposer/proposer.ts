@@ -8,7 +8,7 @@ import { DominantOwner } from "./dominant-owner.ts";
 import { OperationError } from "../api/error.ts";
 import { ChurnMap } from "../content/churn-map.ts";
 import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import {
   type KeyQueue,
   type Operation,
@@ -36,7 +36,7 @@ export interface ProposerLimits extends BackoffLimits {
 
 export interface ProposerOptions {
   readonly host: KeyRoundsOptions["host"];
-  readonly currentConfiguration: ConfigurationInForce;
+  readonly currentConfiguration: CurrentConfiguration;
   readonly rounds: Rounds;
   readonly ballots: Ballots;
   readonly promises: PromiseCache;

@@ -17,7 +17,7 @@ it("a read that waits for a lock is counted once with its full duration, and rep
   const context = { cluster: "c", epoch: 1, configuration: "1" };
   const reader = new Reader({
     host: { cachedRegisterOf: () => undefined },
-    currentConfiguration: { dataElectorate: () => ({ context, members: [], quorum: quorumOf(stores), since: 1 }) },
+    currentConfiguration: { dataQuorumContext: () => ({ context, members: [], quorum: quorumOf(stores), since: 1 }) },
     rounds: {
       read: async () => {
         const value = encodeEnvelope(

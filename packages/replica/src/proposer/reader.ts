@@ -4,7 +4,7 @@ import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
 import { type Content, currentOf, decodeContent } from "../content/envelope.ts";
 import { OperationError } from "../api/error.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
 import type { InTime } from "../rounds/phase.ts";
@@ -15,7 +15,7 @@ import { LockedBy } from "../operations/operation.ts";
 
 export interface ReaderOptions {
   readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
-  readonly currentConfiguration: Pick<ConfigurationInForce, "dataElectorate">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
   readonly rounds: Pick<Rounds, "read">;
   readonly proposer: Pick<Proposer, "read">;
   readonly clock: Clock;
@@ -101,7 +101,7 @@ export class Reader {
       onResponse === undefined
         ? { deadline, cached: held }
         : { deadline, cached: held, needsAllMembers: true, onResponse };
-    return rounds.read(currentConfiguration.dataElectorate(), key, options);
+    return rounds.read(currentConfiguration.dataQuorumContext(), key, options);
   }
 
   /**
@@ -116,7 +116,7 @@ export class Reader {
       const onResponse = (store: StoreId, counts: boolean) => void (counts && responders.push(store));
       const verdict = await this.#quorumRead(key, deadline, onResponse);
       const lacksQuorum =
-        verdict.kind === "late" && !isQuorum(currentConfiguration.dataElectorate().quorum, responders);
+        verdict.kind === "late" && !isQuorum(currentConfiguration.dataQuorumContext().quorum, responders);
       if (!lacksQuorum || left === 0 || clock.now() >= deadline) return verdict;
     }
   }

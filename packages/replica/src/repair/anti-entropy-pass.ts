@@ -2,7 +2,7 @@ import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type StoreId, compareBallots } from "@quorate/synod";
 import { compareKeys, isWithin } from "../content/keys.ts";
 import type { StorePage } from "../api/ports.ts";
-import { type Lack, differenceOf } from "./difference.ts";
+import { type MissingRegister, differenceOf } from "./difference.ts";
 
 /** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
@@ -16,26 +16,26 @@ export interface AntiEntropyPass {
 }
 
 /** Creates the slow background pass, which covers all other members. */
-export function backgroundPassOf(stores: Iterable<StoreId>): AntiEntropyPass {
+export function createBackgroundPass(stores: Iterable<StoreId>): AntiEntropyPass {
   return { isUrgent: false, stores: new Set(stores), after: undefined, until: undefined };
 }
 
 /**
  * Creates an urgent pass. `wanted` maps each store to the last key to compare with it, or to undefined for all keys.
  */
-export function urgentPassOf(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
+export function createUrgentPass(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
   const ends = [...wanted.values()];
   const until = ends.reduce((a, b) => (a === undefined || b === undefined ? undefined : isWithin(a, b) ? b : a));
   return { isUrgent: true, stores: new Set(wanted.keys()), after: undefined, until };
 }
 
 /** Whether a pass ends with this range. */
-export function isLastOf({ until }: AntiEntropyPass, { end }: Range): boolean {
+export function isLastRangeOf({ until }: AntiEntropyPass, { end }: LocalRange): boolean {
   return end === undefined || (until !== undefined && isWithin(until, end));
 }
 
 /** This store's registers in a range of keys. */
-export interface Range {
+export interface LocalRange {
   /** The exclusive lower bound, or undefined for none. */
   readonly after: string | undefined;
   /** The inclusive upper bound, or undefined for none. */
@@ -44,30 +44,30 @@ export interface Range {
 }
 
 /** Another store's reply for a range: none, a matching digest, or a page of its ballots. */
-export type Finding = "silent" | "same" | ScanPage;
+export type PeerComparison = "silent" | "same" | ScanPage;
 
 /** The result of comparing a range. */
-export interface Judgement {
+export interface RangeComparison {
   /** The registers that this store is missing, grouped by the store that has their highest ballot. */
-  readonly lacking: ReadonlyMap<StoreId, readonly Lack[]>;
+  readonly lacking: ReadonlyMap<StoreId, readonly MissingRegister[]>;
   /** The keys that each other store is missing, within the part of the range that its page covers. */
   readonly ahead: ReadonlyMap<StoreId, readonly string[]>;
   /** The part of the range that did not fit in a store's reply, and must be compared again. */
-  readonly rest: Range | undefined;
+  readonly rest: LocalRange | undefined;
 }
 
 /** The range that a page of this store covers. */
-export function rangeOf(after: string | undefined, { entries, last }: StorePage): Range {
+export function rangeOf(after: string | undefined, { entries, last }: StorePage): LocalRange {
   return { after, end: last ? undefined : entries.at(-1)?.[0], entries };
 }
 
 /** Compares a range with the other stores' replies. */
-export function judge(range: Range, findings: ReadonlyMap<StoreId, Finding>): Judgement {
+export function compareRange(range: LocalRange, findings: ReadonlyMap<StoreId, PeerComparison>): RangeComparison {
   const pages = [...findings].flatMap(([store, finding]) =>
     typeof finding === "string" ? [] : ([[store, finding]] as const),
   );
-  const end = pages.reduce((least, [, page]) => lowest(least, page.end), range.end);
-  const highest = new Map<string, Lack & { readonly from: StoreId }>();
+  const end = pages.reduce((least, [, page]) => minUpperBound(least, page.end), range.end);
+  const highest = new Map<string, MissingRegister & { readonly from: StoreId }>();
   const ahead = new Map<StoreId, readonly string[]>();
   for (const [from, page] of pages) {
     const difference = differenceOf(range.entries, page, end);
@@ -76,23 +76,23 @@ export function judge(range: Range, findings: ReadonlyMap<StoreId, Finding>): Ju
       if (isAbove(ballot, highest.get(key)?.ballot)) highest.set(key, { key, ballot, from });
     }
   }
-  const lacking = new Map<StoreId, Lack[]>();
+  const lacking = new Map<StoreId, MissingRegister[]>();
   for (const { from, ...lack } of highest.values()) {
     const known = lacking.get(from);
     if (known === undefined) lacking.set(from, [lack]);
     else known.push(lack);
   }
-  return { lacking, ahead, rest: restOf(range, end) };
+  return { lacking, ahead, rest: rangeAfter(range, end) };
 }
 
 /** Returns the part of a range after `end`. */
-function restOf(range: Range, end: string | undefined): Range | undefined {
+function rangeAfter(range: LocalRange, end: string | undefined): LocalRange | undefined {
   if (end === undefined || end === range.end) return undefined;
   return { after: end, end: range.end, entries: range.entries.filter(([key]) => !isWithin(key, end)) };
 }
 
 /** Returns the lower of two upper bounds. Undefined means unbounded. */
-function lowest(a: string | undefined, b: string | undefined): string | undefined {
+function minUpperBound(a: string | undefined, b: string | undefined): string | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return compareKeys(a, b) <= 0 ? a : b;
 }

@@ -8,18 +8,18 @@ const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(9) });
 
 it("a range comparison reports which keys each store lacks, including a tombstone that only the local store has", () => {
-  const held = (counter: number, value: Uint8Array): Register => ({
+  const registerAt = (counter: number, value: Uint8Array): Register => ({
     promised: ballotOf(counter),
     accepted: ballotOf(counter),
     value,
   });
   const own = [
-    ["a deleted, older there", held(9, tombstone)],
-    ["b deleted, nothing there", held(9, tombstone)],
-    ["c older there", held(9, live)],
-    ["d nothing there", held(9, live)],
+    ["a deleted, older there", registerAt(9, tombstone)],
+    ["b deleted, nothing there", registerAt(9, tombstone)],
+    ["c older there", registerAt(9, live)],
+    ["d nothing there", registerAt(9, live)],
     ["e only promised", { promised: ballotOf(9), accepted: zeroBallot, value: undefined }],
-    ["f newer there", held(1, live)],
+    ["f newer there", registerAt(1, live)],
   ] as const;
   const there = { "a deleted, older there": 5, "c older there": 5, "f newer there": 9, "g only there": 9 };
   const page = { keys: Object.keys(there), ballots: Object.values(there).map((counter) => ballotOf(counter)) };

@@ -5,7 +5,7 @@ import type { StorePage } from "../api/ports.ts";
 import { isLive } from "../content/digest.ts";
 
 /** A register that another store accepted at a higher ballot, or that this store does not have. */
-export interface Lack {
+export interface MissingRegister {
   readonly key: string;
   readonly ballot: Ballot;
 }
@@ -13,7 +13,7 @@ export interface Lack {
 /** How this store and another one differ in a range. */
 export interface Difference {
   /** Registers that this store lacks. Some of them may be deleted at the other store. */
-  readonly lacking: readonly Lack[];
+  readonly lacking: readonly MissingRegister[];
   /** The registers for which the other store has an older value, and the live ones that it does not have. */
   readonly ahead: readonly string[];
 }
@@ -23,7 +23,7 @@ export interface Difference {
  * undefined.
  */
 export function differenceOf(own: StorePage["entries"], page: ScanPage, end: string | undefined): Difference {
-  const lacking: Lack[] = [];
+  const lacking: MissingRegister[] = [];
   const ahead: string[] = [];
   let [here, there] = [0, 0];
   for (;;) {
@@ -35,9 +35,9 @@ export function differenceOf(own: StorePage["entries"], page: ScanPage, end: str
     if (!isWithin(key, end)) return { lacking, ahead };
     const register = order <= 0 ? mine?.[1] : undefined;
     const ballot = (order >= 0 ? page.ballots[there] : undefined) ?? zeroBallot;
-    const height = compareBallots(ballot, register?.accepted ?? zeroBallot);
-    if (height > 0) lacking.push({ key, ballot });
-    else if (height < 0 && (isLive(register as Register) || !isZeroBallot(ballot))) ahead.push(key);
+    const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);
+    if (ballotOrder > 0) lacking.push({ key, ballot });
+    else if (ballotOrder < 0 && (isLive(register as Register) || !isZeroBallot(ballot))) ahead.push(key);
     if (order <= 0) here++;
     if (order >= 0) there++;
   }

@@ -5,9 +5,9 @@ import type { Context } from "../rounds/exchange.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRequests } from "./requests.ts";
-import type { Lack } from "./difference.ts";
+import type { MissingRegister } from "./difference.ts";
 
-export interface JobsOptions {
+export interface RepairJobsOptions {
   readonly self: StoreId;
   readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "storeRepairCopies" | "isFull">;
   readonly proposer: Pick<Proposer, "identity">;
@@ -21,17 +21,17 @@ const jobsMax = 4;
 /** The concurrency of a job's identity rounds, their timeout, and the attempts per key. */
 const roundsMax = 16;
 const roundMs = 5_000;
-const triesMax = 3;
+const attemptsMax = 3;
 
 /** Copies the registers that this store was found to lack, and runs identity rounds for rejected copies (R29). */
-export class Jobs {
-  readonly #options: JobsOptions;
+export class RepairJobs {
+  readonly #options: RepairJobsOptions;
   readonly #running = new Set<Promise<void>>();
   #open = 0;
   #failed = 0;
-  #taken = 0;
+  #copied = 0;
 
-  constructor(options: JobsOptions) {
+  constructor(options: RepairJobsOptions) {
     this.#options = options;
   }
 
@@ -46,38 +46,38 @@ export class Jobs {
   }
 
   /** The number of missing registers that have been copied. */
-  get taken(): number {
-    return this.#taken;
+  get copied(): number {
+    return this.#copied;
   }
 
   /** Called when a new comparison begins, which rediscovers the registers that are still missing. */
-  forgetFailed(): void {
+  resetFailed(): void {
     this.#failed = 0;
   }
 
   /** Starts a job that copies registers from a member. */
-  copy(member: Member, context: Context, lacks: readonly Lack[]): void {
+  copy(member: Member, context: Context, missingRegisters: readonly MissingRegister[]): void {
     // Skip keys that were written locally since the range was read.
-    const keys = lacks.filter((lack) => !this.#holds(lack)).map(({ key }) => key);
+    const keys = missingRegisters.filter((lack) => !this.#isUpToDate(lack)).map(({ key }) => key);
     if (keys.length > 0) this.#run(keys.length, (done) => this.#copy(member, context, keys, done));
   }
 
   /** Starts identity rounds, which make every member accept the current values of these keys. */
-  refresh(keys: readonly string[]): void {
-    if (keys.length > 0) this.#run(keys.length, (done) => this.#refresh(keys, done));
+  runIdentityRounds(keys: readonly string[]): void {
+    if (keys.length > 0) this.#run(keys.length, (done) => this.#runIdentityRounds(keys, done));
   }
 
   /** Resolves when another job may begin. */
-  async room(): Promise<void> {
+  async waitForSlot(): Promise<void> {
     while (this.#running.size >= jobsMax) await Promise.race(this.#running);
   }
 
   /** Resolves when no job is running. */
-  async idle(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     while (this.#running.size > 0) await Promise.race(this.#running);
   }
 
-  #holds({ key, ballot }: Lack): boolean {
+  #isUpToDate({ key, ballot }: MissingRegister): boolean {
     const held = this.#options.host.cachedRegisterOf(key);
     return held !== undefined && compareBallots(held.accepted, ballot) >= 0;
   }
@@ -106,12 +106,12 @@ export class Jobs {
     for (let rest = keys; rest.length > 0 && !host.isFull; ) {
       const fetched = await requests.fetch(member, context, rest);
       // The member is not responding. Identity rounds need only a quorum.
-      if (fetched === undefined) return this.#refresh(rest, done);
+      if (fetched === undefined) return this.#runIdentityRounds(rest, done);
       const mended = await host.storeRepairCopies({ ...context, to: self }, fetched.copies);
       if (mended === undefined) return;
-      this.#taken += mended.taken;
+      this.#copied += mended.taken;
       done(rest.length - fetched.rest.length - mended.refused.length);
-      await this.#refresh(mended.refused, done);
+      await this.#runIdentityRounds(mended.refused, done);
       rest = fetched.rest;
     }
   }
@@ -120,17 +120,19 @@ export class Jobs {
    * If only one member has a value, a majority without it may respond first every time. So all attempts except the last
    * wait for every member.
    */
-  async #refresh(keys: readonly string[], done: (count: number) => void): Promise<void> {
+  async #runIdentityRounds(keys: readonly string[], done: (count: number) => void): Promise<void> {
     const { proposer, clock } = this.#options;
-    const left = keys.map((key) => ({ key, tries: 0 }));
-    while (left.length > 0) {
-      const some = left.splice(0, roundsMax);
-      const rounds = some.map(({ key, tries }) => proposer.identity(key, clock.now() + roundMs, tries + 1 < triesMax));
-      const ends = await Promise.allSettled(rounds);
-      const failed = some.filter((_, index) => ends[index]?.status === "rejected");
-      done(some.length - failed.length);
+    const queue = keys.map((key) => ({ key, tries: 0 }));
+    while (queue.length > 0) {
+      const batch = queue.splice(0, roundsMax);
+      const rounds = batch.map(({ key, tries }) =>
+        proposer.identity(key, clock.now() + roundMs, tries + 1 < attemptsMax),
+      );
+      const results = await Promise.allSettled(rounds);
+      const failed = batch.filter((_, index) => results[index]?.status === "rejected");
+      done(batch.length - failed.length);
       // Retry failed keys here, so that a single failure does not cause another full comparison.
-      for (const { key, tries } of failed) if (tries + 1 < triesMax) left.push({ key, tries: tries + 1 });
+      for (const { key, tries } of failed) if (tries + 1 < attemptsMax) queue.push({ key, tries: tries + 1 });
     }
   }
 }

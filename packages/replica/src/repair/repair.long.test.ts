@@ -10,7 +10,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Returns the client registers in a node's local store. */
-async function heldBy({ replica }: TestNode): Promise<ReadonlyMap<string, string>> {
+async function registersOf({ replica }: TestNode): Promise<ReadonlyMap<string, string>> {
   const held = new Map<string, string>();
   let page: RegisterPage;
   let after: string | undefined;
@@ -24,8 +24,8 @@ async function heldBy({ replica }: TestNode): Promise<ReadonlyMap<string, string
   return held;
 }
 
-async function isAlike(): Promise<boolean> {
-  const [first, ...others] = await Promise.all(cluster.nodes.map(heldBy));
+async function areStoresEqual(): Promise<boolean> {
+  const [first, ...others] = await Promise.all(cluster.nodes.map(registersOf));
   return others.every((held) => held.size === first?.size && [...held].every(([key, text]) => first.get(key) === text));
 }
 
@@ -37,9 +37,9 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
     c.crash();
     for (let key = 200; key < 600; key += 2) await cluster.put(a, `k${key}`, "while it was away");
     await c.restart();
-    expect(await isAlike()).toBe(false);
-    await cluster.until("all stores are equal", isAlike);
-    expect((await heldBy(c)).size).toBe(450);
+    expect(await areStoresEqual()).toBe(false);
+    await cluster.until("all stores are equal", areStoresEqual);
+    expect((await registersOf(c)).size).toBe(450);
     await cluster.until("no member reports being behind", () =>
       c.replica.status().standings.every(({ isBehind }) => !isBehind),
     );
@@ -53,28 +53,28 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
   it("compares with only enough members for a majority, and falls back to another if one is down", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
-    const askedAtReturn = async (): Promise<readonly string[]> => {
+    const peersComparedOnRestart = async (): Promise<readonly string[]> => {
       const asked = new Set<string>();
       cluster.network.filter(({ messages }, from, to) => {
         if (from === c.address && messages.some(({ body }) => body.kind === "compare")) asked.add(to);
         return "deliver";
       });
       await c.restart();
-      const isWhole = () => c.replica.status().standings.find(({ node }) => node === "c")?.isBehind === false;
-      await cluster.until("it has caught up", isWhole);
+      const isCaughtUp = () => c.replica.status().standings.find(({ node }) => node === "c")?.isBehind === false;
+      await cluster.until("it has caught up", isCaughtUp);
       return [...asked];
     };
     c.crash();
     await cluster.put(a, "k", "while it was away");
-    expect(await askedAtReturn()).toEqual([b.address]);
+    expect(await peersComparedOnRestart()).toEqual([b.address]);
     c.crash();
     b.crash();
-    expect(await askedAtReturn()).toEqual([a.address]);
+    expect(await peersComparedOnRestart()).toEqual([a.address]);
   });
 
   it("repairs a value that only the slowest member holds, which majority rounds would miss", async () => {
     const far = new Set<string | undefined>();
-    const slowed = (link: PeerConnection, clock: Clock): PeerConnection => ({
+    const withDelay = (link: PeerConnection, clock: Clock): PeerConnection => ({
       ...link,
       get protocol() {
         return link.protocol;
@@ -84,27 +84,27 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
     cluster = await startVirtualCluster(["a", "b", "c"], seed, {
       transport: (transport, clock) => ({
         connect: (address) => transport.connect(address),
-        listen: (receive) => transport.listen((frame, from) => receive(frame, slowed(from, clock))),
+        listen: (receive) => transport.listen((frame, from) => receive(frame, withDelay(from, clock))),
         close: () => transport.close(),
       }),
     });
     const [a, , c] = cluster.nodes as [TestNode, TestNode, TestNode];
     far.add(c.replica.status().standings.find(({ node }) => node === "c")?.store);
-    const has = (messages: readonly Message[], kind: string) => messages.some(({ body }) => body.kind === kind);
+    const hasKind = (messages: readonly Message[], kind: string) => messages.some(({ body }) => body.kind === kind);
     cluster.network.filter(({ messages }, from) =>
-      has(messages, "compare") || (has(messages, "accept") && from === c.address) ? "drop" : "deliver",
+      hasKind(messages, "compare") || (hasKind(messages, "accept") && from === c.address) ? "drop" : "deliver",
     );
     const write = () => ({ kind: "write", payload: new Uint8Array(1), output: undefined }) as const;
     await expect(cluster.change(c, "k", write, 100)).rejects.toMatchObject({ outcome: "unknown" });
     // A round among the other members finds no value, and leaves promises that reject any copy of it.
     cluster.network.filter((_, from, to) => ([from, to].includes(c.address) ? "drop" : "deliver"));
     await cluster.change(a, "k", () => ({ kind: "keep", output: undefined }));
-    expect([...(await heldBy(a)).values(), ...(await heldBy(c)).values()]).toEqual([
+    expect([...(await registersOf(a)).values(), ...(await registersOf(c)).values()]).toEqual([
       "promise 0.0",
       expect.stringMatching(/^value /),
     ]);
     cluster.network.filter(undefined);
-    await cluster.until("all stores are equal", isAlike);
+    await cluster.until("all stores are equal", areStoresEqual);
     expect(await cluster.get(a, "k")).toBe("\0");
   });
 
@@ -124,7 +124,7 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
 
   it.each([1_000, 4_000])("catches up even if every peer takes %d ms to respond", async (delayMs) => {
     const slow = new Set<Message["body"]["kind"]>(["same", "differs", "fetched"]);
-    const slowed = (link: PeerConnection, clock: Clock): PeerConnection => ({
+    const withDelay = (link: PeerConnection, clock: Clock): PeerConnection => ({
       ...link,
       get protocol() {
         return link.protocol;
@@ -137,7 +137,7 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
     cluster = await startVirtualCluster(["a", "b", "c"], seed, {
       transport: (transport, clock) => ({
         connect: (address) => transport.connect(address),
-        listen: (receive) => transport.listen((frame, from) => receive(frame, slowed(from, clock))),
+        listen: (receive) => transport.listen((frame, from) => receive(frame, withDelay(from, clock))),
         close: () => transport.close(),
       }),
     });
@@ -147,7 +147,7 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
     await c.restart();
     await cluster.until("it has all keys and reports being caught up", async () => {
       const own = c.replica.status().standings.find(({ node }) => node === "c");
-      return own?.isBehind === false && (await isAlike());
+      return own?.isBehind === false && (await areStoresEqual());
     });
   });
 });

@@ -15,9 +15,9 @@ const range = {
 const timeoutMs = 100;
 
 /** Creates repair requests to a member that is alive but never responds, with a manually advanced clock. */
-function silentMember() {
+function createUnresponsiveFixture() {
   let nowMs = 0;
-  let timers: { readonly atMs: number; readonly act: () => void }[] = [];
+  let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
   const member = { knowsDigests: true };
   const requests = new RepairRequests({
@@ -27,12 +27,12 @@ function silentMember() {
         return () => undefined;
       },
     },
-    knowsDigests: () => member.knowsDigests,
+    supportsDigests: () => member.knowsDigests,
     clock: {
       now: () => nowMs,
-      defer: (act) => act(),
-      after: (delayMs, act) => {
-        const timer = { atMs: nowMs + delayMs, act };
+      defer: (task) => task(),
+      after: (delayMs, task) => {
+        const timer = { atMs: nowMs + delayMs, task };
         timers.push(timer);
         return () => {
           timers = timers.filter((other) => other !== timer);
@@ -40,28 +40,28 @@ function silentMember() {
       },
     },
     timeoutMs,
-    hasHeard: () => true,
-    onLate: () => undefined,
+    hasReceivedSince: () => true,
+    onRetry: () => undefined,
   });
   const wait = (): void => {
     nowMs += 5 * timeoutMs;
     const due = timers.filter(({ atMs }) => atMs <= nowMs);
     timers = timers.filter(({ atMs }) => atMs > nowMs);
-    for (const { act } of due) act();
+    for (const { task } of due) task();
   };
   return { requests, asked, member, wait };
 }
 
 describe("a repair request that times out", () => {
   it("is retried if the member is still sending other messages", () => {
-    const { requests, asked, wait } = silentMember();
+    const { requests, asked, wait } = createUnresponsiveFixture();
     void requests.compare([member], {} as Context, range);
     wait();
     expect(asked).toEqual(["compare", "compare"]);
   });
 
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
-    const { requests, asked, member: state, wait } = silentMember();
+    const { requests, asked, member: state, wait } = createUnresponsiveFixture();
     const found = requests.compare([member], {} as Context, range);
     state.knowsDigests = false;
     wait();

@@ -5,16 +5,16 @@ import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/standing.ts";
 import { digestOf } from "../content/digest.ts";
-import type { Finding, Range } from "./anti-entropy-pass.ts";
+import type { PeerComparison, LocalRange } from "./anti-entropy-pass.ts";
 
 /**
  * The timeout multiplier while no member has responded. If all are slow, the cause is probably this process or its
  * machine, and a member that is considered unresponsive must be compared again from the start.
  */
-const patienceForAll = 5;
+const initialTimeoutFactor = 5;
 
 /** The most retries of a request to a member that sends other messages, and so is slow rather than down. */
-const repetitionsMax = 5;
+const retriesMax = 5;
 
 /** The most concurrent reads from a member that does not support digests, because values may be large. */
 const readsMax = 16;
@@ -22,24 +22,24 @@ const readsMax = 16;
 export interface RepairRequestsOptions {
   readonly exchange: Pick<Exchange, "request">;
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
-  readonly knowsDigests: (member: Member) => boolean;
+  readonly supportsDigests: (member: Member) => boolean;
   readonly clock: Clock;
   /** How long to wait for a member's response once another member has responded. */
   readonly timeoutMs: number;
   /** Whether a frame has arrived from a store since `sinceMs`. */
-  readonly hasHeard: (store: StoreId, sinceMs: number) => boolean;
+  readonly hasReceivedSince: (store: StoreId, sinceMs: number) => boolean;
   /** Called when a request to a store is retried, because accepts may have been lost too. */
-  readonly onLate: (store: StoreId) => void;
+  readonly onRetry: (store: StoreId) => void;
 }
 
 type CompareBody = Extract<FencedBody, { readonly kind: "compare" }>;
 
 /** A range of this store, with this store's lag. */
-type Compared = Range & { readonly standing: ReplicationLag };
+type ComparedRange = LocalRange & { readonly standing: ReplicationLag };
 
 /** A member's reply to a comparison, with its lag. */
-export interface Heard {
-  readonly finding: Finding;
+export interface CompareResponse {
+  readonly finding: PeerComparison;
   /** Undefined if the member did not respond, or does not report its lag. */
   readonly standing: ReplicationLag | undefined;
 }
@@ -57,22 +57,27 @@ export class RepairRequests {
   }
 
   /** Compares a range of this store with the same range of other members. */
-  compare(members: readonly Member[], context: Context, range: Compared): Promise<readonly Heard[]> {
+  compare(members: readonly Member[], context: Context, range: ComparedRange): Promise<readonly CompareResponse[]> {
     const waiting = new Set<() => void>();
     const { after, end, entries, standing } = range;
-    const question = { kind: "compare", after, end, digest: digestOf(entries), standing } as const;
-    return Promise.all(members.map((member) => this.#compare(member, context, question, waiting)));
+    const request = { kind: "compare", after, end, digest: digestOf(entries), standing } as const;
+    return Promise.all(members.map((member) => this.#compare(member, context, request, waiting)));
   }
 
-  async #compare(member: Member, context: Context, question: CompareBody, others: Set<() => void>): Promise<Heard> {
-    if (!this.#options.knowsDigests(member)) {
-      const { after } = question;
-      const answer = await this.#ask(member, context, { kind: "scan", after, values: false }, others);
-      return { finding: answer?.kind === "scanned" ? answer.page : "silent", standing: undefined };
+  async #compare(
+    member: Member,
+    context: Context,
+    request: CompareBody,
+    others: Set<() => void>,
+  ): Promise<CompareResponse> {
+    if (!this.#options.supportsDigests(member)) {
+      const { after } = request;
+      const response = await this.#sendWithRetries(member, context, { kind: "scan", after, values: false }, others);
+      return { finding: response?.kind === "scanned" ? response.page : "silent", standing: undefined };
     }
-    const answer = await this.#ask(member, context, question, others);
-    if (answer?.kind === "same") return { finding: "same", standing: answer.standing };
-    if (answer?.kind === "differs") return { finding: answer.page, standing: answer.standing };
+    const response = await this.#sendWithRetries(member, context, request, others);
+    if (response?.kind === "same") return { finding: "same", standing: response.standing };
+    if (response?.kind === "differs") return { finding: response.page, standing: response.standing };
     return { finding: "silent", standing: undefined };
   }
 
@@ -85,10 +90,10 @@ export class RepairRequests {
     context: Context,
     keys: readonly string[],
   ): Promise<{ readonly copies: Copies; readonly rest: readonly string[] } | undefined> {
-    if (!this.#options.knowsDigests(member)) return this.#read(member, context, keys);
-    const answer = await this.#ask(member, context, { kind: "fetch", keys });
-    if (answer?.kind !== "fetched") return undefined;
-    const { copies } = answer;
+    if (!this.#options.supportsDigests(member)) return this.#fetchByReads(member, context, keys);
+    const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys });
+    if (response?.kind !== "fetched") return undefined;
+    const { copies } = response;
     const last = copies.keys.at(-1);
     return { copies, rest: last === undefined ? [] : keys.slice(keys.indexOf(last) + 1) };
   }
@@ -97,20 +102,22 @@ export class RepairRequests {
     for (const end of this.#waiting) end();
   }
 
-  async #read(
+  async #fetchByReads(
     member: Member,
     context: Context,
     keys: readonly string[],
   ): Promise<{ readonly copies: Copies; readonly rest: readonly string[] } | undefined> {
     const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
-    const asked = keys.slice(0, readsMax);
-    const answers = await Promise.all(asked.map((key) => this.#ask(member, context, { kind: "read", key })));
-    for (const [index, answer] of answers.entries()) {
-      if (answer?.kind !== "observed") return undefined;
-      if (answer.value === undefined) continue;
-      copies.keys.push(asked[index] as string);
-      copies.ballots.push(answer.accepted);
-      copies.values.push(answer.value);
+    const requested = keys.slice(0, readsMax);
+    const responses = await Promise.all(
+      requested.map((key) => this.#sendWithRetries(member, context, { kind: "read", key })),
+    );
+    for (const [index, response] of responses.entries()) {
+      if (response?.kind !== "observed") return undefined;
+      if (response.value === undefined) continue;
+      copies.keys.push(requested[index] as string);
+      copies.ballots.push(response.accepted);
+      copies.values.push(response.value);
     }
     return { copies, rest: keys.slice(readsMax) };
   }
@@ -119,44 +126,44 @@ export class RepairRequests {
    * Sends a request to a member. Resolves with undefined on timeout or after `stop`. The first reply shortens the
    * timeouts of the `others`, which received the same request.
    */
-  #ask(
+  #sendWithRetries(
     member: Member,
     context: Context,
     body: FencedBody,
     others: Set<() => void> = new Set(),
   ): Promise<ResponseBody | undefined> {
-    const { exchange, knowsDigests, clock, timeoutMs, hasHeard, onLate } = this.#options;
+    const { exchange, supportsDigests, clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
     const needsDigests = body.kind === "compare" || body.kind === "fetch";
     return new Promise((resolve) => {
-      let askedAtMs = clock.now();
-      const questions: (() => void)[] = [];
-      const settle = (answer: ResponseBody | undefined) => {
+      let sentAtMs = clock.now();
+      const attempts: (() => void)[] = [];
+      const settle = (response: ResponseBody | undefined) => {
         this.#waiting.delete(giveUp);
-        others.delete(hurry);
+        others.delete(shortenTimeout);
         cancel();
-        for (const forget of questions) forget();
-        if (answer !== undefined) for (const each of others) each();
-        resolve(answer);
+        for (const cancelAttempt of attempts) cancelAttempt();
+        if (response !== undefined) for (const each of others) each();
+        resolve(response);
       };
       const giveUp = () => settle(undefined);
-      const hurry = () => {
+      const shortenTimeout = () => {
         cancel();
-        cancel = clock.after(timeoutMs, askAgain);
+        cancel = clock.after(timeoutMs, retry);
       };
-      const askAgain = () => {
-        if (questions.length > repetitionsMax || !hasHeard(member.store, askedAtMs)) return giveUp();
+      const retry = () => {
+        if (attempts.length > retriesMax || !hasReceivedSince(member.store, sentAtMs)) return giveUp();
         // The member was restarted with an earlier release, which would drop the entire frame (R26).
-        if (needsDigests && !knowsDigests(member)) return giveUp();
-        onLate(member.store);
-        askedAtMs = clock.now();
-        cancel = clock.after(patienceForAll * timeoutMs, askAgain);
-        ask();
+        if (needsDigests && !supportsDigests(member)) return giveUp();
+        onRetry(member.store);
+        sentAtMs = clock.now();
+        cancel = clock.after(initialTimeoutFactor * timeoutMs, retry);
+        send();
       };
-      const ask = () => questions.push(exchange.request([member], context, body, (_, answer) => settle(answer)));
-      let cancel = clock.after(patienceForAll * timeoutMs, askAgain);
-      others.add(hurry);
+      const send = () => attempts.push(exchange.request([member], context, body, (_, response) => settle(response)));
+      let cancel = clock.after(initialTimeoutFactor * timeoutMs, retry);
+      others.add(shortenTimeout);
       this.#waiting.add(giveUp);
-      ask();
+      send();
     });
   }
 }

@@ -1,18 +1,20 @@
 import { expect, it } from "vitest";
-import { restAfter, usualTempo } from "./throttle.ts";
+import { pauseAfterRange, defaultRepairRate } from "./throttle.ts";
 
-const { everyMs, hurryMs } = usualTempo;
+const { everyMs, hurryMs } = defaultRepairRate;
 
 it("repair pauses least between ranges when the store is behind, and longest in the background pass", () => {
-  const rest = (isUrgent: boolean, isBehind: boolean) => restAfter(usualTempo, { isUrgent, isBehind, lateMs: 1 });
-  expect(rest(true, true)).toBe(hurryMs);
-  expect(rest(true, false)).toBeGreaterThan(hurryMs);
-  expect(rest(false, true)).toBe(everyMs);
+  const pauseFor = (isUrgent: boolean, isBehind: boolean) =>
+    pauseAfterRange(defaultRepairRate, { isUrgent, isBehind, lateMs: 1 });
+  expect(pauseFor(true, true)).toBe(hurryMs);
+  expect(pauseFor(true, false)).toBeGreaterThan(hurryMs);
+  expect(pauseFor(false, true)).toBe(everyMs);
 });
 
 it("repair pauses longer under load if the store is not behind, up to a limit", () => {
-  const rest = (isBehind: boolean, lateMs: number) => restAfter(usualTempo, { isUrgent: true, isBehind, lateMs });
-  expect(rest(false, 20)).toBeGreaterThan(4 * rest(true, 20));
-  expect(rest(false, 60_000)).toBeLessThan(everyMs);
-  expect(rest(true, 60_000)).toBe(2 * hurryMs);
+  const pauseFor = (isBehind: boolean, lateMs: number) =>
+    pauseAfterRange(defaultRepairRate, { isUrgent: true, isBehind, lateMs });
+  expect(pauseFor(false, 20)).toBeGreaterThan(4 * pauseFor(true, 20));
+  expect(pauseFor(false, 60_000)).toBeLessThan(everyMs);
+  expect(pauseFor(true, 60_000)).toBe(2 * hurryMs);
 });

@@ -4,22 +4,22 @@ import type { RepairRate } from "../api/replica.ts";
  * 20,000 registers per second and uses a third of a core on each of two members. The background pass compares 256 per
  * second, or a million in about an hour.
  */
-export const usualTempo: RepairRate = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };
+export const defaultRepairRate: RepairRate = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };
 
 /**
  * The bounds of a pause, in multiples of `hurryMs`, and the factor applied to the observed delay. A store that is
  * missing data pauses only briefly, because one more failure could leave a single copy. After a membership change it is
  * probably missing nothing, so it yields to the clients' first rounds with the new members.
  */
-const hasty = { restsMin: 1, restsMax: 2, delays: 1 };
-const patient = { restsMin: 4, restsMax: 16, delays: 8 };
+const laggingPacing = { restsMin: 1, restsMax: 2, delays: 1 };
+const caughtUpPacing = { restsMin: 4, restsMax: 16, delays: 8 };
 
 /** Returns the pause after a range that was delayed by `lateMs`, locally or on a peer. */
-export function restAfter(
+export function pauseAfterRange(
   { everyMs, hurryMs }: RepairRate,
   { isUrgent, isBehind, lateMs }: { readonly isUrgent: boolean; readonly isBehind: boolean; readonly lateMs: number },
 ): number {
   if (!isUrgent) return everyMs;
-  const { restsMin, restsMax, delays } = isBehind ? hasty : patient;
+  const { restsMin, restsMax, delays } = isBehind ? laggingPacing : caughtUpPacing;
   return Math.min(Math.max(restsMin * hurryMs, delays * lateMs), restsMax * hurryMs);
 }

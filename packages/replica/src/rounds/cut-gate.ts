@@ -1,4 +1,4 @@
-import { type Configuration, cutOf, mayBegin } from "@quorate/membership";
+import { type Configuration, snapshotStoresOf, mayStartRounds } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
@@ -29,7 +29,7 @@ export class SnapshotGate implements Gate {
   /** Records that a store has adopted the configuration, or a later one. */
   recordAdoption(store: StoreId): void {
     this.#adopters.add(store);
-    if (mayBegin(this.#configuration, this.#adopters)) this.open();
+    if (mayStartRounds(this.#configuration, this.#adopters)) this.open();
   }
 
   /** Opens the gate because another node knows that all snapshotting stores have adopted the configuration. */
@@ -61,7 +61,7 @@ export class SnapshotGate implements Gate {
 
   /** The snapshotting stores that have not confirmed the adoption. */
   get missing(): readonly StoreId[] {
-    return cutOf(this.#configuration).filter((store) => !this.#adopters.has(store));
+    return snapshotStoresOf(this.#configuration).filter((store) => !this.#adopters.has(store));
   }
 
   #wakeWaiters(): void {

@@ -1,11 +1,11 @@
-import { type Configuration, type Member, type NodeId, formed } from "@quorate/membership";
+import { type Configuration, type Member, type NodeId, initialConfiguration } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { WallClocks } from "./wall-clocks.ts";
 
 const member = (name: string): Member => ({ node: name as NodeId, store: name as StoreId, address: name });
 const members = (...names: readonly string[]): Configuration => ({
-  ...formed(member("a"), "c" as Configuration["id"]),
+  ...initialConfiguration(member("a"), "c" as Configuration["id"]),
   members: names.map(member),
 });
 

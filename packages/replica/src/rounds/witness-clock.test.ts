@@ -1,4 +1,4 @@
-import { type ConfigurationId, enterJoint, formed, leaveJoint } from "@quorate/membership";
+import { type ConfigurationId, enterJoint, initialConfiguration, leaveJoint } from "@quorate/membership";
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
@@ -10,7 +10,7 @@ describe("the clock of a witness", () => {
     "forms a majority with one voter against another voter whose clock is off by %i ms",
     (offMs) => {
       const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
-      const joint = enterJoint(formed(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
+      const joint = enterJoint(initialConfiguration(a, "c1" as ConfigurationId), [a, b, w], "c2" as ConfigurationId);
       const configuration = leaveJoint(joint, "c3" as ConfigurationId);
       const trueMs = 10_000_000;
       const clocks = new WallClocks(

@@ -1,12 +1,12 @@
 import {
   type ConfigurationId,
   type Joint,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type NodeId,
   type Stable,
   enterJoint,
-  formed,
+  initialConfiguration,
   leaveJoint,
 } from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
@@ -31,11 +31,11 @@ export function ballotOf(counter: number, epoch = 1, proposer = "p"): Ballot {
 
 /** Returns the joint and the stable configuration entry of a change from `from` to these members. */
 export function changeTo(
-  from: Link,
+  from: ConfigurationEntry,
   members: readonly Member[],
 ): {
-  readonly joint: Link & { readonly configuration: Joint };
-  readonly last: Link & { readonly configuration: Stable };
+  readonly joint: ConfigurationEntry & { readonly configuration: Joint };
+  readonly last: ConfigurationEntry & { readonly configuration: Stable };
 } {
   const { epoch } = from.configuration;
   const joint = enterJoint(from.configuration, members, `c${epoch + 1}` as ConfigurationId);
@@ -54,11 +54,11 @@ export function growthHistory(
   members: readonly [Member, ...Member[]],
   id: ConfigurationId = "c1" as ConfigurationId,
 ): {
-  readonly first: Link & { readonly configuration: Stable };
-  readonly joint: Link & { readonly configuration: Joint };
-  readonly last: Link & { readonly configuration: Stable };
+  readonly first: ConfigurationEntry & { readonly configuration: Stable };
+  readonly joint: ConfigurationEntry & { readonly configuration: Joint };
+  readonly last: ConfigurationEntry & { readonly configuration: Stable };
 } {
-  const first = formed(members[0], id);
+  const first = initialConfiguration(members[0], id);
   const link = { configuration: first, ballot: ballotOf(1, 0) };
   return { first: link, ...changeTo(link, members) };
 }
@@ -118,7 +118,7 @@ export interface TestHost {
   /** The epochs of the adoptions that the host reported. */
   readonly adopted: number[];
   /** Sends a request in a configuration, and returns the array that will receive its response. */
-  request(body: FencedBody | ControlBody, link?: Link): ResponseBody[];
+  request(body: FencedBody | ControlBody, link?: ConfigurationEntry): ResponseBody[];
 }
 
 /** Starts a host on a newly formatted store that belongs to no cluster. */
@@ -148,7 +148,7 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
     onWritten: (key, register) => publisher.written(key, register),
     replicationLag: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
-    onFollow: (body, from, answer) => publisher.follow(body, from, answer),
+    onFollow: (body, from, answer) => publisher.subscribe(body, from, answer),
   });
   const self: Member = { ...memberOf("self"), store: opened.state.identity.store };
   const request: TestHost["request"] = (body, link) => {

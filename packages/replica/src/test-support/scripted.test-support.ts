@@ -1,4 +1,4 @@
-import type { Link, Member, NodeId } from "@quorate/membership";
+import type { ConfigurationEntry, Member, NodeId } from "@quorate/membership";
 import type { ProposerId } from "@quorate/synod";
 import {
   type ControlledStore,
@@ -38,7 +38,12 @@ export interface Scripted {
   /** Delivers a peer's response. `change` overrides fields of the frame. */
   readonly respond: (sent: Sent | undefined, body: ResponseBody, change?: Partial<Frame>) => void;
   /** Delivers a peer's request, and returns the array that will receive the responses. */
-  readonly request: (from: Member, link: Link, body: RequestBody, change?: Partial<Frame>) => ResponseBody[];
+  readonly request: (
+    from: Member,
+    link: ConfigurationEntry,
+    body: RequestBody,
+    change?: Partial<Frame>,
+  ) => ResponseBody[];
 }
 
 /** A member whose peers respond only when the test does so for them. */

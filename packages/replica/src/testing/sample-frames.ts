@@ -1,16 +1,16 @@
 import {
   type ConfigurationId,
   type Copies,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type NodeId,
   type Phase,
-  type ProbeAnswer,
+  type ProbeResponse,
   enterJoint,
   failOver,
-  formed,
+  initialConfiguration,
   leaveJoint,
-  withCut,
+  withSnapshot,
 } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } from "@quorate/synod";
 import type { ResponseBody, Frame, Message, RequestBody, Rejection } from "../api/frame.ts";
@@ -39,17 +39,17 @@ const members = ["n1", "n2", "n3"].map((name, index): Member => {
   const address = `http://127.0.0.1:${4270 + index}`;
   return { node: name as NodeId, store: `store-${name}` as StoreId, address };
 });
-const first = formed(members[0] as Member, "id-1" as ConfigurationId);
+const first = initialConfiguration(members[0] as Member, "id-1" as ConfigurationId);
 const joint = enterJoint(first, members.slice(1), "id-2" as ConfigurationId);
-const ofFirstLevel = formed(members[0] as Member, "id-1" as ConfigurationId, 1);
+const ofFirstLevel = initialConfiguration(members[0] as Member, "id-1" as ConfigurationId, 1);
 const withWitness = members.map((member, index): Member => (index === 2 ? { ...member, role: "witness" } : member));
 const pair = leaveJoint(enterJoint(first, withWitness, "id-2" as ConfigurationId), "id-3" as ConfigurationId);
 const degraded = failOver(pair, members[0]?.store as StoreId, "id-4" as ConfigurationId);
 const withRoles = [pair, degraded, enterJoint(degraded, withWitness, "id-5" as ConfigurationId)];
-const links: readonly Link[] = [
+const links: readonly ConfigurationEntry[] = [
   { configuration: first, ballot },
   { configuration: joint, ballot: highBallot },
-  { configuration: withCut(first, [first.members[0]?.store as StoreId], "id-3" as ConfigurationId), ballot },
+  { configuration: withSnapshot(first, [first.members[0]?.store as StoreId], "id-3" as ConfigurationId), ballot },
 ];
 
 const copies: Copies = { keys: [keys[0], keys[1]], ballots: [ballot, highBallot], values: [value, empty] };
@@ -152,7 +152,7 @@ const requests: Samples<RequestBody> = {
   ],
 };
 
-const probed: ProbeAnswer = {
+const probed: ProbeResponse = {
   node: "n1" as NodeId,
   store: "store-n1" as StoreId,
   stage: "blank",

@@ -4,7 +4,7 @@ import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
 import { type Lock, assignedLevel } from "../content/marks.ts";
-import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorum } from "./attempt.ts";
@@ -26,7 +26,7 @@ export interface TransactionsOptions
     Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
   readonly proposer: Pick<Proposer, "runStep" | "cancel" | "checkOverload">;
-  readonly currentConfiguration: Pick<ConfigurationInForce, "configuration">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration">;
   readonly delays?: Delays | undefined;
 }
 

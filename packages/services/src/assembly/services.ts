@@ -1,4 +1,4 @@
-import { levelOf, memberWith } from "@quorate/membership";
+import { levelOf, findMember } from "@quorate/membership";
 import type { WriteSubscription, Clock, Commands, Random, PeerChannelHandler, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
@@ -277,7 +277,7 @@ function membershipServices(
     lacksUsers: () => role.relays && !access.userIndex.users.isEnabled && keysIn(peerKeys(), "")?.current !== undefined,
     isMember: (store) => {
       const { configuration } = replica().status();
-      return configuration !== undefined && memberWith(configuration, store as StoreId) !== undefined;
+      return configuration !== undefined && findMember(configuration, store as StoreId) !== undefined;
     },
     arePeersUnchecked: () => {
       const configuration = hasPeerCa !== true && isAttached() ? replica().status().configuration : undefined;

@@ -1,4 +1,4 @@
-import type { Kept } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica";
 import { hashOf } from "./caller.ts";
 import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 
@@ -41,7 +41,7 @@ export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, fre
 /**
  * Removes the peer keys from a register for a backup, so that reading a backup gives no access to the running cluster.
  */
-export function withoutPeerKeys(register: Kept): Kept {
+export function withoutPeerKeys(register: BackupEntry): BackupEntry {
   if (register.key !== accessRegister) return register;
   const { peerKeys, ...users } = decodeUsers(register.payload);
   return peerKeys === undefined ? register : { ...register, payload: encodeUsers(users) };

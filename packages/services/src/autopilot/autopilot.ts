@@ -10,9 +10,9 @@ import {
   decideAutopilot,
   decidersOf,
   hasReached,
-  memberWith,
+  findMember,
   membersOf,
-  obstacleTo,
+  findPromotionObstacle,
   recordSurvey,
   roleIn,
   surveyIntervalMs,
@@ -299,7 +299,7 @@ export class Autopilot {
     }
     this.#latest = status;
     const rejected = view.candidates.flatMap((candidate): [StoreId, number][] => {
-      const kind = obstacleTo(view, candidate, [])?.kind;
+      const kind = findPromotionObstacle(view, candidate, [])?.kind;
       const atMs = kind === undefined || kind === "unobserved" ? this.#rejectedAtMs.get(candidate.store) : clock.now();
       return atMs === undefined ? [] : [[candidate.store, atMs]];
     });
@@ -330,7 +330,7 @@ export class Autopilot {
     this.#isChanging = true;
     log.info(fields, `autopilot: starting to ${description}`);
     try {
-      const removed = action.remove && memberWith(configuration, action.remove.store);
+      const removed = action.remove && findMember(configuration, action.remove.store);
       if (removed !== undefined) await directory.invite(removed, clock.now() + requestTimeoutMs);
       await replica().reconfigure(autopilotRequestOf(action, configuration), () => {}, Number.POSITIVE_INFINITY);
       result = { outcome: "done" };

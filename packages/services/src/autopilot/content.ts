@@ -5,7 +5,7 @@ import {
   type AutopilotView,
   type Configuration,
   attemptOutcomeOf,
-  memberWith,
+  findMember,
   nodeHealthOf,
   voterCountOf,
 } from "@quorate/membership";
@@ -64,7 +64,7 @@ export function reconciled(
     return { ...attempt, outcome, error: outcome === "failed" ? "the change was aborted or never started" : undefined };
   });
   return {
-    ...keepingMarks(state, (store) => memberWith(configuration, store) !== undefined),
+    ...keepingMarks(state, (store) => findMember(configuration, store) !== undefined),
     settings: { ...settings, mayShrink: settings.mayShrink && !hasShrunk },
     attempts,
   };

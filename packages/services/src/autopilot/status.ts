@@ -6,7 +6,7 @@ import {
   decidersOf,
   hasWitness,
   nodeHealthOf,
-  obstacleTo,
+  findPromotionObstacle,
   roleOf,
   suspendedIn,
   voterCountOf,
@@ -91,7 +91,7 @@ export function statusOf(state: AutopilotState, view: AutopilotView, decision: A
       }),
       ...view.candidates.map((standby) => {
         const isPromoted = standby.store === decision.next?.add?.store;
-        const note = isPromoted ? undefined : describeObstacle(obstacleTo(view, standby, remaining));
+        const note = isPromoted ? undefined : describeObstacle(findPromotionObstacle(view, standby, remaining));
         return { name: standby.node, role: "standby" as const, zone: standby.zone, ...healthOf(standby.store), note };
       }),
     ],

@@ -1,4 +1,4 @@
-import type { Link, Member, NodeId, Progress, Target } from "@quorate/membership";
+import type { ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
 import { UrlError, parsePeerUrl } from "../base/url.ts";
 import { ServiceError, invalid } from "../base/error.ts";
@@ -51,7 +51,7 @@ export async function changeMembers(
   options: ChangeOptions,
   onProgress: (progress: Progress) => void,
   deadline: number,
-): Promise<Link> {
+): Promise<ConfigurationEntry> {
   const replica = node.replica();
   for (let attempt = 1; ; attempt++) {
     const request = requestOf(change, options, knownMembership(node));

@@ -1,4 +1,4 @@
-import { type Configuration, type Member, memberWith, membersOf } from "@quorate/membership";
+import { type Configuration, type Member, findMember, membersOf } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 
 // The stored form of the directory, and its changes (G1). All entries share one register, so each change is one
@@ -201,7 +201,7 @@ export function withInvitation(
 export function reconciled(entries: Entries, configuration: Configuration, nowMs: number | undefined): Entries {
   if (configuration.kind === "joint") return entries;
   return entries.flatMap((entry): Entries => {
-    const isMember = memberWith(configuration, entry.store as Member["store"]) !== undefined;
+    const isMember = findMember(configuration, entry.store as Member["store"]) !== undefined;
     if (entry.kind === "member") return isMember ? [entry] : [];
     const { name, url, store, zone, tokenHash } = entry;
     if (entry.kind === "standby") return [isMember ? { kind: "member", name, url, store, zone, tokenHash } : entry];

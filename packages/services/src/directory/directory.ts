@@ -1,4 +1,4 @@
-import { type Configuration, type Member, levelOf, memberWith, rolesLevel } from "@quorate/membership";
+import { type Configuration, type Member, levelOf, findMember, rolesLevel } from "@quorate/membership";
 import type { Access } from "../auth/access.ts";
 import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
@@ -93,7 +93,7 @@ export class Directory {
     const entry = this.#entries.find(({ kind, tokenHash }) => tokenHash === hash && kind !== "absent");
     if (entry?.kind !== "member") return entry?.store;
     const { configuration } = this.#node.replica().status();
-    return configuration && memberWith(configuration, entry.store as Member["store"])?.store;
+    return configuration && findMember(configuration, entry.store as Member["store"])?.store;
   }
 
   /** Reads the directory from a quorum. Concurrent callers share a read, which starts after their calls. */

@@ -1,4 +1,4 @@
-import type { Change, Kept, Replica } from "@quorate/replica";
+import type { Change, BackupEntry, Replica } from "@quorate/replica";
 import { type Lock, encoded, lockIn, lockPrefix, timePrefix } from "./content.ts";
 
 // A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
@@ -48,7 +48,7 @@ export class RestoredFences {
   }
 
   /** Holders and waiters keep their position while their leases are renewed, and get new tokens. */
-  restored(kept: Kept): Kept {
+  restored(kept: BackupEntry): BackupEntry {
     if (kept.key === register) {
       const least = this.#above(leastIn(kept));
       this.#isClockBehind = least !== this.#least;
@@ -76,7 +76,7 @@ export class RestoredFences {
   }
 
   /** The registers to add after the last restored one. */
-  rest(): readonly Kept[] {
+  rest(): readonly BackupEntry[] {
     return this.#isWritten ? [] : [{ key: register, payload: payloadOf(this.#least), version: 1 }];
   }
 }
@@ -85,6 +85,6 @@ function payloadOf(least: number): Uint8Array {
   return Buffer.from(JSON.stringify({ least }));
 }
 
-function leastIn({ payload }: Pick<Kept, "payload">): number {
+function leastIn({ payload }: Pick<BackupEntry, "payload">): number {
   return (JSON.parse(Buffer.from(payload).toString()) as { readonly least: number }).least;
 }

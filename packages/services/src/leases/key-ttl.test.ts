@@ -1,5 +1,5 @@
 import { readTxnDocument } from "@quorate/protos/calls";
-import { type Kept, Settling, type WatchEvent, withPrefix } from "@quorate/replica";
+import { type BackupEntry, BackupResolver, type WatchEvent, withPrefix } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
@@ -272,7 +272,7 @@ describe("R24: the expiry of a key", () => {
     const node = (await VirtualCluster.of(names)).node("n1");
     await write(node, "k", { expiry });
     const cut = await node.replica().cut(soon(node));
-    const [settling, restore] = [new Settling(), [] as Kept[]];
+    const [settling, restore] = [new BackupResolver(), [] as BackupEntry[]];
     for await (const page of cut.pages())
       restore.push(...page.flatMap(({ key, content }) => settling.settle(key, content) ?? []));
     await cut.close();

@@ -1,4 +1,4 @@
-import { type NodeId, memberWith } from "@quorate/membership";
+import { type NodeId, findMember } from "@quorate/membership";
 import { services } from "@quorate/protos/codecs";
 import { describe, expect, it } from "vitest";
 import { StandbyCluster } from "../testing/standby-cluster.test-support.ts";
@@ -50,7 +50,7 @@ it("a proxying member that has not learned of its removal does not overwrite its
   const { directory } = bed.node("a");
   await bed.cluster.until(() => directory.entries.length > 0);
   const { configuration, store } = replica().status();
-  await directory.invite(memberWith(configuration!, store)!, Number.POSITIVE_INFINITY);
+  await directory.invite(findMember(configuration!, store)!, Number.POSITIVE_INFINITY);
   bed.cluster.network.filter((_, from, to) => (from === "w" || to === "w" ? "drop" : "deliver"));
   await bed.cluster.reconfigure("a", ["a", "b"], { allowDegraded: true });
   await bed.cluster.sleep(7_000);

@@ -1,4 +1,4 @@
-import { memberWith } from "@quorate/membership";
+import { findMember } from "@quorate/membership";
 import { type RegisterRequest, services } from "@quorate/protos/codecs";
 import { hashOf } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
@@ -131,7 +131,7 @@ export class Registration {
   get #url(): string | undefined {
     const { configuration, store } = this.#node.replica().status();
     const isMember = this.#node.role.current !== "standby" && configuration !== undefined;
-    return isMember ? memberWith(configuration, store)?.address : this.#standby?.url;
+    return isMember ? findMember(configuration, store)?.address : this.#standby?.url;
   }
 
   /**

@@ -1,5 +1,11 @@
 import type { AnyMachine } from "@quorate/machine";
-import { type Configuration, type Link, type Member, type NodeId, formed } from "@quorate/membership";
+import {
+  type Configuration,
+  type ConfigurationEntry,
+  type Member,
+  type NodeId,
+  initialConfiguration,
+} from "@quorate/membership";
 import type { Current, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
@@ -30,7 +36,7 @@ export function memberNamed(
 
 /** The stable configuration of these members. */
 export function stableOf(names: readonly string[], epoch = 1): Configuration {
-  const first = formed(memberNamed("n1"), "c1" as Configuration["id"]);
+  const first = initialConfiguration(memberNamed("n1"), "c1" as Configuration["id"]);
   const parent = epoch === 1 ? undefined : ("c0" as Configuration["id"]);
   return { ...first, epoch, parent, members: names.map((name) => memberNamed(name)), joined: names.map(() => 1) };
 }
@@ -44,7 +50,7 @@ export function stubReconfigure(replica: MemoryReplica): Mock<Replica["reconfigu
     onProgress({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
     replica.overrides.configuration = configuration;
     onProgress({ phase: "DONE", epoch: 3, keysDone: 5, keysTotal: 5, bytesDone: 432, target });
-    return { configuration, ballot: { epoch: 1, counter: 1, proposer: "p" } as Link["ballot"] };
+    return { configuration, ballot: { epoch: 1, counter: 1, proposer: "p" } as ConfigurationEntry["ballot"] };
   });
   replica.reconfigure = stub;
   return stub;

@@ -1,12 +1,12 @@
 import { setImmediate } from "node:timers/promises";
 import {
   type Clock,
-  type Kept,
+  type BackupEntry,
   type NodeId,
   type ReconfigureRequest,
   type FreeSpace,
   defaultReplicaLimits,
-  foundCluster,
+  restoreCluster,
   openReplica,
 } from "@quorate/replica";
 import {
@@ -39,7 +39,7 @@ export interface VirtualClusterOptions {
   /** The initial format level. Default: the newest. */
   readonly level?: number;
   /** The registers of a backup to restore. */
-  readonly restore?: readonly Kept[];
+  readonly restore?: readonly BackupEntry[];
   /** Further options of a node's services. */
   readonly optionsOf?: (name: string) => Partial<ServicesOptions>;
 }
@@ -65,12 +65,12 @@ export class VirtualCluster {
       await running;
     });
     const [first] = names;
-    const pages = async function* (): AsyncGenerator<readonly Kept[]> {
+    const pages = async function* (): AsyncGenerator<readonly BackupEntry[]> {
       yield options.restore ?? [];
     };
     const store = createMemoryStore(cluster.host(first).disk);
     const level = options.level === undefined ? {} : { firstLevel: options.level };
-    await foundCluster({ node: first as NodeId, address: first, store, random: cluster.#random, ...level }, pages());
+    await restoreCluster({ node: first as NodeId, address: first, store, random: cluster.#random, ...level }, pages());
     for (const name of names) await cluster.start(name);
     if (names.length > 1) await cluster.reconfigure(first, names);
     return cluster;

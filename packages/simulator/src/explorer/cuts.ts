@@ -4,10 +4,10 @@ import {
   type Member,
   type NodeId,
   type Stable,
-  countsAsCut,
-  cutOf,
-  mayBegin,
-  withCut,
+  isValidSnapshot,
+  snapshotStoresOf,
+  mayStartRounds,
+  withSnapshot,
 } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
 import type { Emit, System } from "./system.ts";
@@ -60,7 +60,7 @@ const needed = majority(names.length);
 
 /** Builds the model of a backup: three stores, two registers and one snapshot (R25). */
 export function snapshotSystem({ named, goesOn }: SnapshotScope): System<SnapshotModelState> {
-  const snapshot = withCut(
+  const snapshot = withSnapshot(
     first,
     named.map((storeIndex) => names[storeIndex] as StoreId),
     "2" as ConfigurationId,
@@ -102,7 +102,7 @@ function emitEpochChanges(
   const name = names[storeIndex] as StoreId;
   const { x, y } = store;
   if (store.epoch === 1) {
-    const kept = cutOf(snapshot).includes(name) ? { x, y } : undefined;
+    const kept = snapshotStoresOf(snapshot).includes(name) ? { x, y } : undefined;
     emit(withStore(state, storeIndex, { ...store, epoch: 2, kept }), `${name} adopts the cut`);
   }
   if (store.epoch < 3 && goesOn)
@@ -114,7 +114,7 @@ function emitEpochChanges(
 
 /** Whether every store that the snapshot is read from has adopted it. */
 function isAdoptedByAll({ stores }: SnapshotModelState, snapshot: Configuration): boolean {
-  return cutOf(snapshot).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
+  return snapshotStoresOf(snapshot).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
 }
 
 function emitAccepts(state: SnapshotModelState, storeIndex: number, emit: Emit<SnapshotModelState>): void {
@@ -148,7 +148,7 @@ function emitNewRounds(
   const adopted = new Set(
     names.filter((_, storeIndex) => (state.stores[storeIndex] as Store).epoch >= 2) as unknown as StoreId[],
   );
-  if (state.rounds[epoch] !== undefined || (epoch === 2 && !mayBegin(snapshot, adopted))) return;
+  if (state.rounds[epoch] !== undefined || (epoch === 2 && !mayStartRounds(snapshot, adopted))) return;
   const inEpoch = state.stores.filter((store) => store.epoch === epoch);
   for (const [at, one] of inEpoch.entries()) {
     for (const other of inEpoch.slice(at + 1)) {
@@ -181,7 +181,7 @@ function withStore(state: SnapshotModelState, storeIndex: number, store: Store):
 /** Describes the violation in a valid snapshot, if any. */
 function findViolation(state: SnapshotModelState, snapshot: Configuration): string | undefined {
   const remained = new Set(state.remained.map((storeIndex) => names[storeIndex] as StoreId));
-  if (!isAdoptedByAll(state, snapshot) || !countsAsCut(snapshot, remained)) return undefined;
+  if (!isAdoptedByAll(state, snapshot) || !isValidSnapshot(snapshot, remained)) return undefined;
   const kept = state.stores.flatMap((store) => store.kept ?? []);
   const hasX = state.rounds[Math.max(...kept.map(({ x }) => x))] === true;
   const hasY = kept.some(({ y }) => y);

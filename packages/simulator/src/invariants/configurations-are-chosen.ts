@@ -1,4 +1,4 @@
-import { type Link, storesIn } from "@quorate/membership";
+import { type ConfigurationEntry, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
 import { type DurableStep, type ClusterObserver, configurationKey } from "./witness.ts";
 import { hasReachedEpoch } from "./has-reached.ts";
@@ -37,7 +37,10 @@ export function configurationsAreChosen(): Invariant {
   };
 }
 
-function findAdoptionProblem({ configuration, ballot }: Link, observer: ClusterObserver): string | undefined {
+function findAdoptionProblem(
+  { configuration, ballot }: ConfigurationEntry,
+  observer: ClusterObserver,
+): string | undefined {
   const before = observer.links.get(configuration.epoch - 1)?.configuration;
   // The first configuration is chosen without a vote (Birth).
   if (before === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { defaultRetainedLinks } from "@quorate/membership";
+import { defaultRetainedEntries } from "@quorate/membership";
 import { responsesMatchAdoptedEpoch } from "./answers-of-the-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
@@ -24,7 +24,7 @@ import {
 import { votesMatchAdoptedEpoch } from "./votes-in-the-epoch.ts";
 
 /** Creates a new instance of every invariant, for one run. */
-export function allInvariants(retainedLinks: number = defaultRetainedLinks): readonly Invariant[] {
+export function allInvariants(retainedLinks: number = defaultRetainedEntries): readonly Invariant[] {
   return [
     oneValuePerBallot(),
     oneConfigurationPerEpoch(),

@@ -1,4 +1,4 @@
-import type { ConfigurationId, Link } from "@quorate/membership";
+import type { ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../text.ts";
@@ -50,7 +50,10 @@ describe("invariant: one configuration per epoch", () => {
   it("reports a second configuration for the same epoch", () => {
     const harness = new InvariantHarness(oneConfigurationPerEpoch());
     harness.adopt("a", [first, joint]);
-    const other: Link = { ...joint, configuration: { ...joint.configuration, id: "other" as ConfigurationId } };
+    const other: ConfigurationEntry = {
+      ...joint,
+      configuration: { ...joint.configuration, id: "other" as ConfigurationId },
+    };
     harness.send("b", { question: { kind: "install", link: other } });
     expect(harness.problems).toEqual(["b: epoch 2 has two configurations, c2 and other"]);
   });
@@ -58,7 +61,10 @@ describe("invariant: one configuration per epoch", () => {
   it("reports a configuration whose parent is not the previous epoch's configuration", () => {
     const harness = new InvariantHarness(oneConfigurationPerEpoch());
     harness.adopt("a", [first]);
-    const stranger: Link = { ...joint, configuration: { ...joint.configuration, parent: "c0" as ConfigurationId } };
+    const stranger: ConfigurationEntry = {
+      ...joint,
+      configuration: { ...joint.configuration, parent: "c0" as ConfigurationId },
+    };
     harness.adopt("a", [stranger]);
     expect(harness.problems).toEqual(["a: configuration c2 of epoch 2 does not follow c1"]);
   });

@@ -1,12 +1,12 @@
 import {
   type Configuration,
   type ConfigurationId,
-  type Link,
+  type ConfigurationEntry,
   type Member,
   type NodeId,
   enterJoint,
   failOver,
-  formed,
+  initialConfiguration,
   leaveJoint,
 } from "@quorate/membership";
 import type { ResponseBody, Frame, Message, RequestBody, Register } from "@quorate/replica";
@@ -44,8 +44,10 @@ function member(node: string, store: string = `store-${node}`): Member {
 }
 
 /** stable({a})@1 → joint({a}, members)@2 → stable(members)@3. */
-export function historyTo(...nodes: readonly string[]): readonly [Link, Link, Link] {
-  const first = formed(member("a"), "c1" as ConfigurationId);
+export function historyTo(
+  ...nodes: readonly string[]
+): readonly [ConfigurationEntry, ConfigurationEntry, ConfigurationEntry] {
+  const first = initialConfiguration(member("a"), "c1" as ConfigurationId);
   const joint = enterJoint(
     first,
     nodes.map((node) => member(node)),
@@ -63,8 +65,11 @@ export function historyTo(...nodes: readonly string[]): readonly [Link, Link, Li
  * Returns the configuration history that leads to two voters `a` and `b` and the witness `w` at epoch 3, and the
  * failover to `a` at epoch 4.
  */
-export function historyWithWitness(): { readonly pair: readonly [Link, Link, Link]; readonly failover: Link } {
-  const first = formed(member("a"), "c1" as ConfigurationId);
+export function historyWithWitness(): {
+  readonly pair: readonly [ConfigurationEntry, ConfigurationEntry, ConfigurationEntry];
+  readonly failover: ConfigurationEntry;
+} {
+  const first = initialConfiguration(member("a"), "c1" as ConfigurationId);
   const members = [member("a"), member("b"), { ...member("w"), role: "witness" } as const];
   const joint = enterJoint(first, members, "c2" as ConfigurationId);
   const stable = leaveJoint(joint, "c3" as ConfigurationId);
@@ -78,7 +83,7 @@ export function historyWithWitness(): { readonly pair: readonly [Link, Link, Lin
   };
 }
 
-function configurationEntry(configuration: Configuration, at: Ballot): Link {
+function configurationEntry(configuration: Configuration, at: Ballot): ConfigurationEntry {
   return { configuration, ballot: at };
 }
 
@@ -114,7 +119,7 @@ export class InvariantHarness {
   write(
     node: string,
     registers: Readonly<Record<string, Register | undefined>>,
-    links: readonly Link[] = [],
+    links: readonly ConfigurationEntry[] = [],
     floor?: Ballot,
   ): void {
     const metas = links.map((link) => [`link/${link.configuration.epoch}`, bytesOf(JSON.stringify(link))] as const);
@@ -123,7 +128,7 @@ export class InvariantHarness {
   }
 
   /** Makes a node adopt a configuration history, and stores the last configuration in its configuration register. */
-  adopt(node: string, links: readonly Link[]): void {
+  adopt(node: string, links: readonly ConfigurationEntry[]): void {
     const last = links.at(-1);
     if (last === undefined) return;
     const value = JSON.stringify(last.configuration);

@@ -1,12 +1,12 @@
-import { type Link, follows } from "@quorate/membership";
+import { type ConfigurationEntry, isValidSuccessor } from "@quorate/membership";
 import type { Frame } from "@quorate/replica";
 import type { DurableStep } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R3: an epoch has one configuration, and each one follows the one before it. */
 export function oneConfigurationPerEpoch(): Invariant {
-  const links = new Map<number, Link>();
-  const check = (link: Link, who: string): string | undefined => {
+  const links = new Map<number, ConfigurationEntry>();
+  const check = (link: ConfigurationEntry, who: string): string | undefined => {
     const { epoch, id } = link.configuration;
     const known = links.get(epoch);
     if (known !== undefined) {
@@ -16,10 +16,10 @@ export function oneConfigurationPerEpoch(): Invariant {
     }
     links.set(epoch, link);
     const before = links.get(epoch - 1);
-    if (before === undefined || follows(before.configuration, link.configuration)) return undefined;
+    if (before === undefined || isValidSuccessor(before.configuration, link.configuration)) return undefined;
     return `${who}: configuration ${id} of epoch ${epoch} does not follow ${before.configuration.id}`;
   };
-  const checkAll = (found: readonly Link[], who: string) => {
+  const checkAll = (found: readonly ConfigurationEntry[], who: string) => {
     for (const link of found) {
       const problem = check(link, who);
       if (problem !== undefined) return problem;

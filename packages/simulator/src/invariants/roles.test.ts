@@ -1,4 +1,4 @@
-import { type Link, membersOf } from "@quorate/membership";
+import { type ConfigurationEntry, membersOf } from "@quorate/membership";
 import { encodeConfiguration } from "@quorate/replica/steps";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
@@ -62,7 +62,7 @@ describe("invariant: roles change only by a failover or a voter's return", () =>
     const members = membersOf(pair[2].configuration);
     const switched = members.map((member) => (member.node === "a" ? { ...member, role: "suspended" } : member));
     const configuration = { ...failover.configuration, epoch: 5, members: switched };
-    harness.adopt("b", [{ configuration, ballot: ballot(4, 1) } as Link]);
+    harness.adopt("b", [{ configuration, ballot: ballot(4, 1) } as ConfigurationEntry]);
     expect(harness.problems).toEqual([expect.stringMatching(/^epoch 5 has the members a \(suspended/)]);
   });
 });

@@ -1,4 +1,4 @@
-import { type Configuration, joinedIn, levelOf, membersOf, truncationLevel } from "@quorate/membership";
+import { type Configuration, joinEpochOf, levelOf, membersOf, truncationLevel } from "@quorate/membership";
 import { textOf } from "../text.ts";
 import { type StoreView, type ClusterObserver, includesStore } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
@@ -25,7 +25,7 @@ export function lineageMatchesHistory(): Invariant {
             noted,
             epochAfterLast(history, (each) => !includesStore(each, store)),
           );
-          const joined = joinedIn(configuration, store);
+          const joined = joinEpochOf(configuration, store);
           if (joined !== expected) return `epoch ${epoch} says that ${node} joined at ${joined}, expected ${expected}`;
         }
       }

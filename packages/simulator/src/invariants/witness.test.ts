@@ -1,4 +1,4 @@
-import { type ConfigurationId, type Link, enterJoint } from "@quorate/membership";
+import { type ConfigurationId, type ConfigurationEntry, enterJoint } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import { InvariantHarness, ballot, historyTo, register } from "./observations.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
@@ -7,7 +7,7 @@ describe("ClusterObserver: a write near the adoption of a joint configuration", 
   const chain = historyTo("a", "b", "c");
   const stable = chain[2].configuration;
   if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
-  const joint: Link = {
+  const joint: ConfigurationEntry = {
     configuration: enterJoint(stable, stable.members.slice(1), "c4" as ConfigurationId),
     ballot: ballot(3, 4),
   };

@@ -1,5 +1,5 @@
 import { decodeConfiguration, isTombstone } from "@quorate/replica/steps";
-import { type Configuration, type Link, memberWith, unchangedSince } from "@quorate/membership";
+import { type Configuration, type ConfigurationEntry, findMember, membersUnchangedSince } from "@quorate/membership";
 import type { Frame, RequestBody } from "@quorate/replica";
 import {
   type Ballot,
@@ -28,7 +28,7 @@ export interface StoreView {
   /** The token of the bootstrapping node that reserved the store. */
   token: string | undefined;
   /** Adopted configurations by epoch. */
-  readonly chain: Map<number, Link>;
+  readonly chain: Map<number, ConfigurationEntry>;
   configuration: Configuration | undefined;
 }
 
@@ -37,7 +37,7 @@ export interface DurableStep {
   readonly store: StoreView;
   readonly writes: readonly Write[];
   /** The configuration entries that the batch adopted. */
-  readonly links: readonly Link[];
+  readonly links: readonly ConfigurationEntry[];
   readonly before: { readonly floor: Ballot; readonly epoch: number };
 }
 
@@ -66,7 +66,7 @@ const linkPrefix = "link/";
 export class ClusterObserver {
   readonly stores: Map<StoreId, StoreView> = new Map();
   /** For each epoch, the first configuration entry that any store adopted. */
-  readonly links: Map<number, Link> = new Map();
+  readonly links: Map<number, ConfigurationEntry> = new Map();
   /** The proposed configurations by id, whether or not they were chosen. */
   readonly proposals: Map<string, Proposal> = new Map();
   /** The highest ballot that was certainly chosen, by key. See also {@link possiblyChosen}. */
@@ -103,12 +103,12 @@ export class ClusterObserver {
       floor: (isSame ? store?.floor : undefined) ?? zeroBallot,
       epoch: (isSame ? store?.configuration?.epoch : undefined) ?? 0,
     };
-    const links: Link[] = [];
+    const links: ConfigurationEntry[] = [];
     for (const [name, value] of meta) {
       if (value === undefined) continue;
       if (name === identityName) store = this.#recordIdentity(disk, textOf(value));
       else if (name === floorName && store !== undefined) store.floor = JSON.parse(textOf(value)) as Ballot;
-      else if (name.startsWith(linkPrefix)) links.push(JSON.parse(textOf(value)) as Link);
+      else if (name.startsWith(linkPrefix)) links.push(JSON.parse(textOf(value)) as ConfigurationEntry);
     }
     if (store === undefined) throw new Error(`${disk.node}: a store without an identity was written`);
     for (const link of links) this.#recordAdoption(store, link);
@@ -269,7 +269,7 @@ export class ClusterObserver {
     return store;
   }
 
-  #recordAdoption(store: StoreView, link: Link): void {
+  #recordAdoption(store: StoreView, link: ConfigurationEntry): void {
     const { epoch } = link.configuration;
     store.chain.set(epoch, link);
     if (epoch > (store.configuration?.epoch ?? 0)) store.configuration = link.configuration;
@@ -298,7 +298,7 @@ export function promiseOf(register: Register | undefined, floor: Ballot): Ballot
 
 /** Whether a store is a member of a configuration. */
 export function includesStore(configuration: Configuration, store: StoreId): boolean {
-  return memberWith(configuration, store) !== undefined;
+  return findMember(configuration, store) !== undefined;
 }
 
 /**
@@ -307,5 +307,5 @@ export function includesStore(configuration: Configuration, store: StoreId): boo
  */
 function lastMembershipChangeEpoch({ chain }: StoreView, epoch: number): number {
   const adopted = [...chain.values()].filter(({ configuration }) => configuration.epoch <= epoch);
-  return adopted.length === 0 ? epoch : unchangedSince(adopted);
+  return adopted.length === 0 ? epoch : membersUnchangedSince(adopted);
 }

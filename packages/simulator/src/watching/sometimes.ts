@@ -1,5 +1,5 @@
 import { type StepName, stepNames } from "@quorate/membership";
-import { cutFailpoints, transactionFailpoints } from "@quorate/replica";
+import { snapshotFailpoints, transactionFailpoints } from "@quorate/replica";
 
 const situations = [
   "a prepare met a higher promise",
@@ -110,12 +110,12 @@ const situations = [
 /** A coverage point: a rare situation that a long simulation must reach at least once. */
 export type Situation = (typeof situations)[number] | `a coordinator died in step ${StepName | OtherStep}`;
 
-type OtherStep = (typeof transactionFailpoints | typeof cutFailpoints)[number];
+type OtherStep = (typeof transactionFailpoints | typeof snapshotFailpoints)[number];
 
 /** All coverage points, in a fixed order. */
 export const allSituations: readonly Situation[] = [
   ...situations,
-  ...[...stepNames, ...transactionFailpoints, ...cutFailpoints].map(
+  ...[...stepNames, ...transactionFailpoints, ...snapshotFailpoints].map(
     (step): Situation => `a coordinator died in step ${step}`,
   ),
 ];

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import type { AcceptorStore } from "@quorate/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "../index.ts";
-import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "../level-store.test-support.ts";
-import { Reserve } from "./reserve.ts";
+import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "../level-store.test-support.ts";
+import { DiskReserve } from "./reserve.ts";
 
 const mebibyte = 1024 * 1024;
 
 /** Mounts an in-memory file system of this size. */
-async function smallDisk(mebibytes: number): Promise<string> {
+async function mountSmallDisk(mebibytes: number): Promise<string> {
   const directory = await scratchDirectory();
   await mkdir(directory);
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${mebibytes}m`, "tmpfs", directory]);
@@ -34,7 +34,7 @@ function freeBytes(directory: string): number {
 }
 
 /** Fills all free space as another program would, including any that LevelDB frees meanwhile. */
-function fillUp(directory: string, name: string): void {
+function fillDisk(directory: string, name: string): void {
   const more = Buffer.alloc(64 * 1024, 1);
   const fill = (): void => {
     for (;;) appendFileSync(join(directory, name), more);
@@ -49,16 +49,16 @@ async function until(condition: () => boolean): Promise<void> {
 // These tests fill disks, which is slow on a busy machine.
 describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_000 }, () => {
   it("reports low space before the disk is full, and ample space again after all keys are deleted", async () => {
-    const directory = await smallDisk(64);
-    const told: string[] = [];
-    const store = openLevelStore({ directory: join(directory, "store"), onRoom: (room) => told.push(room) });
+    const directory = await mountSmallDisk(64);
+    const reported: string[] = [];
+    const store = openLevelStore({ directory: join(directory, "store"), onRoom: (room) => reported.push(room) });
     onTestFinished(() => store.close());
     await store.open();
     const room = (): string | undefined => store.room?.();
     const keys: string[] = [];
     // Space may be low only briefly during a compaction, which is not reported.
-    while (told.at(-1) !== "low") {
-      await until(() => room() === "ample" || told.at(-1) === "low");
+    while (reported.at(-1) !== "low") {
+      await until(() => room() === "ample" || reported.at(-1) === "low");
       if (room() !== "ample") break;
       const key = `key ${keys.length}`;
       await store.write(batchOf([[key, registerAt(keys.length + 1, 60_000)]], keys.length + 1));
@@ -72,12 +72,12 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
     expect(await store.get(keys)).toEqual(keys.map(() => undefined));
     // The space is reclaimed even though there are no further writes.
-    await until(() => room() === "ample" && told.at(-1) === "ample");
+    await until(() => room() === "ample" && reported.at(-1) === "ample");
   });
 
   it("keeps its ballast file larger than its data as batches are written", async () => {
-    const path = join(await smallDisk(32), "store");
-    const store = storeOn(path);
+    const path = join(await mountSmallDisk(32), "store");
+    const store = createTestStore(path);
     onTestFinished(() => store.close());
     await store.open();
     for (let count = 1; count <= 25; count++) {
@@ -87,16 +87,16 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   });
 
   it("keeps serving reads, writes and deletes after another program fills the disk", async () => {
-    const directory = await smallDisk(64);
+    const directory = await mountSmallDisk(64);
     const path = join(directory, "store");
-    const store = storeOn(path);
+    const store = createTestStore(path);
     await store.open();
     const keys = Array.from({ length: 10 }, (_, index) => `key ${index}`);
     for (const [index, key] of keys.entries()) {
       await store.write(batchOf([[key, registerAt(index + 1, 60_000)]], index + 1));
     }
     await until(() => ballastBytes(path) >= 2 * mebibyte);
-    fillUp(directory, "others");
+    fillDisk(directory, "others");
     const reads = [store.get(keys), store.list(undefined, keys.length, 2 ** 30)] as const;
     // This write runs out of space, after which LevelDB would reject all writes unless it were reopened.
     await store.write(batchOf([["key 0", registerAt(1000, 60_000)]], keys.length));
@@ -110,7 +110,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
     expect(await store.get(keys)).toEqual(keys.map(() => undefined));
     await store.close();
-    const second = storeOn(path);
+    const second = createTestStore(path);
     expect(await second.open()).toMatchObject({ sequence: 21, registers: 0 });
   });
 
@@ -118,9 +118,9 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   it.each([0, 3])(
     "can delete all keys on a full disk, with %i promises written for each key first",
     async (promises) => {
-      const directory = await smallDisk(32);
+      const directory = await mountSmallDisk(32);
       const path = join(directory, "store");
-      const store = storeOn(path);
+      const store = createTestStore(path);
       onTestFinished(() => store.close());
       await store.open();
       await until(() => ballastBytes(path) > 0);
@@ -130,7 +130,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
         await store.write(batchOf([[key, registerAt(keys.length + 1, 200_000)]], keys.length + 1));
         keys.push(key);
       }
-      fillUp(directory, "others");
+      fillDisk(directory, "others");
       await until(() => store.room?.() === "none");
       await until(() => store.room?.() === "low");
       for (const [index, key] of keys.entries()) {
@@ -146,27 +146,27 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   );
 
   it("keeps its ballast file while a compaction temporarily uses the free space", async () => {
-    const directory = await smallDisk(32);
-    const reserve = new Reserve(directory);
-    reserve.fill();
+    const directory = await mountSmallDisk(32);
+    const reserve = new DiskReserve(directory);
+    reserve.growBallast();
     await until(() => ballastBytes(directory) >= 2 * mebibyte);
     // Simulate the output of a compaction in progress.
     writeFileSync(join(directory, "000005.ldb"), Buffer.alloc(freeBytes(directory) - 2 * mebibyte, 1));
-    for (let looks = 0; looks < 10; looks++) {
-      reserve.look();
-      expect([reserve.room, ballastBytes(directory) > 0]).toEqual(["low", true]);
+    for (let checks = 0; checks < 10; checks++) {
+      reserve.checkSpace();
+      expect([reserve.spaceState, ballastBytes(directory) > 0]).toEqual(["low", true]);
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   });
 
   it("recreates its ballast file as soon as some space is freed", async () => {
-    const directory = await smallDisk(64);
+    const directory = await mountSmallDisk(64);
     const path = join(directory, "store");
-    const store = storeOn(path);
+    const store = createTestStore(path);
     await store.open();
     await until(() => ballastBytes(path) >= 3 * mebibyte);
     writeFileSync(join(directory, "some"), Buffer.alloc(2 * mebibyte, 1));
-    fillUp(directory, "others");
+    fillDisk(directory, "others");
     await until(() => ballastBytes(path) === 0);
     // Enough for LevelDB and for some of the ballast, too little for both.
     await rm(join(directory, "some"));
@@ -174,16 +174,16 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   });
 
   it("serves reads if another program consumes the released ballast, and resumes writes once space is freed", async () => {
-    const directory = await smallDisk(32);
+    const directory = await mountSmallDisk(32);
     const path = join(directory, "store");
-    const store = storeOn(path);
+    const store = createTestStore(path);
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 200_000)]], 1));
     await until(() => ballastBytes(path) >= 2 * mebibyte);
-    fillUp(directory, "others");
+    fillDisk(directory, "others");
     await until(() => ballastBytes(path) === 0);
-    fillUp(directory, "more");
-    for (let looks = 0; looks < 10; looks++) {
+    fillDisk(directory, "more");
+    for (let checks = 0; checks < 10; checks++) {
       // An acceptor that submitted a batch now would block, and stop serving reads too.
       expect(store.room?.()).toBe("none");
       expect(await store.get(["key"])).toEqual([registerAt(1, 200_000)]);
@@ -196,20 +196,20 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   });
 
   it("fails to open with NOSPACE on a completely full disk, and opens once space is freed", async () => {
-    const directory = await smallDisk(64);
+    const directory = await mountSmallDisk(64);
     const path = join(directory, "store");
-    const first = storeOn(path);
+    const first = createTestStore(path);
     await first.open();
     await first.write(batchOf([["key", registerAt(1, 100)]], 1));
     await until(() => ballastBytes(path) >= 2 * mebibyte);
-    fillUp(directory, "others");
+    fillDisk(directory, "others");
     // Write without checking for free space first, which real callers must not do.
     expect((await storeErrorOf(writeUntilFull(first))).code).toBe("NOSPACE");
     await first.close();
-    fillUp(directory, "more");
-    expect((await storeErrorOf(storeOn(path).open())).code).toBe("NOSPACE");
+    fillDisk(directory, "more");
+    expect((await storeErrorOf(createTestStore(path).open())).code).toBe("NOSPACE");
     await rm(join(directory, "others"));
-    const second = storeOn(path);
+    const second = createTestStore(path);
     await second.open();
     expect(await second.get(["key"])).toEqual([registerAt(1, 100)]);
   });

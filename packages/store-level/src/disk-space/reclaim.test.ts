@@ -2,7 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { scratchDirectory, withDatabase } from "../level-store.test-support.ts";
-import { Reclaim, tablesInUse } from "./reclaim.ts";
+import { SpaceReclaimer, tablesInUse } from "./reclaim.ts";
 
 async function tableBytes(directory: string): Promise<number> {
   const tables = (await readdir(directory)).filter((name) => name.endsWith(".ldb"));
@@ -15,16 +15,18 @@ it("deletes obsolete tables that an open iterator was using during their compact
   await withDatabase(directory, async (database) => {
     const keys = Array.from({ length: 50 }, (_, index) => Buffer.from(`key ${index}`));
     for (const key of keys) await database.put(key, Buffer.alloc(200_000, 1));
-    const reclaim = new Reclaim();
+    const reclaimer = new SpaceReclaimer();
     for (const key of keys) {
       await database.del(key);
-      reclaim.note(key);
+      reclaimer.recordGarbage(key);
     }
     const read = database.iterator();
     await read.next();
-    await expect.poll(() => reclaim.run(database, () => true).then(() => tablesInUse(database))).toBe(0);
+    await expect.poll(() => reclaimer.run(database, () => true).then(() => tablesInUse(database))).toBe(0);
     expect(await tableBytes(directory)).toBeGreaterThan(0);
     await read.close();
-    await expect.poll(() => reclaim.sweep(database, directory).then(() => tableBytes(directory))).toBe(0);
+    await expect
+      .poll(() => reclaimer.deleteObsoleteTables(database, directory).then(() => tableBytes(directory)))
+      .toBe(0);
   });
 });

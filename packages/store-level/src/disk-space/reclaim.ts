@@ -18,19 +18,19 @@ export function tablesInUse(database: Database & Partial<Compactable>): number {
 }
 
 /** Bounds outside the range of all store keys. */
-export const beforeAll: Buffer = Buffer.of(0);
-export const behindAll: Buffer = Buffer.of(0xff);
+export const belowAllKeys: Buffer = Buffer.of(0);
+export const aboveAllKeys: Buffer = Buffer.of(0xff);
 
 /** The number of attempts to delete tables that reads still use, and the delay between attempts. */
 const sweepsMax = 5;
 const readMs = 5;
 
 /** Compacts the tables that hold the greatest key and deletes the obsolete ones, which reads may briefly still use. */
-export async function mergeWritten(database: Database & Partial<Compactable>, path: string): Promise<void> {
-  await database.compactRange?.(behindAll, behindAll);
+export async function compactRecentWrites(database: Database & Partial<Compactable>, path: string): Promise<void> {
+  await database.compactRange?.(aboveAllKeys, aboveAllKeys);
   for (let sweeps = 0; sweeps < sweepsMax && (await countTables(path)) > tablesInUse(database); sweeps++) {
     if (sweeps > 0) await sleep(readMs);
-    await database.compactRange?.(behindAll, behindAll);
+    await database.compactRange?.(aboveAllKeys, aboveAllKeys);
   }
 }
 
@@ -43,25 +43,25 @@ const quietMs = 500;
 const waitMsMax = 5_000;
 
 /** The number of keys compacted at a time, which bounds how long `close` waits. */
-const keysAtOnce = 4096;
+const keysPerCompaction = 4096;
 
 /**
  * Reclaims the disk space of deleted and overwritten values. LevelDB compacts by itself only under write load, and a
  * full disk accepts no writes.
  */
-export class Reclaim {
+export class SpaceReclaimer {
   /** The range of keys written since the last compaction. */
   #range: { readonly from: Buffer; readonly to: Buffer } | undefined;
-  #notedAtMs = 0;
-  #waitsSinceMs: number | undefined;
+  #lastGarbageAtMs = 0;
+  #pendingSinceMs: number | undefined;
   #isRunning = false;
-  #restsUntilMs = 0;
+  #pausedUntilMs = 0;
   #hasLeftovers = false;
 
   /** Records that the key's previous value is now garbage. */
-  note(key: Buffer): void {
-    this.#notedAtMs = performance.now();
-    this.#waitsSinceMs ??= this.#notedAtMs;
+  recordGarbage(key: Buffer): void {
+    this.#lastGarbageAtMs = performance.now();
+    this.#pendingSinceMs ??= this.#lastGarbageAtMs;
     const { from, to } = this.#range ?? { from: key, to: key };
     this.#range = { from: key.compare(from) < 0 ? key : from, to: key.compare(to) > 0 ? key : to };
   }
@@ -70,40 +70,41 @@ export class Reclaim {
    * Makes LevelDB delete obsolete tables. After a compaction it keeps those that a read is using until it next writes a
    * table, which may never happen on a full disk.
    */
-  async sweep(database: Database & Partial<Compactable>, path: string): Promise<void> {
+  async deleteObsoleteTables(database: Database & Partial<Compactable>, path: string): Promise<void> {
     if (this.#isRunning) return;
     const hasLeftovers = (await countTables(path)) > tablesInUse(database);
     // The tables of a running compaction are deleted or live by the next check.
-    const isLasting = hasLeftovers && this.#hasLeftovers;
-    this.#hasLeftovers = hasLeftovers && !isLasting;
-    if (isLasting) await database.compactRange?.(behindAll, behindAll);
+    const isPersistent = hasLeftovers && this.#hasLeftovers;
+    this.#hasLeftovers = hasLeftovers && !isPersistent;
+    if (isPersistent) await database.compactRange?.(aboveAllKeys, aboveAllKeys);
   }
 
   /** Compacts the recorded range while `isWanted` returns true, using at most a third of the time. */
   async run(database: Database & Partial<Compactable>, isWanted: () => boolean): Promise<void> {
     const startedAt = performance.now();
     const range = this.#range;
-    if (range === undefined || this.#isRunning || startedAt < this.#restsUntilMs) return;
+    if (range === undefined || this.#isRunning || startedAt < this.#pausedUntilMs) return;
     // Compaction itself needs space, so avoid rewriting values that are about to be deleted.
-    const isLong = startedAt - (this.#waitsSinceMs ?? startedAt) >= waitMsMax;
-    if (startedAt - this.#notedAtMs < quietMs && !isLong) return;
+    const isOverdue = startedAt - (this.#pendingSinceMs ?? startedAt) >= waitMsMax;
+    if (startedAt - this.#lastGarbageAtMs < quietMs && !isOverdue) return;
     this.#isRunning = true;
     this.#range = undefined;
-    this.#waitsSinceMs = undefined;
+    this.#pendingSinceMs = undefined;
     try {
       for (let { from } = range; isWanted() && from.compare(range.to) <= 0; ) {
-        const keys = await database.keys({ gt: from, lte: range.to, limit: keysAtOnce }).all();
-        const end = keys.length < keysAtOnce ? Buffer.concat([range.to, Buffer.of(0)]) : (keys.at(-1) ?? range.to);
+        const keys = await database.keys({ gt: from, lte: range.to, limit: keysPerCompaction }).all();
+        const end =
+          keys.length < keysPerCompaction ? Buffer.concat([range.to, Buffer.of(0)]) : (keys.at(-1) ?? range.to);
         await database.compactRange?.(from, end);
         from = end;
       }
     } catch (error) {
-      this.note(range.from);
-      this.note(range.to);
+      this.recordGarbage(range.from);
+      this.recordGarbage(range.to);
       throw error;
     } finally {
       this.#isRunning = false;
-      this.#restsUntilMs = performance.now() + 2 * (performance.now() - startedAt);
+      this.#pausedUntilMs = performance.now() + 2 * (performance.now() - startedAt);
     }
   }
 }

@@ -26,32 +26,32 @@ export interface DiskPlan {
 }
 
 /** With more free space than this, the disk cannot fill up between two checks. */
-const nearBytes = 4096 * mebibyte;
+const safeFreeBytes = 4096 * mebibyte;
 
 /** A disk without free inodes cannot create files, regardless of its free space. */
 const inodesMin = 8;
 
 /** Hysteresis: leaving the low-space state requires this factor more space, so that the state does not flap. */
-const relief = 1.25;
+const hysteresisFactor = 1.25;
 
 /**
  * A program that is still filling the disk would consume the ballast too, so it is released only after free space has
  * not fallen for this long. The wait is bounded in case the disk fills slowly.
  */
-const calmMs = 500;
-const calmMsMax = 3_000;
+const stableMs = 500;
+const stableMsMax = 3_000;
 
 /** The time within which another program that is waiting for space would consume the released ballast. */
-const greedMs = 200;
+const contentionWindowMs = 200;
 
 /** With this multiple of LevelDB's working space free, the ballast has time to grow. */
-const exposedShare = 8;
+const safeWorkSpaceFactor = 8;
 
 /** The polling interval while waiting for disk space. */
-export const roomEveryMs = 100;
+export const spacePollMs = 100;
 
 /** The maximum age of a measurement when a store that is low on space admits a batch. */
-const freshMs = 5;
+const measurementMaxAgeMs = 5;
 
 function planFor(diskBytes: number): DiskPlan {
   const share = Math.max(mebibyte, Math.floor(diskBytes / 64));
@@ -69,56 +69,59 @@ function planFor(diskBytes: number): DiskPlan {
  * free space, and as a ballast file that other programs cannot consume. The ballast is released only as a last resort,
  * and recreated as soon as there is space.
  */
-export class Reserve {
+export class DiskReserve {
   readonly plan: DiskPlan;
   readonly #path: string;
   readonly #ballast: string;
-  #heldBytes: number;
+  #currentBallastBytes: number;
   #storeBytes = 0;
   #freeBytes = 0;
   /** When free space last decreased and, in the next field, since when it has been exhausted. */
   #fellAtMs: number = Number.NEGATIVE_INFINITY;
-  #noneSinceMs: number = Number.NEGATIVE_INFINITY;
+  #exhaustedSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;
-  #givenBackAtMs: number = Number.NEGATIVE_INFINITY;
-  #room: Exclude<FreeSpace, "none"> = "ample";
+  #releasedAtMs: number = Number.NEGATIVE_INFINITY;
+  #spaceState: Exclude<FreeSpace, "none"> = "ample";
   /** Whether there is less free space than a batch needs. */
-  #isBare = false;
+  #isExhausted = false;
   /** Whether space ran out and no batch has been written since. LevelDB may have failed in the meantime. */
-  #isShut = false;
-  #bytesUntilLook = 0;
+  #isWriteBlocked = false;
+  #bytesUntilMeasure = 0;
   /** The bytes written since the last forced compaction. */
-  #unmergedBytes = 0;
+  #uncompactedBytes = 0;
   /** Whether the ballast was released and space has been low since. */
-  #isLent = false;
+  #isBallastReleased = false;
   /** Settles when the ballast has reached its target size or cannot grow further. */
   #filling: Promise<void> | undefined;
-  #timesGivenBack = 0;
+  #releaseCount = 0;
 
   constructor(path: string) {
     this.#path = path;
     this.#ballast = join(path, ballastName);
-    this.#heldBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
+    this.#currentBallastBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
     const { blocks, bsize } = statfsSync(path);
     this.plan = planFor(blocks * bsize);
-    this.look();
+    this.checkSpace();
   }
 
-  get room(): FreeSpace {
-    const isKnown = this.#isShut || this.#room === "ample";
-    if (!isKnown && performance.now() - this.#measuredAtMs > freshMs) this.#measure();
-    return this.#isShut ? "none" : this.#room;
+  get spaceState(): FreeSpace {
+    const isKnown = this.#isWriteBlocked || this.#spaceState === "ample";
+    if (!isKnown && performance.now() - this.#measuredAtMs > measurementMaxAgeMs) this.#measure();
+    return this.#isWriteBlocked ? "none" : this.#spaceState;
   }
 
   /** Whether a batch may be tried after space ran out, because no other program consumed the released ballast. */
   get isReady(): boolean {
-    if (this.#isBare) return false;
-    return this.#heldBytes > 0 || (this.#isCalm && performance.now() - this.#givenBackAtMs >= greedMs);
+    if (this.#isExhausted) return false;
+    return (
+      this.#currentBallastBytes > 0 ||
+      (this.#isFreeSpaceStable && performance.now() - this.#releasedAtMs >= contentionWindowMs)
+    );
   }
 
   /** Records that a batch was written. */
-  unshut(): void {
-    this.#isShut = this.#isBare;
+  onBatchWritten(): void {
+    this.#isWriteBlocked = this.#isExhausted;
   }
 
   /**
@@ -139,32 +142,32 @@ export class Reserve {
    * Accounts for an upcoming write, measuring the disk if necessary. Returns whether LevelDB must compact first,
    * because a later compaction could need more space than is free.
    */
-  spend(bytes: number): boolean {
-    this.#bytesUntilLook -= bytes;
+  accountForWrite(bytes: number): boolean {
+    this.#bytesUntilMeasure -= bytes;
     this.#storeBytes += bytes;
-    if (this.#bytesUntilLook < 0) {
+    if (this.#bytesUntilMeasure < 0) {
       this.#measure();
     }
     // A small disk can fill up before the next periodic check.
-    this.fill();
-    const isMergeDue = this.#room !== "ample" && this.#unmergedBytes >= this.plan.writeBufferBytes;
-    this.#unmergedBytes = (isMergeDue ? 0 : this.#unmergedBytes) + bytes;
-    return isMergeDue;
+    this.growBallast();
+    const isCompactionDue = this.#spaceState !== "ample" && this.#uncompactedBytes >= this.plan.writeBufferBytes;
+    this.#uncompactedBytes = (isCompactionDue ? 0 : this.#uncompactedBytes) + bytes;
+    return isCompactionDue;
   }
 
   /** Measures free space. Call it periodically, because other programs also write to the disk. */
-  look(): void {
+  checkSpace(): void {
     this.#storeBytes = bytesOfStore(this.#path, this.plan.workBytesMax);
     this.#measure();
-    if (this.#isBare && this.#isCalm) this.#giveBack();
+    if (this.#isExhausted && this.#isFreeSpaceStable) this.#releaseBallast();
   }
 
   /** Waits up to `timeoutMs` for free space and for an undersized ballast to grow. */
-  async wait(timeoutMs: number): Promise<void> {
+  async waitForSpace(timeoutMs: number): Promise<void> {
     const [filling, endMs] = [this.#filling, performance.now() + timeoutMs];
     // The last measurement may predate the batches that made the ballast grow.
     if (filling !== undefined) this.#measure();
-    if (filling !== undefined && this.#isExposed) {
+    if (filling !== undefined && this.#isAtRisk) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, timeoutMs);
         void filling.then(() => {
@@ -173,9 +176,9 @@ export class Reserve {
         });
       });
     }
-    while (this.#isShut && !this.isReady && performance.now() < endMs) {
-      await sleep(roomEveryMs);
-      this.look();
+    while (this.#isWriteBlocked && !this.isReady && performance.now() < endMs) {
+      await sleep(spacePollMs);
+      this.checkSpace();
     }
   }
 
@@ -183,23 +186,24 @@ export class Reserve {
    * Makes space for opening LevelDB and finishing its interrupted work. Waits up to `timeoutMs` for free space to stop
    * falling, then releases the ballast if space is or was insufficient. Resolves to false if there is still no space.
    */
-  async recover(timeoutMs: number, wasTooLittle: boolean): Promise<boolean> {
-    this.look();
-    for (let waitedMs = 0; waitedMs < timeoutMs && !this.#isCalm && this.#isTight; waitedMs += roomEveryMs) {
-      await sleep(roomEveryMs);
-      this.look();
+  async recover(timeoutMs: number, wasInsufficient: boolean): Promise<boolean> {
+    this.checkSpace();
+    for (let waitedMs = 0; waitedMs < timeoutMs && !this.#isFreeSpaceStable && this.#isTight; waitedMs += spacePollMs) {
+      await sleep(spacePollMs);
+      this.checkSpace();
     }
-    if (this.#isTight || wasTooLittle) this.#giveBack();
-    return !this.#isBare;
+    if (this.#isTight || wasInsufficient) this.#releaseBallast();
+    return !this.#isExhausted;
   }
 
   /**
    * Grows the ballast with the store if the disk could fill up between two checks, and recreates it after a release.
    * Failures are retried after the next check.
    */
-  fill(): void {
-    if (this.#filling !== undefined || this.#isShut || this.#freeBytes > nearBytes) return;
-    const isHeld = this.#heldBytes >= Math.min(this.#workBytes, this.#ballastBytesMax - this.plan.tableBytesMax);
+  growBallast(): void {
+    if (this.#filling !== undefined || this.#isWriteBlocked || this.#freeBytes > safeFreeBytes) return;
+    const isHeld =
+      this.#currentBallastBytes >= Math.min(this.#workBytes, this.#ballastBytesMax - this.plan.tableBytesMax);
     if (isHeld) return;
     this.#filling = this.#extendBallast()
       .catch(() => undefined)
@@ -209,8 +213,8 @@ export class Reserve {
   }
 
   /** Whether other programs could fill the disk before the ballast has grown, leaving the store unable to delete. */
-  get #isExposed(): boolean {
-    return this.#heldBytes < this.#workBytes && this.#freeBytes < exposedShare * this.#workBytes;
+  get #isAtRisk(): boolean {
+    return this.#currentBallastBytes < this.#workBytes && this.#freeBytes < safeWorkSpaceFactor * this.#workBytes;
   }
 
   /**
@@ -218,7 +222,9 @@ export class Reserve {
    * added.
    */
   get #ballastBytesMax(): number {
-    return this.#heldBytes + this.#freeBytes - (this.#isLent ? relief : 1) * this.#workBytes;
+    return (
+      this.#currentBallastBytes + this.#freeBytes - (this.#isBallastReleased ? hysteresisFactor : 1) * this.#workBytes
+    );
   }
 
   async #extendBallast(): Promise<void> {
@@ -226,23 +232,26 @@ export class Reserve {
     try {
       // Some file systems do not allocate space for zeros.
       const chunk = randomBytes(mebibyte / 4);
-      const times = this.#timesGivenBack;
+      const times = this.#releaseCount;
       // If the ballast was released meanwhile, the space is needed elsewhere.
-      while (this.#heldBytes < Math.min(this.#ballastBytes, this.#ballastBytesMax) && times === this.#timesGivenBack) {
+      while (
+        this.#currentBallastBytes < Math.min(this.#ballastBytes, this.#ballastBytesMax) &&
+        times === this.#releaseCount
+      ) {
         await file.write(chunk);
-        this.#heldBytes = fstatSync(file.fd).size;
+        this.#currentBallastBytes = fstatSync(file.fd).size;
         this.#measure();
       }
       await file.sync();
     } finally {
-      this.#heldBytes = fstatSync(file.fd).size;
+      this.#currentBallastBytes = fstatSync(file.fd).size;
       await file.close();
     }
   }
 
-  get #isCalm(): boolean {
+  get #isFreeSpaceStable(): boolean {
     const nowMs = performance.now();
-    return nowMs - this.#fellAtMs >= calmMs || nowMs - this.#noneSinceMs >= calmMsMax;
+    return nowMs - this.#fellAtMs >= stableMs || nowMs - this.#exhaustedSinceMs >= stableMsMax;
   }
 
   /** Whether free space may be less than LevelDB needs. */
@@ -250,40 +259,41 @@ export class Reserve {
     return this.#freeBytes < this.#workBytes;
   }
 
-  #giveBack(): void {
-    if (this.#heldBytes === 0) return;
-    this.#timesGivenBack++;
-    this.#isLent = true;
+  #releaseBallast(): void {
+    if (this.#currentBallastBytes === 0) return;
+    this.#releaseCount++;
+    this.#isBallastReleased = true;
     truncateSync(this.#ballast);
-    this.#heldBytes = 0;
-    this.#givenBackAtMs = performance.now();
+    this.#currentBallastBytes = 0;
+    this.#releasedAtMs = performance.now();
     this.#measure();
   }
 
   #measure(): void {
-    const { bytes, hasInodes } = freeOn(this.#path);
+    const { bytes, hasInodes } = freeSpaceOn(this.#path);
     this.#measuredAtMs = performance.now();
     if (bytes < this.#freeBytes) this.#fellAtMs = this.#measuredAtMs;
     this.#freeBytes = bytes;
     // Count the ballast at its full size, because it will be written or recreated later.
-    const neededBytes = this.#room === "ample" ? this.#workBytes + this.#ballastBytes : 2 * relief * this.#workBytes;
-    const spareBytes = bytes + this.#heldBytes - neededBytes;
+    const neededBytes =
+      this.#spaceState === "ample" ? this.#workBytes + this.#ballastBytes : 2 * hysteresisFactor * this.#workBytes;
+    const spareBytes = bytes + this.#currentBallastBytes - neededBytes;
     // Free space can drop briefly during a compaction, but a batch needs no more than this.
-    this.#isBare = !hasInodes || bytes < this.plan.tableBytesMax;
-    if (this.#isBare && !this.#isShut) this.#noneSinceMs = this.#measuredAtMs;
-    this.#isShut ||= this.#isBare;
-    this.#room = spareBytes < 0 ? "low" : "ample";
-    if (this.#room === "ample") this.#isLent = false;
-    this.#bytesUntilLook = Math.max(0, spareBytes / 4);
+    this.#isExhausted = !hasInodes || bytes < this.plan.tableBytesMax;
+    if (this.#isExhausted && !this.#isWriteBlocked) this.#exhaustedSinceMs = this.#measuredAtMs;
+    this.#isWriteBlocked ||= this.#isExhausted;
+    this.#spaceState = spareBytes < 0 ? "low" : "ample";
+    if (this.#spaceState === "ample") this.#isBallastReleased = false;
+    this.#bytesUntilMeasure = Math.max(0, spareBytes / 4);
   }
 }
 
-interface Free {
+interface FreeSpaceSample {
   readonly bytes: number;
   readonly hasInodes: boolean;
 }
 
-function freeOn(path: string): Free {
+function freeSpaceOn(path: string): FreeSpaceSample {
   const { bavail, blocks, bsize, files, ffree } = statfsSync(path);
   // Some file systems report neither blocks nor inodes.
   return {

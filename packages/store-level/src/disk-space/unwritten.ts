@@ -9,7 +9,7 @@ const pattern = /^UNWRITTEN-(\d+)$/;
  * it to the manifest on close, so the next start would see a truncated log. The marker is an empty file, because the
  * disk is usually full.
  */
-export function noteUnwritten(path: string, operations: number): void {
+export function writeFailedBatchMarker(path: string, operations: number): void {
   closeSync(openSync(join(path, `UNWRITTEN-${operations}`), "w"));
   if (process.platform === "win32") return;
   const directory = openSync(path, "r");
@@ -21,11 +21,11 @@ export function noteUnwritten(path: string, operations: number): void {
  * Returns how many operations LevelDB may have counted that never reached its log, according to the markers among
  * `names`.
  */
-export function unwrittenIn(names: readonly string[]): number {
+export function failedOperationsIn(names: readonly string[]): number {
   return Math.max(0, ...names.map((name) => Number(pattern.exec(name)?.[1] ?? 0)));
 }
 
 /** Removes the markers once LevelDB has started a new log. From then on, no operation may be missing. */
-export async function forgetUnwritten(path: string): Promise<void> {
+export async function removeFailedBatchMarkers(path: string): Promise<void> {
   for (const name of await readdir(path)) if (pattern.test(name)) await rm(join(path, name), { force: true });
 }

@@ -2,8 +2,8 @@ import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { openLevelStore } from "../index.ts";
-import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "../level-store.test-support.ts";
-import { noteUnwritten } from "../disk-space/unwritten.ts";
+import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "../level-store.test-support.ts";
+import { writeFailedBatchMarker } from "../disk-space/unwritten.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
 import { checkTable } from "./table.ts";
@@ -25,7 +25,7 @@ async function storeWithLog(): Promise<{ directory: string; log: string; records
 }
 
 /** Replaces the log with two logs, as exist while LevelDB flushes the older one to a table. */
-async function split(log: string, older: Buffer, newer: Buffer): Promise<void> {
+async function splitLog(log: string, older: Buffer, newer: Buffer): Promise<void> {
   await writeFile(log, older);
   await writeFile(log.replace(/\d{6}\.log$/, "000070.log"), newer);
 }
@@ -33,30 +33,30 @@ async function split(log: string, older: Buffer, newer: Buffer): Promise<void> {
 describe("LevelDB log verification on open", () => {
   it("accepts two consecutive logs", async () => {
     const { directory, log, records } = await storeWithLog();
-    await split(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(12)).bytes);
-    const store = storeOn(directory);
+    await splitLog(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(12)).bytes);
+    const store = createTestStore(directory);
     expect((await store.open()).sequence).toBe(batches);
     expect((await store.list(undefined, 100, 10_000)).entries).toHaveLength(batches);
   });
 
   it("rejects two logs with a batch missing between them", async () => {
     const { directory, log, records } = await storeWithLog();
-    await split(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(13)).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batches are missing");
+    await splitLog(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(13)).bytes);
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batches are missing");
   });
 
   it("rejects a torn log that is followed by a non-empty one", async () => {
     const { directory, log, records } = await storeWithLog();
     const older = writeLog(records.slice(0, 12)).bytes;
-    await split(log, older.subarray(0, older.length - 1), writeLog(records.slice(12)).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
+    await splitLog(log, older.subarray(0, older.length - 1), writeLog(records.slice(12)).bytes);
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
   });
 
   it("accepts a torn log that is followed by an empty one, as two crashes can leave", async () => {
     const { directory, log, records } = await storeWithLog();
     const older = writeLog(records).bytes;
-    await split(log, older.subarray(0, older.length - 1), Buffer.alloc(0));
-    expect((await storeOn(directory).open()).sequence).toBe(batches - 1);
+    await splitLog(log, older.subarray(0, older.length - 1), Buffer.alloc(0));
+    expect((await createTestStore(directory).open()).sequence).toBe(batches - 1);
   });
 
   it("rejects a log that ends before the manifest's last sequence number, unless a failed batch explains the gap", async () => {
@@ -65,19 +65,19 @@ describe("LevelDB log verification on open", () => {
     const manifest = join(directory, name);
     const lastSequence = Buffer.of(4, 100);
     await writeFile(manifest, writeLog([...readLogFile(name, await readFile(manifest)).records, lastSequence]).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
     // LevelDB also counts the operations of failed batches. Only a marker that covers all missing operations suffices.
-    noteUnwritten(directory, 100 - (1 + 2 * batches) - 1);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
-    noteUnwritten(directory, 100 - (1 + 2 * batches));
-    expect((await storeOn(directory).open()).sequence).toBe(batches);
+    writeFailedBatchMarker(directory, 100 - (1 + 2 * batches) - 1);
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
+    writeFailedBatchMarker(directory, 100 - (1 + 2 * batches));
+    expect((await createTestStore(directory).open()).sequence).toBe(batches);
     expect((await readdir(directory)).filter((each) => each.startsWith("UNWRITTEN"))).toEqual([]);
   });
 
   it("rejects a log whose first batch is missing", async () => {
     const { directory, log, records } = await storeWithLog();
     await writeFile(log, writeLog(records.slice(1)).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batches are missing");
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batches are missing");
   });
 
   it("ignores obsolete logs that the manifest no longer references", async () => {
@@ -86,7 +86,7 @@ describe("LevelDB log verification on open", () => {
     await store.open();
     await store.close();
     await writeFile(join(directory, "000001.log"), "what a crash left behind");
-    expect((await storeOn(directory).open()).sequence).toBe(batches);
+    expect((await createTestStore(directory).open()).sequence).toBe(batches);
   });
 });
 
@@ -105,6 +105,6 @@ describe("LevelDB table verification", () => {
     }
     expect(() => checkTable(name, bytes)).not.toThrow();
     await rm(join(directory, name));
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the table is missing");
+    expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the table is missing");
   });
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { FileDamage } from "./damage.ts";
 import { type LogContent, readLogFile } from "./log-file.ts";
 import { type Manifest, readManifest } from "./manifest.ts";
-import { unwrittenIn } from "../disk-space/unwritten.ts";
+import { failedOperationsIn } from "../disk-space/unwritten.ts";
 import { checkTable } from "./table.ts";
 
 /** The sequence number and the number of operations that precede each batch in a log. */
@@ -21,18 +21,18 @@ interface Log {
  */
 export async function checkDatabaseFiles(
   directory: string,
-  whole: ReadonlySet<string> = new Set(),
+  verified: ReadonlySet<string> = new Set(),
 ): Promise<readonly string[]> {
   const manifestFile = await readCurrent(directory);
-  const manifest = readManifest(manifestFile, await read(directory, manifestFile));
+  const manifest = readManifest(manifestFile, await readStoreFile(directory, manifestFile));
   const names = await readdir(directory);
-  const tables = await checkTables(directory, manifest, new Set(names), whole);
+  const tables = await checkTables(directory, manifest, new Set(names), verified);
   await checkLogs(directory, manifest, names);
   return tables;
 }
 
 async function readCurrent(directory: string): Promise<string> {
-  const current = (await read(directory, "CURRENT")).toString("latin1");
+  const current = (await readStoreFile(directory, "CURRENT")).toString("latin1");
   if (!/^MANIFEST-\d{6,}\n$/.test(current))
     throw new FileDamage("CURRENT", "it does not contain the name of a manifest file");
   return current.trimEnd();
@@ -42,7 +42,7 @@ async function checkTables(
   directory: string,
   manifest: Manifest,
   names: ReadonlySet<string>,
-  whole: ReadonlySet<string>,
+  verified: ReadonlySet<string>,
 ): Promise<readonly string[]> {
   const tables: string[] = [];
   for (const [number, size] of manifest.tables) {
@@ -50,8 +50,8 @@ async function checkTables(
     const file = candidates.find((name) => names.has(name));
     if (file === undefined) throw new FileDamage(fileName(number, "ldb"), "the table is missing");
     tables.push(file);
-    if (whole.has(file)) continue;
-    const bytes = await read(directory, file);
+    if (verified.has(file)) continue;
+    const bytes = await readStoreFile(directory, file);
     if (bytes.length !== size) throw new FileDamage(file, `expected ${size} bytes, found ${bytes.length}`);
     checkTable(file, bytes);
   }
@@ -72,7 +72,7 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
   let expected: number | undefined;
   for (const number of numbers) {
     const file = fileName(number, "log");
-    const content = readLogFile(file, await read(directory, file));
+    const content = readLogFile(file, await readStoreFile(directory, file));
     const isUnused = content.records.length === 0 && content.tornAt === undefined;
     // LevelDB starts a log only after the previous one is synced. A restart also starts one, which may be empty.
     if (previous?.content.tornAt !== undefined && !isUnused)
@@ -80,7 +80,7 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
     expected = checkBatches({ file, content }, expected, manifest);
     if (!isUnused) previous = { file, content };
   }
-  if (expected !== undefined && expected + unwrittenIn(names) <= manifest.lastSequence) {
+  if (expected !== undefined && expected + failedOperationsIn(names) <= manifest.lastSequence) {
     throw new FileDamage(previous?.file ?? "", "the file is truncated");
   }
 }
@@ -98,7 +98,7 @@ function checkBatches({ file, content }: Log, start: number | undefined, manifes
   return expected;
 }
 
-async function read(directory: string, file: string): Promise<Buffer> {
+async function readStoreFile(directory: string, file: string): Promise<Buffer> {
   try {
     return await readFile(join(directory, file));
   } catch (error) {

@@ -14,9 +14,9 @@ export function writeLog(payloads: readonly Buffer[]): { readonly bytes: Buffer;
   for (const payload of payloads) {
     let left = payload;
     for (let isFirst = true; ; isFirst = false) {
-      const room = blockBytes - (at % blockBytes);
-      if (room < 7) push(Buffer.alloc(room));
-      const part = left.subarray(0, (room < 7 ? blockBytes : room) - 7);
+      const freeInBlock = blockBytes - (at % blockBytes);
+      if (freeInBlock < 7) push(Buffer.alloc(freeInBlock));
+      const part = left.subarray(0, (freeInBlock < 7 ? blockBytes : freeInBlock) - 7);
       left = left.subarray(part.length);
       const isLast = left.length === 0;
       push(physicalRecord(isFirst ? (isLast ? 1 : 2) : isLast ? 4 : 3, part));

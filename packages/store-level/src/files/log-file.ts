@@ -59,12 +59,12 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
 
 /** Returns the physical record at an offset, or undefined if it is not valid. */
 function readFragment(bytes: Buffer, at: number): Fragment | undefined {
-  const roomInBlock = blockBytes - (at % blockBytes);
-  if (roomInBlock < headerBytes || at + headerBytes > bytes.length) return undefined;
+  const freeInBlock = blockBytes - (at % blockBytes);
+  if (freeInBlock < headerBytes || at + headerBytes > bytes.length) return undefined;
   const length = bytes.readUInt16LE(at + 4);
   const type = bytes[at + 6] as number;
   const end = at + headerBytes + length;
-  if (type < full || type > last || headerBytes + length > roomInBlock || end > bytes.length) return undefined;
+  if (type < full || type > last || headerBytes + length > freeInBlock || end > bytes.length) return undefined;
   // The checksum covers the type and the payload.
   if (unmask(bytes.readUInt32LE(at)) !== crc32c(bytes, at + 6, end)) return undefined;
   return { type, payload: bytes.subarray(at + headerBytes, end), end };
@@ -72,8 +72,8 @@ function readFragment(bytes: Buffer, at: number): Fragment | undefined {
 
 /** A block's last few bytes are padding when no header fits into them. */
 function skipTrailer(at: number): number {
-  const roomInBlock = blockBytes - (at % blockBytes);
-  return roomInBlock < headerBytes ? at + roomInBlock : at;
+  const freeInBlock = blockBytes - (at % blockBytes);
+  return freeInBlock < headerBytes ? at + freeInBlock : at;
 }
 
 /**

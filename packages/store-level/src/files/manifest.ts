@@ -42,7 +42,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
     const tag = reader.varint();
     switch (tag) {
       case 1: {
-        const name = reader.run().toString("latin1");
+        const name = reader.lengthPrefixed().toString("latin1");
         if (name !== comparator) throw new ForeignDatabase(`it uses the key comparator ${JSON.stringify(name)}`);
         break;
       }
@@ -58,7 +58,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         break;
       case 5: // Where the next compaction of a level starts.
         reader.varint();
-        reader.run();
+        reader.lengthPrefixed();
         break;
       case 6:
         reader.varint();
@@ -77,6 +77,6 @@ function applyNewTable(draft: Draft, reader: ByteReader): void {
   reader.varint();
   const number = reader.varint();
   draft.tables.set(number, reader.varint());
-  reader.run();
-  reader.run();
+  reader.lengthPrefixed();
+  reader.lengthPrefixed();
 }

@@ -1,23 +1,23 @@
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { batchOf, present, registerAt, scratchDirectory, storeOn } from "../level-store.test-support.ts";
+import { batchOf, requireDefined, registerAt, scratchDirectory, createTestStore } from "../level-store.test-support.ts";
 import { Scrubber } from "./scrubber.ts";
 
 /** A closed store with two tables. */
 async function storeOfTables(): Promise<{ readonly directory: string; readonly tables: readonly [string, string] }> {
   const directory = await scratchDirectory();
   for (let number = 1; number <= 3; number++) {
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     await store.write(batchOf([[`key ${number}`, registerAt(number, 300_000)]], number));
     await store.close();
   }
   const [first, second] = (await readdir(directory)).filter((name) => name.endsWith(".ldb")).toSorted();
-  return { directory, tables: [present(first), present(second)] };
+  return { directory, tables: [requireDefined(first), requireDefined(second)] };
 }
 
-async function flip(file: string): Promise<void> {
+async function flipBit(file: string): Promise<void> {
   const bytes = await readFile(file);
   bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 1;
   await writeFile(file, bytes);
@@ -28,22 +28,22 @@ describe("Scrubber", () => {
     const { directory, tables } = await storeOfTables();
     const scrubber = new Scrubber(directory, tables);
     for (let turn = 0; turn < 5; turn++) await scrubber.checkNext();
-    await flip(join(directory, tables[1]));
-    const turns = async () => {
+    await flipBit(join(directory, tables[1]));
+    const checkAllTables = async () => {
       for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
     };
-    await expect(turns()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
+    await expect(checkAllTables()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
   });
 
   it("ignores errors in a table until it has passed once, because LevelDB may still be writing it", async () => {
     const { directory, tables } = await storeOfTables();
-    const whole = await readFile(join(directory, tables[1]));
-    await writeFile(join(directory, tables[1]), whole.subarray(0, 1000));
+    const original = await readFile(join(directory, tables[1]));
+    await writeFile(join(directory, tables[1]), original.subarray(0, 1000));
     const scrubber = new Scrubber(directory, [tables[0]]);
     for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
-    await writeFile(join(directory, tables[1]), whole);
+    await writeFile(join(directory, tables[1]), original);
     for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
-    await flip(join(directory, tables[1]));
+    await flipBit(join(directory, tables[1]));
     await expect(scrubber.checkNext().then(() => scrubber.checkNext())).rejects.toMatchObject({ file: tables[1] });
   });
 });

@@ -12,25 +12,25 @@ const everyMs = 60_000;
 export class Scrubber {
   readonly #path: string;
   /** The tables that have passed a check. Any other may be one that LevelDB is still writing. */
-  readonly #whole: Set<string>;
+  readonly #verified: Set<string>;
   #last = 0;
   #dueMs = performance.now() + everyMs;
 
-  constructor(path: string, whole: Iterable<string>) {
+  constructor(path: string, verified: Iterable<string>) {
     this.#path = path;
-    this.#whole = new Set(whole);
+    this.#verified = new Set(verified);
   }
 
   /** Checks the next table if it is due. Call it periodically. */
-  async goOn(): Promise<void> {
+  async checkIfDue(): Promise<void> {
     if (performance.now() < this.#dueMs) return;
     await this.checkNext();
     this.#dueMs = performance.now() + everyMs;
   }
 
   /** The tables that have passed a check. */
-  get whole(): ReadonlySet<string> {
-    return this.#whole;
+  get verified(): ReadonlySet<string> {
+    return this.#verified;
   }
 
   /** Checks the next table. Rejects with a FileDamage if a previously valid table is now corrupt. */
@@ -40,7 +40,7 @@ export class Scrubber {
       if (/^\d{6,}\.(ldb|sst)$/.test(name)) numbers.set(Number.parseInt(name, 10), name);
     }
     const present = new Set(numbers.values());
-    for (const name of this.#whole) if (!present.has(name)) this.#whole.delete(name);
+    for (const name of this.#verified) if (!present.has(name)) this.#verified.delete(name);
     const later = [...numbers.keys()].filter((number) => number > this.#last);
     // Start over after the last table.
     this.#last = later.length === 0 ? 0 : Math.min(...later);
@@ -57,9 +57,9 @@ export class Scrubber {
     if (bytes === undefined) return;
     try {
       for (const _ of checkTableInSteps(file, bytes)) await new Promise((resolve) => setImmediate(resolve));
-      this.#whole.add(file);
+      this.#verified.add(file);
     } catch (error) {
-      if (this.#whole.has(file)) throw error;
+      if (this.#verified.has(file)) throw error;
     }
   }
 }

@@ -51,7 +51,7 @@ export class ByteReader {
   }
 
   /** Reads a length-prefixed byte string. */
-  run(): Buffer {
+  lengthPrefixed(): Buffer {
     return this.take(this.varint());
   }
 

@@ -32,25 +32,25 @@ export const eraseBatchMax = 1000;
 export async function readHead(database: Database, directory: string): Promise<OpenedStore> {
   const record = await database.get(formatKey);
   if (record === undefined) {
-    await refuseUnformatted(database, directory);
-    return await format(database, drawBinding());
+    await assertEmptyIfUnformatted(database, directory);
+    return await formatDatabase(database, generateBindingId());
   }
-  const { binding, erasing, level } = decoded(
+  const { binding, erasing, level } = decodeOrThrow(
     directory,
     () => "the format record",
     () => decodeFormat(record),
   );
   // A crash interrupted an erase. Finish it, so that the erase is atomic.
-  if (erasing) return await eraseAll(database, drawBinding());
+  if (erasing) return await eraseAll(database, generateBindingId());
   const codec = new RecordCodec(binding);
   const last = await readRing(database, directory, codec);
-  if (last === undefined) await refuseWithoutRing(database, directory);
+  if (last === undefined) await assertEmptyIfNoBatches(database, directory);
   const meta = await readMeta(database, directory, codec);
   return { codec, head: { ...(last ?? { sequence: 0, registers: 0, counter: 0 }), meta, ...levelFields(level) } };
 }
 
 /** Generates the random binding id that is mixed into a store's checksums, and so ties its records to it. */
-export function drawBinding(): Buffer {
+export function generateBindingId(): Buffer {
   return randomBytes(bindingBytes);
 }
 
@@ -69,11 +69,11 @@ export async function eraseAll(database: Database, binding: Buffer): Promise<Ope
       { sync: true },
     );
   }
-  return await format(database, binding);
+  return await formatDatabase(database, binding);
 }
 
 /** Runs a decoder, and converts its errors to a {@link StoreError} that names the record. */
-export function decoded<Content>(directory: string, itemOf: () => string, decode: () => Content): Content {
+export function decodeOrThrow<Content>(directory: string, itemOf: () => string, decode: () => Content): Content {
   try {
     return decode();
   } catch (error) {
@@ -90,17 +90,17 @@ export function decoded<Content>(directory: string, itemOf: () => string, decode
 }
 
 /** Returns the LevelDB key range of one record kind. */
-export function rangeOf(kind: number): { readonly gte: Buffer; readonly lt: Buffer } {
+export function keyRangeOfKind(kind: number): { readonly gte: Buffer; readonly lt: Buffer } {
   return { gte: Buffer.of(kind), lt: Buffer.of(kind + 1) };
 }
 
-async function format(database: Database, binding: Buffer): Promise<OpenedStore> {
+async function formatDatabase(database: Database, binding: Buffer): Promise<OpenedStore> {
   const value = encodeFormat({ binding, erasing: false, level: 1 });
   await database.batch([{ type: "put", key: formatKey, value }], { sync: true });
   return { codec: new RecordCodec(binding), head: { sequence: 0, registers: 0, counter: 0, meta: new Map() } };
 }
 
-async function refuseUnformatted(database: Database, directory: string): Promise<void> {
+async function assertEmptyIfUnformatted(database: Database, directory: string): Promise<void> {
   const [first] = await database.keys({ limit: 1 }).all();
   if (first === undefined) return;
   const kind = first[0];
@@ -111,7 +111,7 @@ async function refuseUnformatted(database: Database, directory: string): Promise
   throw new StoreError(directory, problem);
 }
 
-async function refuseWithoutRing(database: Database, directory: string): Promise<void> {
+async function assertEmptyIfNoBatches(database: Database, directory: string): Promise<void> {
   const [stray] = await database.keys({ gt: formatKey, limit: 1 }).all();
   if (stray === undefined) return;
   const what = "The records of the latest write batches are missing, but data or metadata records exist";
@@ -123,9 +123,9 @@ async function refuseWithoutRing(database: Database, directory: string): Promise
  * Undefined if no batch has been written.
  */
 async function readRing(database: Database, directory: string, codec: RecordCodec): Promise<RingRecord | undefined> {
-  const entries = await database.iterator(rangeOf(kinds.ring)).all();
+  const entries = await database.iterator(keyRangeOfKind(kinds.ring)).all();
   const ring = entries.map(([key, value]) =>
-    decoded(
+    decodeOrThrow(
       directory,
       () => `batch sequence record ${key[1]}`,
       () => codec.decodeRing(key, value),
@@ -149,11 +149,11 @@ async function readMeta(
   codec: RecordCodec,
 ): Promise<ReadonlyMap<string, Uint8Array>> {
   const meta = new Map<string, Uint8Array>();
-  for await (const [key, value] of database.iterator(rangeOf(kinds.meta))) {
+  for await (const [key, value] of database.iterator(keyRangeOfKind(kinds.meta))) {
     const name = textOf(key);
     meta.set(
       name,
-      decoded(
+      decodeOrThrow(
         directory,
         () => `meta record ${JSON.stringify(name)}`,
         () => codec.decodeMeta(key, value),

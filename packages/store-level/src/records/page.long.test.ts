@@ -8,7 +8,7 @@ import {
   runNode,
   scratchDirectory,
   storeErrorOf,
-  storeOn,
+  createTestStore,
   withDatabase,
 } from "../level-store.test-support.ts";
 
@@ -38,7 +38,11 @@ async function storeOfTables(): Promise<string> {
 }
 
 /** Lists a store in a process that is out of file descriptors, and frees some after `freedAfterMs` if that is set. */
-async function listWithout(directory: string, bytesMax: number, freedAfterMs: number | undefined): Promise<string> {
+async function listWithoutDescriptors(
+  directory: string,
+  bytesMax: number,
+  freedAfterMs: number | undefined,
+): Promise<string> {
   const run = runNode(
     `
     import { closeSync, openSync } from "node:fs";
@@ -78,11 +82,11 @@ describe("listing while the process is out of file descriptors", { timeout: 30_0
     ["one page", 100_000_000],
     ["several size-limited pages", 500_000],
   ])("returns all keys once descriptors are available again: %s", async (_what, bytesMax) => {
-    expect(await listWithout(await storeOfTables(), bytesMax, 300)).toBe(String(10 * batches));
+    expect(await listWithoutDescriptors(await storeOfTables(), bytesMax, 300)).toBe(String(10 * batches));
   });
 
   it("fails rather than omitting keys if no descriptor becomes available", async () => {
-    expect(await listWithout(await storeOfTables(), 500_000, undefined)).toBe("FAILED");
+    expect(await listWithoutDescriptors(await storeOfTables(), 500_000, undefined)).toBe("FAILED");
   });
 });
 
@@ -92,7 +96,7 @@ describe("listing after a table file was deleted", () => {
     ["DISPLACED", "every table and the LOCK file", (tables: readonly string[]) => [...tables, "LOCK"]],
   ])("fails with %s after the deletion of %s", async (code, _what, lost) => {
     const directory = await storeOfTables();
-    const store = storeOn(directory);
+    const store = createTestStore(directory);
     await store.open();
     const tables = (await readdir(directory)).filter((name) => name.endsWith(".ldb")).toSorted();
     for (const name of lost(tables)) await rm(join(directory, name));

@@ -1,6 +1,6 @@
 import type { Register, StorePage } from "@quorate/replica";
 import { assertCount } from "./assert-count.ts";
-import { type Database, rangeOf } from "./head.ts";
+import { type Database, keyRangeOfKind } from "./head.ts";
 import { keysAsText, kinds, textKey, textOf } from "./record.ts";
 
 /** The number of bytes that LevelDB returns per call while a page is read. */
@@ -18,7 +18,7 @@ export interface PageRange {
 
 /** Returns the key range of the registers above `after` and below `end`. An undefined bound is open. */
 export function rangeAbove(after: string | undefined, end: string | undefined): PageRange {
-  const { gte, lt: last } = rangeOf(kinds.register);
+  const { gte, lt: last } = keyRangeOfKind(kinds.register);
   const lt = end === undefined ? last : textKey(kinds.register, end);
   return after === undefined ? { gte, lt } : { gt: textKey(kinds.register, after), lt };
 }
@@ -54,7 +54,7 @@ export async function readPage(
         bytes += Buffer.byteLength(key) + record.length;
         const isFull = entries.length === entriesMax || bytes > bytesMax;
         if (isFull && entries.length > 0) {
-          await proveWhole(iterator, range);
+          await assertNothingSkipped(iterator, range);
           return { entries, last: false };
         }
         entries.push([key, decode(key, record)]);
@@ -72,7 +72,7 @@ export async function readLastKeys(
   end: string | undefined,
   limit: number,
 ): Promise<readonly string[]> {
-  const lt = end === undefined ? rangeOf(kinds.register).lt : textKey(kinds.register, end);
+  const lt = end === undefined ? keyRangeOfKind(kinds.register).lt : textKey(kinds.register, end);
   const keys = await database.keys({ gte: textKey(kinds.register, from), lt, reverse: true, limit }).all();
   return keys.map(textOf);
 }
@@ -81,7 +81,7 @@ export async function readLastKeys(
  * Rejects if the iterator skipped data. LevelDB skips a table that it cannot open or read, and reports the error only
  * when the iterator ends, so this seeks to the end.
  */
-async function proveWhole(
+async function assertNothingSkipped(
   iterator: Pick<ReturnType<Database["iterator"]>, "seek" | "nextv">,
   { lt }: PageRange,
 ): Promise<void> {

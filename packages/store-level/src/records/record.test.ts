@@ -90,7 +90,7 @@ describe("record encoding", () => {
     const later = Buffer.from(record);
     later[0] = 3;
     expect(() => decodeFormat(later)).toThrow(DecodeError);
-    expect(() => decodeFormat(resealed(later))).toThrow(UnknownVersion);
+    expect(() => decodeFormat(withValidChecksum(later))).toThrow(UnknownVersion);
   });
 
   it("stores a format level above 1 in a record version that release 0.1.0 rejects", () => {
@@ -131,7 +131,7 @@ describe("varints", () => {
 });
 
 /** Recomputes the checksum of a modified format record. */
-function resealed(record: Buffer): Buffer {
+function withValidChecksum(record: Buffer): Buffer {
   const content = record.subarray(0, record.length - 4);
   record.writeUInt32LE(crc32(Buffer.concat([formatKey, content])), content.length);
   return record;

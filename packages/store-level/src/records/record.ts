@@ -91,20 +91,20 @@ export const keysAsText: {
 /** Encodes the format record. It contains the binding id, so its own checksum does not depend on that id. */
 export function encodeFormat({ binding, erasing, level }: FormatRecord): Buffer {
   const isLeveled = level > 1;
-  const record = allocate(1 + bindingBytes + (isLeveled ? varintLength(level) : 0));
+  const record = allocateRecord(1 + bindingBytes + (isLeveled ? varintLength(level) : 0));
   record[1] = erasing ? 1 : 0;
   binding.copy(record, 2);
   if (isLeveled) {
     record[0] = leveledVersion;
     writeVarint(record, level, 2 + bindingBytes);
   }
-  return seal(formatKey, record, 0);
+  return writeChecksum(formatKey, record, 0);
 }
 
 /** Decodes the format record. Throws DecodeError or {@link UnknownVersion}. */
 export function decodeFormat(record: Buffer): FormatRecord {
   const isLeveled = record[0] === leveledVersion;
-  const reader = unseal(record, crc32(formatKey), isLeveled ? leveledVersion : version);
+  const reader = verifyChecksum(record, crc32(formatKey), isLeveled ? leveledVersion : version);
   const state = reader.byte();
   if (state > 1) throw new DecodeError(`invalid state byte ${state} in the format record`);
   const binding = Buffer.from(reader.take(bindingBytes));
@@ -132,46 +132,46 @@ export class RecordCodec {
   }
 
   encodeRing({ sequence, registers, counter }: RingRecord): Buffer {
-    const record = allocate(varintLength(sequence) + varintLength(registers) + varintLength(counter));
+    const record = allocateRecord(varintLength(sequence) + varintLength(registers) + varintLength(counter));
     writeVarint(record, counter, writeVarint(record, registers, writeVarint(record, sequence, 1)));
-    return seal(ringKey(sequence), record, this.#seed);
+    return writeChecksum(ringKey(sequence), record, this.#seed);
   }
 
   decodeRing(key: Buffer, record: Buffer): RingRecord {
-    const reader = unseal(record, crc32(key, this.#seed));
+    const reader = verifyChecksum(record, crc32(key, this.#seed));
     const ring = { sequence: reader.varint(), registers: reader.varint(), counter: reader.varint() };
     reader.end();
     return ring;
   }
 
   encodeMeta(key: Buffer, value: Uint8Array): Buffer {
-    const record = allocate(value.length);
+    const record = allocateRecord(value.length);
     record.set(value, 1);
-    return seal(key, record, this.#seed);
+    return writeChecksum(key, record, this.#seed);
   }
 
   decodeMeta(key: Buffer, record: Buffer): Uint8Array {
-    return plain(unseal(record, crc32(key, this.#seed)).rest());
+    return toPlainBytes(verifyChecksum(record, crc32(key, this.#seed)).rest());
   }
 
   encodeRegister(key: Buffer, { promised, accepted, value }: Register): Buffer {
     const isSame = promised.proposer === accepted.proposer;
     const valueBytes = value?.length ?? 0;
-    const record = allocate(1 + ballotLength(promised, false) + ballotLength(accepted, isSame) + valueBytes);
+    const record = allocateRecord(1 + ballotLength(promised, false) + ballotLength(accepted, isSame) + valueBytes);
     record[1] = (value === undefined ? 0 : hasValue) | (isSame ? sameProposer : 0);
-    const behindBallots = writeBallot(record, accepted, isSame, writeBallot(record, promised, false, 2));
-    if (value !== undefined) record.set(value, behindBallots);
-    return seal(key, record, this.#seed);
+    const valueOffset = writeBallot(record, accepted, isSame, writeBallot(record, promised, false, 2));
+    if (value !== undefined) record.set(value, valueOffset);
+    return writeChecksum(key, record, this.#seed);
   }
 
   /** Takes the register's key as a string, because listings do not have the LevelDB key as bytes. */
   decodeRegister(name: string, record: Buffer): Register {
-    const reader = unseal(record, crc32(name, this.#registerSeed));
+    const reader = verifyChecksum(record, crc32(name, this.#registerSeed));
     const flags = reader.byte();
     if (flags > (hasValue | sameProposer)) throw new DecodeError(`invalid record flags ${flags}`);
     const promised = readBallot(reader, undefined);
     const accepted = readBallot(reader, (flags & sameProposer) === 0 ? undefined : promised);
-    const value = (flags & hasValue) === 0 ? undefined : plain(reader.rest());
+    const value = (flags & hasValue) === 0 ? undefined : toPlainBytes(reader.rest());
     reader.end();
     return { promised, accepted, value };
   }
@@ -188,9 +188,9 @@ function writeBallot(record: Buffer, ballot: Ballot, withoutProposer: boolean, o
   const at = writeVarint(record, ballot.counter, writeVarint(record, ballot.epoch, offset));
   if (withoutProposer) return at;
   const proposer = bytesOfProposer(ballot.proposer);
-  const behindLength = writeVarint(record, proposer.length, at);
-  record.set(proposer, behindLength);
-  return behindLength + proposer.length;
+  const proposerOffset = writeVarint(record, proposer.length, at);
+  record.set(proposer, proposerOffset);
+  return proposerOffset + proposer.length;
 }
 
 /** The proposer that was encoded last. Consecutive registers nearly always have the same one. */
@@ -204,25 +204,25 @@ function bytesOfProposer(text: string): Buffer {
 function readBallot(reader: ByteReader, proposerOf: Ballot | undefined): Ballot {
   const epoch = reader.varint();
   const counter = reader.varint();
-  const proposer = proposerOf?.proposer ?? (reader.run().toString("utf8") as Ballot["proposer"]);
+  const proposer = proposerOf?.proposer ?? (reader.lengthPrefixed().toString("utf8") as Ballot["proposer"]);
   return { epoch, counter, proposer };
 }
 
 /** Allocates a record with space for the leading version and the trailing checksum. */
-function allocate(contentBytes: number): Buffer {
+function allocateRecord(contentBytes: number): Buffer {
   const record = Buffer.allocUnsafe(1 + contentBytes + checksumBytes);
   record[0] = version;
   return record;
 }
 
-function seal(key: Buffer, record: Buffer, seed: number): Buffer {
+function writeChecksum(key: Buffer, record: Buffer, seed: number): Buffer {
   const content = new Uint8Array(record.buffer, record.byteOffset, record.length - checksumBytes);
   record.writeUInt32LE(crc32(content, crc32(key, seed)), content.length);
   return record;
 }
 
 /** Verifies a record, starting from the checksum of its key, and returns a reader positioned after the version. */
-function unseal(record: Buffer, keyChecksum: number, known: number = version): ByteReader {
+function verifyChecksum(record: Buffer, keyChecksum: number, known: number = version): ByteReader {
   const contentBytes = record.length - checksumBytes;
   if (contentBytes < 1) throw new DecodeError(`the record is too short (${record.length} bytes)`);
   const checksum = crc32(record.subarray(0, contentBytes), keyChecksum);
@@ -232,6 +232,6 @@ function unseal(record: Buffer, keyChecksum: number, known: number = version): B
 }
 
 /** Returns a plain Uint8Array, because a Buffer compares and serializes differently. */
-function plain(bytes: Buffer): Uint8Array {
+function toPlainBytes(bytes: Buffer): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }

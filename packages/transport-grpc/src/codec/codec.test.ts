@@ -11,7 +11,7 @@ import { encodeFrame } from "./encode.ts";
 const wire = services.Peer.Exchange;
 
 /** Serializes a frame without validation, as a faulty sender might. */
-function bytesOf(frame: WireFrame): Buffer {
+function serializeRawFrame(frame: WireFrame): Buffer {
   return wire.requestSerialize(frame);
 }
 
@@ -21,13 +21,13 @@ const absent = { epochs: [0], counters: [0], proposers: [0] };
 const member = { name: "n1", storeId: "s1", peerUrl: "http://a:1" };
 
 /** Overwrites the first byte of `text` in `bytes` with one that is invalid in UTF-8. */
-function notUtf8(bytes: Buffer, text: string): Buffer {
+function withInvalidUtf8(bytes: Buffer, text: string): Buffer {
   bytes[bytes.indexOf(text)] = 0xff;
   return bytes;
 }
 
-function around(message: PeerMessage): Buffer {
-  return bytesOf({ processes: ["p"], messages: [message] });
+function frameBytesWith(message: PeerMessage): Buffer {
+  return serializeRawFrame({ processes: ["p"], messages: [message] });
 }
 
 describe("peer frame codec", () => {
@@ -54,8 +54,8 @@ describe("peer frame codec", () => {
   it("encodes a process id once in the process table, however many ballots refer to it", () => {
     const one = encodeFrame(frameWith(sampleMessages.slice(0, 1)));
     const many = encodeFrame(frameWith(Array.from({ length: 100 }, () => sampleMessages.slice(0, 1)).flat()));
-    expect(occurrences(one, "0123456789abcdef")).toBe(2);
-    expect(occurrences(many, "0123456789abcdef")).toBe(2);
+    expect(countOccurrences(one, "0123456789abcdef")).toBe(2);
+    expect(countOccurrences(many, "0123456789abcdef")).toBe(2);
   });
 
   it("encodes consecutive accepts and their responses compactly, and round-trips them", () => {
@@ -66,12 +66,12 @@ describe("peer frame codec", () => {
       const value = Uint8Array.of(index);
       return { kind: "question", attempt: 5 + index, body: { kind: "accept", key: `k${index}`, ballot, value, next } };
     });
-    const answers = messages.map(({ attempt }): Message => {
+    const responses = messages.map(({ attempt }): Message => {
       return { kind: "answer", attempt, process: proposer, body: { kind: "accepted", nextPromised: attempt < 80 } };
     });
     for (const [sent, bytesMax] of [
       [messages, 2_000],
-      [answers, 200],
+      [responses, 200],
     ] as const) {
       const bytes = encodeFrame(frameWith(sent));
       expect(bytes.length).toBeLessThan(bytesMax);
@@ -80,7 +80,7 @@ describe("peer frame codec", () => {
   });
 
   it("preserves attempt numbers, processes and ballots of messages that cannot share a run", () => {
-    const answer = (attempt: number, process: string): Message => {
+    const response = (attempt: number, process: string): Message => {
       return {
         kind: "answer",
         attempt,
@@ -93,14 +93,21 @@ describe("peer frame codec", () => {
       const body = { kind: "accept", key: "k", ballot, value: Uint8Array.of(1), next: undefined } as const;
       return { kind: "question", attempt, body };
     };
-    const answers = [answer(5, "p"), answer(6, "p"), answer(8, "p"), answer(9, "q"), answer(10, "p"), answer(10, "p")];
+    const responses = [
+      response(5, "p"),
+      response(6, "p"),
+      response(8, "p"),
+      response(9, "q"),
+      response(10, "p"),
+      response(10, "p"),
+    ];
     const confirm = (attempt: number, epoch: number, proposer: string): Message => {
       const ballot = { epoch, counter: attempt, proposer: proposer as ProposerId };
       return { kind: "question", attempt, body: { kind: "confirm", key: `k${attempt}`, ballot } };
     };
     const confirms = [confirm(1, 3, "p"), confirm(2, 3, "p"), confirm(3, 4, "p"), confirm(4, 4, "q")];
     const accepts = [accept(5, 3, "p"), accept(6, 4, "p"), accept(7, 4, "q"), accept(9, 4, "q"), accept(8, 4, "q")];
-    const frame = frameWith([...answers, ...accepts, ...confirms]);
+    const frame = frameWith([...responses, ...accepts, ...confirms]);
     expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
   });
 
@@ -132,9 +139,9 @@ describe("peer frame codec", () => {
 
 describe("decoding a frame from a later protocol version", () => {
   /** Encodes a message with an attempt number, a process index, and a one-byte body in the unknown field 103. */
-  const later = (attempt: number, process: number): Buffer => {
+  const unknownMessageBytes = (attempt: number, process: number): Buffer => {
     const message = Buffer.concat([
-      bytesOf({ messages: [{ attempt, process }] }).subarray(2),
+      serializeRawFrame({ messages: [{ attempt, process }] }).subarray(2),
       Buffer.of(0xba, 0x06, 1, 1),
     ]);
     return Buffer.concat([Buffer.of(0x5a, message.length), message]);
@@ -142,58 +149,74 @@ describe("decoding a frame from a later protocol version", () => {
 
   it("skips unknown messages, and records the attempt numbers of the unknown requests", () => {
     const frame = frameWith(sampleMessages);
-    const bytes = Buffer.concat([encodeFrame(frame), later(77, 0), later(78, 1), later(79, 0)]);
+    const bytes = Buffer.concat([
+      encodeFrame(frame),
+      unknownMessageBytes(77, 0),
+      unknownMessageBytes(78, 1),
+      unknownMessageBytes(79, 0),
+    ]);
     expect(decodeFrame(bytes)).toStrictEqual({ ...frame, unread: [77, 79] });
-    expect(() => decodeFrame(later(1.5, 0))).toThrow("must be an integer");
-    expect(() => decodeFrame(Buffer.concat(Array.from({ length: 65_537 }, () => later(1, 0))))).toThrow("65536");
+    expect(() => decodeFrame(unknownMessageBytes(1.5, 0))).toThrow("must be an integer");
+    expect(() => decodeFrame(Buffer.concat(Array.from({ length: 65_537 }, () => unknownMessageBytes(1, 0))))).toThrow(
+      "65536",
+    );
   });
 });
 
 describe("decoding a malformed frame", () => {
   const link = { configuration: { epoch: 1, id: "i", stable: { members: [member] } }, ballot };
-  const configuration = (own: object) => around({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
-  const whole = "must be an integer";
-  const limits = "out of range";
+  const configuration = (own: object) =>
+    frameBytesWith({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
+  const notInteger = "must be an integer";
+  const outOfRange = "out of range";
   const cases: readonly (readonly [fault: string, bytes: Buffer, message: string])[] = [
-    ["a fractional epoch", bytesOf({ epoch: 1.5 }), whole],
-    ["a negative durable batch number", bytesOf({ durable: -1 }), whole],
-    ["an epoch that is NaN", bytesOf({ epoch: Number.NaN }), whole],
-    ["an attempt above the safe integers", around({ attempt: 2 ** 53, probe: {} }), whole],
-    ["a message without a body", around({ attempt: 1 }), "no body"],
+    ["a fractional epoch", serializeRawFrame({ epoch: 1.5 }), notInteger],
+    ["a negative durable batch number", serializeRawFrame({ durable: -1 }), notInteger],
+    ["an epoch that is NaN", serializeRawFrame({ epoch: Number.NaN }), notInteger],
+    ["an attempt above the safe integers", frameBytesWith({ attempt: 2 ** 53, probe: {} }), notInteger],
+    ["a message without a body", frameBytesWith({ attempt: 1 }), "no body"],
     [
       "a message with two bodies of a later version",
       Buffer.of(0x5a, 8, 0xba, 0x06, 1, 1, 0xba, 0x06, 1, 1),
       "two bodies",
     ],
-    ["a prepare without a ballot", around({ prepare: { key: "k" } }), 'field "ballot"'],
-    ["a collect request without a ballot", around({ collect: { key: "k" } }), 'field "ballot"'],
-    ["an accept without a ballot", around({ accept: { keys: ["k"] } }), "a per-message field has 0 entries"],
-    ["a read response without a ballot", around({ observed: { epochs: [1] } }), "a per-message field has 0 entries"],
-    ["a confirmation without a ballot", around({ confirm: { keys: ["k"] } }), "a per-message field has 0 entries"],
-    ["an accepted count above the message limit", around({ accepted: { count: 2 ** 31 } }), "at most 65536"],
-    ["a confirmed count above the message limit", around({ confirmed: 2 ** 31 }), "at most 65536"],
+    ["a prepare without a ballot", frameBytesWith({ prepare: { key: "k" } }), 'field "ballot"'],
+    ["a collect request without a ballot", frameBytesWith({ collect: { key: "k" } }), 'field "ballot"'],
+    ["an accept without a ballot", frameBytesWith({ accept: { keys: ["k"] } }), "a per-message field has 0 entries"],
+    [
+      "a read response without a ballot",
+      frameBytesWith({ observed: { epochs: [1] } }),
+      "a per-message field has 0 entries",
+    ],
+    [
+      "a confirmation without a ballot",
+      frameBytesWith({ confirm: { keys: ["k"] } }),
+      "a per-message field has 0 entries",
+    ],
+    ["an accepted count above the message limit", frameBytesWith({ accepted: { count: 2 ** 31 } }), "at most 65536"],
+    ["a confirmed count above the message limit", frameBytesWith({ confirmed: 2 ** 31 }), "at most 65536"],
     ["a message with two bodies", Buffer.of(0x5a, 6, 0x98, 0x02, 1, 0x98, 0x02, 1), "two bodies"],
-    ["a counter above 2^52", around({ conflict: { ...ballot, counter: 2 ** 52 + 1 } }), limits],
-    ["a fractional counter", around({ conflict: { ...ballot, counter: 0.5 } }), limits],
+    ["a counter above 2^52", frameBytesWith({ conflict: { ...ballot, counter: 2 ** 52 + 1 } }), outOfRange],
+    ["a fractional counter", frameBytesWith({ conflict: { ...ballot, counter: 0.5 } }), outOfRange],
     [
       "a process that is not in the table",
-      around({ conflict: { ...ballot, proposer: 2 } }),
+      frameBytesWith({ conflict: { ...ballot, proposer: 2 } }),
       "index 2, but the highest index in its frame is 1",
     ],
     [
       "a value without an accepted ballot",
-      around({ observed: { ...absent, values: [Buffer.of(1)] } }),
+      frameBytesWith({ observed: { ...absent, values: [Buffer.of(1)] } }),
       "both be present",
     ],
-    ["an accepted ballot without a value", around({ observed }), "both be present"],
-    ["a promise without a floor", around({ promised: { accepted: {} } }), 'field "floor"'],
-    ["a rejection without a reason", around({ refused: {} }), "unknown rejection reason"],
-    ["a rejection with an unknown reason", around({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
-    ["an unknown phase", around({ announce: { phase: 99 as 1 } }), "unknown phase"],
-    ["a progress report without a phase", around({ announce: {} }), "unknown phase"],
-    ["an unknown stage", around({ probed: { stage: 99 as 1 } }), "unknown membership state"],
-    ["a history entry without a configuration", around({ install: { ballot } }), 'field "configuration"'],
-    ["a history entry without a ballot", around({ install: { ...link, ballot: null } }), 'field "ballot"'],
+    ["an accepted ballot without a value", frameBytesWith({ observed }), "both be present"],
+    ["a promise without a floor", frameBytesWith({ promised: { accepted: {} } }), 'field "floor"'],
+    ["a rejection without a reason", frameBytesWith({ refused: {} }), "unknown rejection reason"],
+    ["a rejection with an unknown reason", frameBytesWith({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
+    ["an unknown phase", frameBytesWith({ announce: { phase: 99 as 1 } }), "unknown phase"],
+    ["a progress report without a phase", frameBytesWith({ announce: {} }), "unknown phase"],
+    ["an unknown stage", frameBytesWith({ probed: { stage: 99 as 1 } }), "unknown membership state"],
+    ["a history entry without a configuration", frameBytesWith({ install: { ballot } }), 'field "configuration"'],
+    ["a history entry without a ballot", frameBytesWith({ install: { ...link, ballot: null } }), 'field "ballot"'],
     ["a configuration that is neither stable nor joint", configuration({}), 'field "member set"'],
     ["a configuration without members", configuration({ stable: {} }), "at least one member"],
     [
@@ -204,8 +227,8 @@ describe("decoding a malformed frame", () => {
     ["a configuration without a parent", configuration({ epoch: 2, stable: { members: [member] } }), "no parent"],
     ["bytes that are not a protobuf message", Buffer.of(0xff, 0x01), "wire type 7"],
     ["a truncated frame", encodeFrame(frameWith(sampleMessages)).subarray(0, -1), "beyond its message"],
-    ["a key that is not UTF-8", notUtf8(around({ read: { keys: ["key"] } }), "key"), "not valid UTF-8"],
-    ["a process that is not UTF-8", notUtf8(bytesOf({ processes: ["p1"] }), "p1"), "not valid UTF-8"],
+    ["a key that is not UTF-8", withInvalidUtf8(frameBytesWith({ read: { keys: ["key"] } }), "key"), "not valid UTF-8"],
+    ["a process that is not UTF-8", withInvalidUtf8(serializeRawFrame({ processes: ["p1"] }), "p1"), "not valid UTF-8"],
     [
       "a string that extends beyond its message",
       Buffer.of(0x52, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01),
@@ -218,8 +241,8 @@ describe("decoding a malformed frame", () => {
   });
 
   it("accepts the same test frames once their fault is removed", () => {
-    expect(decodeFrame(around({ install: link })).messages).toHaveLength(1);
-    expect(decodeFrame(around({ observed: { ...observed, values: [Buffer.of(1)] } })).messages).toHaveLength(1);
+    expect(decodeFrame(frameBytesWith({ install: link })).messages).toHaveLength(1);
+    expect(decodeFrame(frameBytesWith({ observed: { ...observed, values: [Buffer.of(1)] } })).messages).toHaveLength(1);
   });
 
   it("either rejects randomly corrupted bytes or returns a frame that round-trips", () => {
@@ -228,14 +251,14 @@ describe("decoding a malformed frame", () => {
     const property = fc.property(changes, fc.nat(original.length), (edits, length) => {
       const bytes = Buffer.from(original);
       for (const [index, byte] of edits) bytes[index] = byte;
-      return isRefusedOrSound(bytes) && isRefusedOrSound(bytes.subarray(0, length));
+      return isRejectedOrRoundTrips(bytes) && isRejectedOrRoundTrips(bytes.subarray(0, length));
     });
     const run = fc.check(property, { numRuns: 300 });
     expect(run.failed, fc.defaultReportMessage(run)).toBe(false);
   });
 });
 
-function isRefusedOrSound(bytes: Buffer): boolean {
+function isRejectedOrRoundTrips(bytes: Buffer): boolean {
   let frame: Frame;
   try {
     frame = decodeFrame(bytes);
@@ -246,6 +269,6 @@ function isRefusedOrSound(bytes: Buffer): boolean {
   return isDeepStrictEqual(decodeFrame(encodeFrame(sendable)), sendable);
 }
 
-function occurrences(bytes: Buffer, text: string): number {
+function countOccurrences(bytes: Buffer, text: string): number {
   return bytes.toString("latin1").split(text).length - 1;
 }

@@ -32,12 +32,12 @@ const codecs: Codecs = {
 /** The bodies that have a codec here. */
 export type CodedBody = Extract<Body, { readonly kind: keyof Codecs }>;
 
-interface CodecInPlace {
+interface FieldCodec {
   readonly field: number;
   readonly codec: BodyCodec<Body>;
 }
 
-const byKind = new Map<string, CodecInPlace>();
+const byKind = new Map<string, FieldCodec>();
 const byField: (BodyCodec<Body> | "generated" | undefined)[] = [];
 for (const [name, number] of peerFields) {
   const codec = (codecs as Readonly<Record<string, unknown>>)[name] as BodyCodec<Body> | undefined;
@@ -46,11 +46,11 @@ for (const [name, number] of peerFields) {
 }
 
 /** Returns a kind's codec and its `PeerMessage` field number, or undefined if the kind is encoded another way. */
-export function codecOf({ kind }: Body): CodecInPlace | undefined {
+export function codecOf({ kind }: Body): FieldCodec | undefined {
   return byKind.get(kind);
 }
 
 /** Returns the decoder of a `PeerMessage` field, or undefined for a field from a later version. */
-export function codecAt(field: number): BodyCodec<Body> | "generated" | undefined {
+export function codecForField(field: number): BodyCodec<Body> | "generated" | undefined {
   return byField[field];
 }

@@ -8,79 +8,85 @@ import type {
   Configuration,
   ConfigurationLink,
   Member,
-  ProbeAnswer,
+  ProbeResponse,
   Progress,
   RequestBody,
   Rejection,
   StoreId,
 } from "@quorate/replica";
 import { type Processes, processAt } from "./process-table.ts";
-import { there } from "./round-codec.ts";
+import { requireField } from "./round-codec.ts";
 
 /** Reused for every field that the generated codec reads. */
-const others = new WireWriter();
+const scratchWriter = new WireWriter();
 
 /** Decodes infrequent messages with the generated codec, which accepts only whole frames. */
-export function readOtherBody(reader: WireReader, processes: Processes): RequestBody | ResponseBody {
-  const whole = reader.whole();
-  others.begin(11);
-  others.fields(whole);
-  others.end();
-  const [message] = services.Peer.Exchange.requestDeserialize(others.finish()).messages;
+export function readGeneratedBody(reader: WireReader, processes: Processes): RequestBody | ResponseBody {
+  const fieldBytes = reader.whole();
+  scratchWriter.begin(11);
+  scratchWriter.fields(fieldBytes);
+  scratchWriter.end();
+  const [message] = services.Peer.Exchange.requestDeserialize(scratchWriter.finish()).messages;
   if (message === undefined) throw new Error("a peer message has no body");
-  return questionFrom(message, processes) ?? answerFrom(message, processes);
+  return decodeRequest(message, processes) ?? decodeResponse(message, processes);
 }
 
 type NodeId = Member["node"];
 type Phase = Progress["phase"];
 
-function questionFrom(message: wire.PeerMessageReceived, processes: Processes): RequestBody | undefined {
+function decodeRequest(message: wire.PeerMessageReceived, processes: Processes): RequestBody | undefined {
   switch (message.body) {
     case "collect": {
-      const { key, ballot } = there(message.collect, "collect");
-      return { kind: "collect", key, ballot: ballotFrom(ballot, processes) };
+      const { key, ballot } = requireField(message.collect, "collect");
+      return { kind: "collect", key, ballot: decodeBallot(ballot, processes) };
     }
     case "list":
-      return { kind: "list", after: there(message.list, "list").after };
+      return { kind: "list", after: requireField(message.list, "list").after };
     case "install":
-      return { kind: "install", link: linkFrom(there(message.install, "install"), processes) };
+      return { kind: "install", link: decodeConfigurationEntry(requireField(message.install, "install"), processes) };
     case "announce":
-      return { kind: "announce", progress: progressFrom(there(message.announce, "announce")) };
+      return { kind: "announce", progress: decodeProgress(requireField(message.announce, "announce")) };
     case "adopt":
-      return { kind: "adopt", links: there(message.adopt, "adopt").links.map((link) => linkFrom(link, processes)) };
+      return {
+        kind: "adopt",
+        links: requireField(message.adopt, "adopt").links.map((link) => decodeConfigurationEntry(link, processes)),
+      };
     case "probe":
       return { kind: "probe" };
     case "reserve": {
-      const { token, list, former } = there(message.reserve, "reserve");
+      const { token, list, former } = requireField(message.reserve, "reserve");
       return { kind: "reserve", token, list, former: former as StoreId };
     }
     case "scan":
-      return scanFrom(there(message.scan, "scan"));
+      return decodeScan(requireField(message.scan, "scan"));
     case "follow": {
-      const { from, end, number } = there(message.follow, "follow");
-      return { kind: "follow", from, end, number: count(Number(number), "number") };
+      const { from, end, number } = requireField(message.follow, "follow");
+      return { kind: "follow", from, end, number: checkUint(Number(number), "number") };
     }
     case "note":
-      return { kind: "note", level: there(message.note, "note").level };
+      return { kind: "note", level: requireField(message.note, "note").level };
     case "meet":
       return { kind: "meet" };
     case "cut": {
-      const { epoch, after, end, entriesMax, sum } = there(message.cut, "cut");
-      const counts = { epoch: count(Number(epoch), "epoch"), sum: sum === "0" ? undefined : count(Number(sum), "sum") };
+      const { epoch, after, end, entriesMax, sum } = requireField(message.cut, "cut");
+      const counts = {
+        epoch: checkUint(Number(epoch), "epoch"),
+        sum: sum === "0" ? undefined : checkUint(Number(sum), "sum"),
+      };
       return { kind: "cut", after, end, entriesMax, ...counts };
     }
     case "release":
-      return { kind: "release", epoch: count(Number(there(message.release, "release").epoch), "epoch") };
+      return { kind: "release", epoch: checkUint(Number(requireField(message.release, "release").epoch), "epoch") };
     default:
       return undefined;
   }
 }
 
-function answerFrom(message: wire.PeerMessageReceived, processes: Processes): ResponseBody {
+function decodeResponse(message: wire.PeerMessageReceived, processes: Processes): ResponseBody {
   switch (message.body) {
     case "page": {
-      const { keys, last, total } = there(message.page, "page");
-      return { kind: "page", page: { keys, last, total: count(total, "total") } };
+      const { keys, last, total } = requireField(message.page, "page");
+      return { kind: "page", page: { keys, last, total: checkUint(total, "total") } };
     }
     case "collected":
       return { kind: "collected" };
@@ -91,47 +97,47 @@ function answerFrom(message: wire.PeerMessageReceived, processes: Processes): Re
     case "announced":
       return { kind: "announced" };
     case "adopted":
-      return { kind: "adopted", epoch: count(message.adopted, "epoch") };
+      return { kind: "adopted", epoch: checkUint(message.adopted, "epoch") };
     case "probed":
-      return { kind: "probed", answer: probeAnswerFrom(there(message.probed, "probed")) };
+      return { kind: "probed", answer: decodeProbeResponse(requireField(message.probed, "probed")) };
     case "reserved":
       return { kind: "reserved" };
     case "noted":
-      return { kind: "noted", level: there(message.noted, "noted").level };
+      return { kind: "noted", level: requireField(message.noted, "noted").level };
     case "met": {
-      const { mayBegin, isKept } = there(message.met, "met");
+      const { mayBegin, isKept } = requireField(message.met, "met");
       return { kind: "met", mayBegin, isKept };
     }
     case "released":
       return { kind: "released" };
     case "refused":
-      return refusalFrom(there(message.refused, "refused"), processes);
+      return decodeRejection(requireField(message.refused, "refused"), processes);
     default:
       throw new Error(`cannot decode a peer message of type ${message.body}: unexpected encoding`);
   }
 }
 
-function scanFrom({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): RequestBody {
+function decodeScan({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): RequestBody {
   return {
     kind: "scan",
     after,
     values,
     ...(entriesMax === 0 ? {} : { entriesMax }),
     ...(end === undefined ? {} : { end }),
-    ...(sum === "0" ? {} : { sum: count(Number(sum), "sum") }),
+    ...(sum === "0" ? {} : { sum: checkUint(Number(sum), "sum") }),
     ...(passing ? { isPassing: true } : {}),
   };
 }
 
-function progressFrom(received: wire.AnnouncementReceived): Progress {
+function decodeProgress(received: wire.AnnouncementReceived): Progress {
   const { phase, target } = received;
   if (!isPhase(phase)) throw new Error(`unknown phase ${phase} in a peer's membership change progress message`);
   return {
     phase,
-    epoch: count(received.epoch, "epoch"),
-    keysDone: count(received.keysDone, "keysDone"),
-    keysTotal: count(received.keysTotal, "keysTotal"),
-    bytesDone: count(received.bytesDone, "bytesDone"),
+    epoch: checkUint(received.epoch, "epoch"),
+    keysDone: checkUint(received.keysDone, "keysDone"),
+    keysTotal: checkUint(received.keysTotal, "keysTotal"),
+    bytesDone: checkUint(received.bytesDone, "bytesDone"),
     target: target as NodeId[],
   };
 }
@@ -150,13 +156,21 @@ function isPhase(phase: string): phase is Phase {
   return Object.hasOwn(phases, phase);
 }
 
-function probeAnswerFrom({ node, store, stage, cluster, version, level, witness }: wire.ProbedReceived): ProbeAnswer {
+function decodeProbeResponse({
+  node,
+  store,
+  stage,
+  cluster,
+  version,
+  level,
+  witness,
+}: wire.ProbedReceived): ProbeResponse {
   const common = {
     node: node as NodeId,
     store: store as StoreId,
     cluster,
-    version: count(version, "version"),
-    ...levelFrom(level),
+    version: checkUint(version, "version"),
+    ...decodeLevel(level),
     ...(witness ? { role: "witness" as const } : {}),
   };
   switch (stage) {
@@ -172,12 +186,12 @@ function probeAnswerFrom({ node, store, stage, cluster, version, level, witness 
   }
 }
 
-function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, processes: Processes): Rejection {
+function decodeRejection({ why, links, epoch, detail }: wire.RefusedReceived, processes: Processes): Rejection {
   switch (why) {
     case "STALE":
-      return { kind: "refused", why: "stale", links: links.map((link) => linkFrom(link, processes)) };
+      return { kind: "refused", why: "stale", links: links.map((link) => decodeConfigurationEntry(link, processes)) };
     case "BEHIND":
-      return { kind: "refused", why: "behind", epoch: count(epoch, "epoch") };
+      return { kind: "refused", why: "behind", epoch: checkUint(epoch, "epoch") };
     case "WRONG_CLUSTER":
       return { kind: "refused", why: "wrong-cluster", detail };
     case "WRONG_STORE":
@@ -198,52 +212,52 @@ function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, proces
   }
 }
 
-function linkFrom(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
-  const configuration = checkedConfiguration(configurationFrom(there(link.configuration, "configuration")));
-  return { configuration, ballot: ballotFrom(link.ballot, processes) };
+function decodeConfigurationEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
+  const configuration = checkedConfiguration(decodeConfiguration(requireField(link.configuration, "configuration")));
+  return { configuration, ballot: decodeBallot(link.ballot, processes) };
 }
 
-function configurationFrom(received: wire.ConfigurationReceived): Configuration {
+function decodeConfiguration(received: wire.ConfigurationReceived): Configuration {
   const { members, stable, joint, since, joined, witnesses, suspended } = received;
   const withRoles = (list: readonly wire.MemberReceived[], suspendedStores: readonly string[]): readonly Member[] =>
-    list.map(memberFrom).map((member) => {
+    list.map(decodeMember).map((member) => {
       if (witnesses.includes(member.store)) return { ...member, role: "witness" };
       return suspendedStores.includes(member.store) ? { ...member, role: "suspended" } : member;
     });
   const common = {
-    epoch: count(received.epoch, "epoch"),
+    epoch: checkUint(received.epoch, "epoch"),
     id: received.id as Configuration["id"],
     parent: received.parent as Configuration["parent"],
-    ...levelFrom(received.level),
-    ...(since === undefined ? {} : { since: count(since, "since") }),
-    ...(joined.length === 0 ? {} : { joined: joined.map((each) => count(each, "joined")) }),
+    ...decodeLevel(received.level),
+    ...(since === undefined ? {} : { since: checkUint(since, "since") }),
+    ...(joined.length === 0 ? {} : { joined: joined.map((each) => checkUint(each, "joined")) }),
   };
   if (members === "stable") {
-    const { members: named, cut } = there(stable, "stable");
+    const { members: named, cut } = requireField(stable, "stable");
     const known = { ...common, kind: "stable", members: withRoles(named, suspended) } as const;
     return cut.length === 0 ? known : { ...known, cut: cut as StoreId[] };
   }
-  const { old, new: joining } = there(joint, "member set");
+  const { old, new: joining } = requireField(joint, "member set");
   return { ...common, kind: "joint", old: withRoles(old, suspended), new: withRoles(joining, []) };
 }
 
-function levelFrom(level: number | undefined): { readonly level?: number } {
-  return level === undefined ? {} : { level: count(level, "level") };
+function decodeLevel(level: number | undefined): { readonly level?: number } {
+  return level === undefined ? {} : { level: checkUint(level, "level") };
 }
 
-function memberFrom({ name, storeId, peerUrl }: wire.MemberReceived): Member {
+function decodeMember({ name, storeId, peerUrl }: wire.MemberReceived): Member {
   return { node: name as NodeId, store: storeId as StoreId, address: peerUrl };
 }
 
-function ballotFrom(received: wire.BallotReceived | null | undefined, processes: Processes): Ballot {
-  const { epoch, counter, proposer } = there(received, "ballot");
+function decodeBallot(received: wire.BallotReceived | null | undefined, processes: Processes): Ballot {
+  const { epoch, counter, proposer } = requireField(received, "ballot");
   const ballot = { epoch, counter, proposer: processAt(proposer, processes) };
   if (isBallot(ballot)) return ballot;
   throw new Error(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
 }
 
 /** Validates an integer that was encoded as a double. */
-export function count(value: number | undefined, name: string): number {
+export function checkUint(value: number | undefined, name: string): number {
   if (value !== undefined && Number.isSafeInteger(value) && value >= 0) return value;
   throw new Error(`${name} must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

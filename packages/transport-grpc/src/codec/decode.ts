@@ -8,9 +8,9 @@ import {
   type StoreId,
   isRequestBody,
 } from "@quorate/replica";
-import { codecAt } from "./codecs.ts";
-import { count, readOtherBody } from "./decode-other.ts";
-import { interned } from "./interned.ts";
+import { codecForField } from "./codecs.ts";
+import { checkUint, readGeneratedBody } from "./decode-other.ts";
+import { intern } from "./interned.ts";
 import { type Processes, processAt } from "./process-table.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 
@@ -34,31 +34,31 @@ export function decodeFrame(bytes: Uint8Array): Frame {
     else if (field === 13) wallMs = reader.double();
     else if (field === 14) agreedMs = reader.double();
     else if (field === 15) isLeaving = reader.varint() !== 0;
-    else if (field === 10) processes.push(interned(reader.text()));
-    else if (field === 9) seen.push(readSighting(reader));
+    else if (field === 10) processes.push(intern(reader.text()));
+    else if (field === 9) seen.push(readSeenBatch(reader));
     else if (field === 8) durable = reader.double();
     else if (field === 6) epoch = reader.double();
-    else if (field <= 7) texts[field] = interned(reader.text());
+    else if (field <= 7) texts[field] = intern(reader.text());
     else reader.skip();
   }
   const [, cluster = "", node = "", store, process, to, , configuration = ""] = texts;
   const from = { node, store: store as StoreId, process: process as ProposerId };
-  const counts = { epoch: count(epoch, "epoch"), durable: count(durable, "durable") };
+  const counts = { epoch: checkUint(epoch, "epoch"), durable: checkUint(durable, "durable") };
   // Resolved last, because the process table follows these fields.
-  const sightings = seen.map(({ position, durable: told }) => ({
+  const seenBatches = seen.map(({ position, durable: seenDurable }) => ({
     process: processAt(position, processes),
-    durable: told,
+    durable: seenDurable,
   }));
-  const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: sightings, messages };
-  const staying = isLeaving ? { ...frame, isLeaving } : frame;
-  const roomy = isFull ? { ...staying, isFull } : staying;
+  const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: seenBatches, messages };
+  const withLeaving = isLeaving ? { ...frame, isLeaving } : frame;
+  const withDiskState = isFull ? { ...withLeaving, isFull } : withLeaving;
   // Ignore a timestamp that is not a number.
-  const timed = Number.isFinite(wallMs) ? { ...roomy, wallMs } : roomy;
-  const whole = Number.isFinite(agreedMs) ? { ...timed, agreedMs } : timed;
-  return unread.length === 0 ? whole : { ...whole, unread };
+  const withWallTime = Number.isFinite(wallMs) ? { ...withDiskState, wallMs } : withDiskState;
+  const complete = Number.isFinite(agreedMs) ? { ...withWallTime, agreedMs } : withWallTime;
+  return unread.length === 0 ? complete : { ...complete, unread };
 }
 
-function readSighting(reader: WireReader): { readonly position: number; readonly durable: number } {
+function readSeenBatch(reader: WireReader): { readonly position: number; readonly durable: number } {
   let [position, durable] = [0, 0];
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
@@ -67,7 +67,7 @@ function readSighting(reader: WireReader): { readonly position: number; readonly
     else reader.skip();
   }
   reader.leave(outer);
-  return { position, durable: count(durable, "seen") };
+  return { position, durable: checkUint(durable, "seen") };
 }
 
 /**
@@ -91,7 +91,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
   }
   reader.leave(outer);
   const process = processAt(position, processes);
-  count(attempt, "attempt");
+  checkUint(attempt, "attempt");
   if (messages.length + unread.length + (bodies?.length ?? 1) > messagesMax) {
     throw new DecodeError(`a frame has more than ${messagesMax} messages`);
   }
@@ -100,7 +100,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
     if (position === 0) unread.push(attempt);
     return;
   }
-  count(attempt + bodies.length, "attempt");
+  checkUint(attempt + bodies.length, "attempt");
   for (const body of bodies) {
     messages.push(
       isRequestBody(body) ? { kind: "question", attempt, body } : { kind: "answer", attempt, process, body },
@@ -116,10 +116,10 @@ function readBodies(
 ): readonly (RequestBody | ResponseBody)[] | undefined {
   const run = readRun(field, reader, processes);
   if (run !== undefined) return run;
-  const codec = codecAt(field);
+  const codec = codecForField(field);
   if (codec === undefined) {
     reader.skip();
     return undefined;
   }
-  return [codec === "generated" ? readOtherBody(reader, processes) : codec.read(reader, processes)];
+  return [codec === "generated" ? readGeneratedBody(reader, processes) : codec.read(reader, processes)];
 }

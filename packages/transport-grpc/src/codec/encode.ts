@@ -8,7 +8,7 @@ import type {
   Frame,
   Member,
   Message,
-  ProbeAnswer,
+  ProbeResponse,
   RequestBody,
   Rejection,
 } from "@quorate/replica";
@@ -25,7 +25,7 @@ const bodies = new WireWriter();
  */
 export function encodeFrame(frame: Frame): Buffer {
   try {
-    return encoded(frame);
+    return writeFrame(frame);
   } finally {
     // Discard any partial output of a frame that failed to encode.
     headers.reset();
@@ -33,20 +33,20 @@ export function encodeFrame(frame: Frame): Buffer {
   }
 }
 
-function encoded(frame: Frame): Buffer {
+function writeFrame(frame: Frame): Buffer {
   const processes = new ProcessTable();
   headers.text(1, frame.cluster);
   headers.text(2, frame.from.node);
   headers.text(3, frame.from.store);
   headers.text(4, frame.from.process);
   headers.text(5, frame.to);
-  headers.double(6, count(frame.epoch));
+  headers.double(6, checkUint(frame.epoch));
   headers.text(7, frame.configuration);
-  headers.double(8, count(frame.durable));
+  headers.double(8, checkUint(frame.durable));
   for (const { process, durable } of frame.seen) {
     headers.begin(9);
     headers.varint(1, processes.position(process));
-    headers.double(2, count(durable));
+    headers.double(2, checkUint(durable));
     headers.end();
   }
   for (let start = 0; start < frame.messages.length; ) start = writeMessages(frame.messages, start, processes);
@@ -75,7 +75,7 @@ function writeMessages(messages: readonly Message[], start: number, processes: P
   }
   const coded = codecOf(body);
   if (coded === undefined) {
-    bodies.fields(services.Peer.Exchange.requestSerialize({ messages: [messageOf(message, processes)] }));
+    bodies.fields(services.Peer.Exchange.requestSerialize({ messages: [toWireMessage(message, processes)] }));
     return start + 1;
   }
   const { field, codec } = coded;
@@ -90,40 +90,44 @@ function writeMessages(messages: readonly Message[], start: number, processes: P
 
 function beginMessage(message: Message, expectedBytes: number, processes: ProcessTable): void {
   bodies.begin(11, expectedBytes);
-  bodies.double(1, count(message.attempt));
+  bodies.double(1, checkUint(message.attempt));
   if (message.kind === "answer") bodies.varint(2, processes.position(message.process));
 }
 
-function messageOf(message: Message, processes: ProcessTable): wire.PeerMessage {
-  const attempt = count(message.attempt);
+function toWireMessage(message: Message, processes: ProcessTable): wire.PeerMessage {
+  const attempt = checkUint(message.attempt);
   return message.kind === "question"
-    ? { attempt, ...questionOf(message.body as OtherQuestion, processes) }
-    : { attempt, process: processes.position(message.process), ...answerOf(message.body as OtherAnswer, processes) };
+    ? { attempt, ...encodeRequest(message.body as GeneratedRequest, processes) }
+    : {
+        attempt,
+        process: processes.position(message.process),
+        ...encodeResponse(message.body as GeneratedResponse, processes),
+      };
 }
 
-type OtherQuestion = Exclude<RequestBody, RunBody | CodedBody>;
-type OtherAnswer = Exclude<ResponseBody, RunBody | CodedBody>;
+type GeneratedRequest = Exclude<RequestBody, RunBody | CodedBody>;
+type GeneratedResponse = Exclude<ResponseBody, RunBody | CodedBody>;
 
-function questionOf(body: OtherQuestion, processes: ProcessTable): wire.PeerMessage {
+function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.PeerMessage {
   switch (body.kind) {
     case "collect":
-      return { collect: { key: body.key, ballot: ballotOf(body.ballot, processes) } };
+      return { collect: { key: body.key, ballot: encodeBallot(body.ballot, processes) } };
     case "list":
       return { list: body.after === undefined ? {} : { after: body.after } };
     case "install":
-      return { install: linkOf(body.link, processes) };
+      return { install: encodeConfigurationEntry(body.link, processes) };
     case "announce": {
       const { phase, epoch, keysDone, keysTotal, bytesDone, target } = body.progress;
       const counts = {
-        epoch: count(epoch),
-        keysDone: count(keysDone),
-        keysTotal: count(keysTotal),
-        bytesDone: count(bytesDone),
+        epoch: checkUint(epoch),
+        keysDone: checkUint(keysDone),
+        keysTotal: checkUint(keysTotal),
+        bytesDone: checkUint(bytesDone),
       };
       return { announce: { phase, ...counts, target: [...target] } };
     }
     case "adopt":
-      return { adopt: { links: body.links.map((link) => linkOf(link, processes)) } };
+      return { adopt: { links: body.links.map((link) => encodeConfigurationEntry(link, processes)) } };
     case "probe":
       return { probe: {} };
     case "reserve":
@@ -131,29 +135,42 @@ function questionOf(body: OtherQuestion, processes: ProcessTable): wire.PeerMess
     case "scan": {
       const { after, values, entriesMax = 0, end, sum = 0, isPassing = false } = body;
       return {
-        scan: { ...rangeOf(after, end), values, entriesMax: count(entriesMax), sum: count(sum), passing: isPassing },
+        scan: {
+          ...rangeFields(after, end),
+          values,
+          entriesMax: checkUint(entriesMax),
+          sum: checkUint(sum),
+          passing: isPassing,
+        },
       };
     }
     case "follow":
-      return { follow: { from: body.from, ...rangeOf(undefined, body.end), number: count(body.number) } };
+      return { follow: { from: body.from, ...rangeFields(undefined, body.end), number: checkUint(body.number) } };
     case "note":
-      return { note: { level: count(body.level) } };
+      return { note: { level: checkUint(body.level) } };
     case "meet":
       return { meet: {} };
     case "cut": {
       const { epoch, after, end, entriesMax, sum = 0 } = body;
-      return { cut: { epoch: count(epoch), ...rangeOf(after, end), entriesMax: count(entriesMax), sum: count(sum) } };
+      return {
+        cut: {
+          epoch: checkUint(epoch),
+          ...rangeFields(after, end),
+          entriesMax: checkUint(entriesMax),
+          sum: checkUint(sum),
+        },
+      };
     }
     case "release":
-      return { release: { epoch: count(body.epoch) } };
+      return { release: { epoch: checkUint(body.epoch) } };
   }
 }
 
-function answerOf(body: OtherAnswer, processes: ProcessTable): wire.PeerMessage {
+function encodeResponse(body: GeneratedResponse, processes: ProcessTable): wire.PeerMessage {
   switch (body.kind) {
     case "page": {
       const { keys, last, total } = body.page;
-      return { page: { keys: [...keys], last, total: count(total) } };
+      return { page: { keys: [...keys], last, total: checkUint(total) } };
     }
     case "collected":
       return { collected: {} };
@@ -164,31 +181,31 @@ function answerOf(body: OtherAnswer, processes: ProcessTable): wire.PeerMessage 
     case "announced":
       return { announced: {} };
     case "adopted":
-      return { adopted: count(body.epoch) };
+      return { adopted: checkUint(body.epoch) };
     case "probed":
-      return { probed: probedOf(body.answer) };
+      return { probed: encodeProbeResponse(body.answer) };
     case "reserved":
       return { reserved: {} };
     case "noted":
-      return { noted: { level: count(body.level) } };
+      return { noted: { level: checkUint(body.level) } };
     case "met":
       return { met: { mayBegin: body.mayBegin, isKept: body.isKept } };
     case "released":
       return { released: {} };
     case "refused":
-      return { refused: refusedOf(body, processes) };
+      return { refused: encodeRejection(body, processes) };
   }
 }
 
-function rangeOf(after: string | undefined, end: string | undefined): { after?: string; end?: string } {
+function rangeFields(after: string | undefined, end: string | undefined): { after?: string; end?: string } {
   return { ...(after === undefined ? {} : { after }), ...(end === undefined ? {} : { end }) };
 }
 
 const stages = { blank: "BLANK", member: "MEMBER", retired: "RETIRED" } as const;
 
-function probedOf({ node, store, stage, cluster, version, level, role }: ProbeAnswer): wire.Probed {
-  const known = { node, store, stage: stages[stage], version: count(version), ...(role && { witness: true }) };
-  const probed = level === undefined ? known : { ...known, level: count(level) };
+function encodeProbeResponse({ node, store, stage, cluster, version, level, role }: ProbeResponse): wire.Probed {
+  const known = { node, store, stage: stages[stage], version: checkUint(version), ...(role && { witness: true }) };
+  const probed = level === undefined ? known : { ...known, level: checkUint(level) };
   return cluster === undefined ? probed : { ...probed, cluster };
 }
 
@@ -202,34 +219,40 @@ const reasons = {
   "unknown-message": "UNKNOWN_MESSAGE",
 } as const;
 
-function refusedOf(refusal: Rejection, processes: ProcessTable): wire.Refused {
-  if (refusal.why === "stale") return { why: "STALE", links: refusal.links.map((link) => linkOf(link, processes)) };
-  if (refusal.why === "behind") return { why: "BEHIND", epoch: count(refusal.epoch) };
-  return { why: reasons[refusal.why], detail: refusal.detail };
+function encodeRejection(rejection: Rejection, processes: ProcessTable): wire.Refused {
+  if (rejection.why === "stale")
+    return { why: "STALE", links: rejection.links.map((link) => encodeConfigurationEntry(link, processes)) };
+  if (rejection.why === "behind") return { why: "BEHIND", epoch: checkUint(rejection.epoch) };
+  return { why: reasons[rejection.why], detail: rejection.detail };
 }
 
-function linkOf({ configuration, ballot }: ConfigurationLink, processes: ProcessTable): wire.ConfigurationLink {
-  return { configuration: configurationOf(configuration), ballot: ballotOf(ballot, processes) };
+function encodeConfigurationEntry(
+  { configuration, ballot }: ConfigurationLink,
+  processes: ProcessTable,
+): wire.ConfigurationLink {
+  return { configuration: encodeConfiguration(configuration), ballot: encodeBallot(ballot, processes) };
 }
 
-function configurationOf(configuration: Configuration): wire.Configuration {
+function encodeConfiguration(configuration: Configuration): wire.Configuration {
   const { id, parent, level, since, joined } = configuration;
-  const epoch = count(configuration.epoch);
+  const epoch = checkUint(configuration.epoch);
   const common = {
     epoch,
     id,
     ...(parent === undefined ? {} : { parent }),
-    ...(level === undefined ? {} : { level: count(level) }),
-    ...(since === undefined ? {} : { since: count(since) }),
-    ...(joined === undefined ? {} : { joined: joined.map((each) => count(each)) }),
-    ...rolesOf(configuration.kind === "stable" ? configuration.members : [...configuration.old, ...configuration.new]),
+    ...(level === undefined ? {} : { level: checkUint(level) }),
+    ...(since === undefined ? {} : { since: checkUint(since) }),
+    ...(joined === undefined ? {} : { joined: joined.map((each) => checkUint(each)) }),
+    ...encodeRoles(
+      configuration.kind === "stable" ? configuration.members : [...configuration.old, ...configuration.new],
+    ),
   };
   return configuration.kind === "stable"
-    ? { ...common, stable: stableOf(configuration) }
-    : { ...common, joint: { old: configuration.old.map(memberOf), new: configuration.new.map(memberOf) } };
+    ? { ...common, stable: encodeStableMembers(configuration) }
+    : { ...common, joint: { old: configuration.old.map(encodeMember), new: configuration.new.map(encodeMember) } };
 }
 
-function rolesOf(members: readonly Member[]): Pick<wire.Configuration, "witnesses" | "suspended"> {
+function encodeRoles(members: readonly Member[]): Pick<wire.Configuration, "witnesses" | "suspended"> {
   const storesWith = (wanted: Member["role"]) => [
     ...new Set(members.filter(({ role }) => role === wanted).map(({ store }) => store)),
   ];
@@ -237,20 +260,20 @@ function rolesOf(members: readonly Member[]): Pick<wire.Configuration, "witnesse
   return witnesses.length === 0 ? {} : { witnesses, suspended: storesWith("suspended") };
 }
 
-function stableOf({ members, cut }: Extract<Configuration, { readonly kind: "stable" }>): wire.MemberSet {
-  const named = { members: members.map(memberOf) };
+function encodeStableMembers({ members, cut }: Extract<Configuration, { readonly kind: "stable" }>): wire.MemberSet {
+  const named = { members: members.map(encodeMember) };
   return cut === undefined ? named : { ...named, cut: [...cut] };
 }
 
-function memberOf({ node, store, address }: Member): wire.Member {
+function encodeMember({ node, store, address }: Member): wire.Member {
   return { name: node, storeId: store, peerUrl: address };
 }
 
-function ballotOf({ epoch, counter, proposer }: Ballot, processes: ProcessTable): wire.Ballot {
-  return { epoch: count(epoch), counter: count(counter), proposer: processes.position(proposer) };
+function encodeBallot({ epoch, counter, proposer }: Ballot, processes: ProcessTable): wire.Ballot {
+  return { epoch: checkUint(epoch), counter: checkUint(counter), proposer: processes.position(proposer) };
 }
 
-function count(value: number): number {
+function checkUint(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
   throw new Error(
     `internal error: a number in an outgoing peer message must be an integer from 0 to 2^53 - 1, got ${value}`,

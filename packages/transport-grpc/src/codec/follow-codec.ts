@@ -16,11 +16,14 @@ export const followCodecs: BodyCodecs<"told"> = {
       writer.varint(3, after);
       writer.varint(4, upTo);
     },
-    read: readTold,
+    read: readAcceptNotification,
   },
 };
 
-function readTold(reader: WireReader, processes: Processes): Extract<ResponseBody, { readonly kind: "told" }> {
+function readAcceptNotification(
+  reader: WireReader,
+  processes: Processes,
+): Extract<ResponseBody, { readonly kind: "told" }> {
   let columns: Columns = { keys: [], ballots: [], values: [] };
   let [number, after, upTo] = [0, 0, 0];
   const outer = reader.enter();

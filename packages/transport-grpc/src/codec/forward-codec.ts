@@ -2,8 +2,8 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import type { ForwardBody, ForwardReply, ForwardedResult, ForwardedOperation, ForwardedOutput } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import type { Processes } from "./process-table.ts";
-import { retained } from "./retained.ts";
-import { readBallot, there, writeBallot } from "./round-codec.ts";
+import { retainValue } from "./retained.ts";
+import { readBallot, requireField, writeBallot } from "./round-codec.ts";
 
 type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;
 
@@ -18,7 +18,7 @@ export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "
       for (const { number, command } of operations) {
         writer.begin(3, (command?.length ?? 0) + 13);
         if (command !== undefined) writer.bytes(1, command);
-        writer.double(2, counted(number));
+        writer.double(2, checkUint(number));
         writer.end();
       }
     },
@@ -27,7 +27,7 @@ export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "
   attempted: {
     write: (writer, { ballot, answers }, processes) => {
       writeBallot(writer, 1, ballot, processes);
-      for (const answer of answers) writeAnswer(writer, answer);
+      for (const answer of answers) writeResult(writer, answer);
     },
     read: readAttempted,
   },
@@ -59,7 +59,7 @@ function readForward(reader: WireReader, processes: Processes): ForwardBody {
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "forward", key, birth: there(birth, "birth"), operations };
+  return { kind: "forward", key, birth: requireField(birth, "birth"), operations };
 }
 
 function readOperation(reader: WireReader): ForwardedOperation {
@@ -67,8 +67,8 @@ function readOperation(reader: WireReader): ForwardedOperation {
   let number = 0;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) command = retained(reader.bytes(), (bytes) => new Uint8Array(bytes));
-    else if (field === 2) number = counted(reader.double());
+    if (field === 1) command = retainValue(reader.bytes(), (bytes) => new Uint8Array(bytes));
+    else if (field === 2) number = checkUint(reader.double());
     else reader.skip();
   }
   reader.leave(outer);
@@ -81,11 +81,11 @@ function readAttempted(reader: WireReader, processes: Processes): Reply<"attempt
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) ballot = readBallot(reader, processes);
-    else if (field === 2) answers.push(readAnswer(reader));
+    else if (field === 2) answers.push(readResult(reader));
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "attempted", ballot: there(ballot, "ballot"), answers };
+  return { kind: "attempted", ballot: requireField(ballot, "ballot"), answers };
 }
 
 function readChosen(reader: WireReader, processes: Processes): Reply<"chosen"> {
@@ -98,22 +98,22 @@ function readChosen(reader: WireReader, processes: Processes): Reply<"chosen"> {
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "chosen", ballot: there(ballot, "ballot"), alone };
+  return { kind: "chosen", ballot: requireField(ballot, "ballot"), alone };
 }
 
-function writeAnswer(writer: WireWriter, { output, revision, version, tag }: ForwardedResult): void {
+function writeResult(writer: WireWriter, { output, revision, version, tag }: ForwardedResult): void {
   const size = (output.kind === "output" ? (output.output?.length ?? 0) : 16) + 3 * (tag?.length ?? 0);
   writer.begin(2, 24 + size + (revision?.length ?? 0));
-  if (output.kind === "too-large") writer.double(2, counted(output.bytes));
+  if (output.kind === "too-large") writer.double(2, checkUint(output.bytes));
   else if (output.kind === "threw") writer.text(3, output.error);
   else if (output.output !== undefined) writer.bytes(1, output.output);
   if (revision !== undefined) writer.text(4, revision);
-  writer.double(5, counted(version));
+  writer.double(5, checkUint(version));
   if (tag !== undefined) writer.text(6, tag);
   writer.end();
 }
 
-function readAnswer(reader: WireReader): ForwardedResult {
+function readResult(reader: WireReader): ForwardedResult {
   const outputs: ForwardedOutput[] = [];
   let revision: string | undefined;
   let version = 0;
@@ -121,10 +121,10 @@ function readAnswer(reader: WireReader): ForwardedResult {
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) outputs.push({ kind: "output", output: new Uint8Array(reader.bytes()) });
-    else if (field === 2) outputs.push({ kind: "too-large", bytes: counted(reader.double()) });
+    else if (field === 2) outputs.push({ kind: "too-large", bytes: checkUint(reader.double()) });
     else if (field === 3) outputs.push({ kind: "threw", error: reader.text() });
     else if (field === 4) revision = reader.text();
-    else if (field === 5) version = counted(reader.double());
+    else if (field === 5) version = checkUint(reader.double());
     else if (field === 6) tag = reader.text();
     else reader.skip();
   }
@@ -135,7 +135,7 @@ function readAnswer(reader: WireReader): ForwardedResult {
   return tag === undefined ? answer : { ...answer, tag };
 }
 
-function counted(value: number): number {
+function checkUint(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
   throw new DecodeError(`a number in a peer message must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

@@ -6,7 +6,7 @@ const ids = new Map<string, string>();
  * Interns a string. IDs are compared often and stored with every register, so sharing one instance saves time and
  * memory.
  */
-export function interned(text: string): string {
+export function intern(text: string): string {
   const known = ids.get(text);
   if (known !== undefined) return known;
   if (ids.size >= idsMax) ids.clear();

@@ -11,13 +11,13 @@ export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" |
       if (after !== undefined) writer.text(1, after);
       if (end !== undefined) writer.text(2, end);
       writer.varint(3, digest);
-      writeStanding(writer, 4, standing);
+      writeLag(writer, 4, standing);
     },
     read: readCompare,
   },
   same: {
-    write: (writer, { standing }) => writeStanding(writer, 2, standing),
-    read: (reader, processes) => ({ kind: "same", standing: readAnswer(reader, processes).standing }),
+    write: (writer, { standing }) => writeLag(writer, 2, standing),
+    read: (reader, processes) => ({ kind: "same", standing: readCompareResponse(reader, processes).standing }),
   },
   differs: {
     bytes: ({ page }) => 100 + copiesBytes(page),
@@ -25,10 +25,10 @@ export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" |
       writer.begin(1, copiesBytes(page));
       writePage(writer, page, processes);
       writer.end();
-      writeStanding(writer, 2, standing);
+      writeLag(writer, 2, standing);
     },
     read: (reader, processes) => {
-      const { page, standing } = readAnswer(reader, processes);
+      const { page, standing } = readCompareResponse(reader, processes);
       if (page?.values !== undefined || page === undefined)
         throw new DecodeError("a peer's anti-entropy response must list only keys and ballots, without values");
       return { kind: "differs", page, standing };
@@ -46,19 +46,19 @@ export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" |
   },
 };
 
-const unknown: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };
+const unknownLag: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };
 
 function readCompare(reader: WireReader): Extract<RequestBody, { readonly kind: "compare" }> {
   let after: string | undefined;
   let end: string | undefined;
   let digest = 0;
-  let standing = unknown;
+  let standing = unknownLag;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) after = reader.text();
     else if (field === 2) end = reader.text();
     else if (field === 3) digest = reader.varint();
-    else if (field === 4) standing = readStanding(reader);
+    else if (field === 4) standing = readLag(reader);
     else reader.skip();
   }
   reader.leave(outer);
@@ -66,20 +66,20 @@ function readCompare(reader: WireReader): Extract<RequestBody, { readonly kind: 
 }
 
 /** Reads the response to a comparison: a page if the stores differ, then the store's lag. */
-function readAnswer(reader: WireReader, processes: Processes) {
+function readCompareResponse(reader: WireReader, processes: Processes) {
   let page: ReturnType<typeof readPage> | undefined;
-  let standing = unknown;
+  let standing = unknownLag;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) page = readPage(reader, processes);
-    else if (field === 2) standing = readStanding(reader);
+    else if (field === 2) standing = readLag(reader);
     else reader.skip();
   }
   reader.leave(outer);
   return { page, standing };
 }
 
-function writeStanding(writer: WireWriter, field: number, { isBehind, missing, comparedMs }: ReplicationLag): void {
+function writeLag(writer: WireWriter, field: number, { isBehind, missing, comparedMs }: ReplicationLag): void {
   writer.begin(field);
   writer.bool(1, isBehind);
   writer.varint(2, missing);
@@ -87,7 +87,7 @@ function writeStanding(writer: WireWriter, field: number, { isBehind, missing, c
   writer.end();
 }
 
-function readStanding(reader: WireReader): ReplicationLag {
+function readLag(reader: WireReader): ReplicationLag {
   let isBehind = false;
   let missing = 0;
   let comparedMs: number | undefined;

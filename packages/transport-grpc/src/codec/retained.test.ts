@@ -8,16 +8,16 @@ const process = "p" as ProposerId;
 const ballot: Ballot = { epoch: 1, counter: 1, proposer: process };
 const value = new Uint8Array(100_000).map((_, index) => index);
 
-const question = { kind: "question", attempt: 1 } as const;
-const answer = { kind: "answer", attempt: 1, process } as const;
+const request = { kind: "question", attempt: 1 } as const;
+const response = { kind: "answer", attempt: 1, process } as const;
 const messages: Readonly<Record<string, Message>> = {
-  accept: { ...question, body: { kind: "accept", key: "k", ballot, value, next: undefined } },
+  accept: { ...request, body: { kind: "accept", key: "k", ballot, value, next: undefined } },
   forward: {
-    ...question,
+    ...request,
     body: { kind: "forward", key: "k", birth: ballot, operations: [{ number: 1, command: value }] },
   },
-  promised: { ...answer, body: { kind: "promised", accepted: ballot, value, floor: ballot } },
-  observed: { ...answer, body: { kind: "observed", accepted: ballot, value } },
+  promised: { ...response, body: { kind: "promised", accepted: ballot, value, floor: ballot } },
+  observed: { ...response, body: { kind: "observed", accepted: ballot, value } },
 };
 
 /** Encodes and decodes a frame, and returns whether its first value is a view of the received bytes. */

@@ -2,7 +2,7 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import { type Ballot, type Message, copyShortLived, isBallot } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
-import { retained } from "./retained.ts";
+import { retainValue } from "./retained.ts";
 
 type BodyOf<Kind> = Extract<Message["body"], { readonly kind: Kind }>;
 
@@ -56,7 +56,7 @@ function readPrepare(reader: WireReader, processes: Processes): BodyOf<"prepare"
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "prepare", key, ballot: there(ballot, "ballot") };
+  return { kind: "prepare", key, ballot: requireField(ballot, "ballot") };
 }
 
 function readPromised(reader: WireReader, processes: Processes): BodyOf<"promised"> {
@@ -66,12 +66,12 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) accepted = readBallot(reader, processes);
-    else if (field === 2) value = retained(reader.bytes(), copyShortLived);
+    else if (field === 2) value = retainValue(reader.bytes(), copyShortLived);
     else if (field === 3) floor = readBallot(reader, processes);
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "promised", ...found(accepted, value), floor: there(floor, "floor") };
+  return { kind: "promised", ...checkAcceptedValue(accepted, value), floor: requireField(floor, "floor") };
 }
 
 /** Reads a ballot. Throws if it is out of range. */
@@ -85,33 +85,33 @@ export function readBallot(reader: WireReader, processes: Processes): Ballot {
     else reader.skip();
   }
   reader.leave(outer);
-  return checkedBallot({ epoch, counter, proposer: processAt(position, processes) });
+  return checkBallot({ epoch, counter, proposer: processAt(position, processes) });
 }
 
 /** Returns the ballot. Throws if it is out of range. */
-export function checkedBallot(ballot: Ballot): Ballot {
+export function checkBallot(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   const { epoch, counter } = ballot;
   throw new DecodeError(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
 }
 
 /** A value must be present if and only if the accepted ballot is above zero (see `Register` in synod). */
-function found(
+function checkAcceptedValue(
   accepted: Ballot | undefined,
   value: Uint8Array | undefined,
 ): { readonly accepted: Ballot; readonly value: Uint8Array | undefined } {
-  const ballot = there(accepted, "ballot");
-  if (isNobodys(ballot) === (value === undefined)) return { accepted: ballot, value };
+  const ballot = requireField(accepted, "ballot");
+  if (isZeroBallot(ballot) === (value === undefined)) return { accepted: ballot, value };
   throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
 }
 
 /** Whether this is the zero ballot, which means that nothing was accepted. */
-export function isNobodys({ epoch, counter, proposer }: Ballot): boolean {
+export function isZeroBallot({ epoch, counter, proposer }: Ballot): boolean {
   return epoch === 0 && counter === 0 && proposer === "";
 }
 
 /** Returns a required field. Throws if it is missing. */
-export function there<Part>(part: Part | null | undefined, name: string): Part {
+export function requireField<Part>(part: Part | null | undefined, name: string): Part {
   if (part !== null && part !== undefined) return part;
   throw new DecodeError(`a peer message is missing the required field "${name}"`);
 }

@@ -9,8 +9,8 @@ import {
   isBallot,
 } from "@quorate/replica";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
-import { retained } from "./retained.ts";
-import { checkedBallot, isNobodys } from "./round-codec.ts";
+import { retainValue } from "./retained.ts";
+import { checkBallot, isZeroBallot } from "./round-codec.ts";
 
 /**
  * The messages that make up nearly all traffic. A node starts rounds for many keys with consecutive attempt numbers, so
@@ -32,7 +32,7 @@ export const messagesMax: number = 64 * 1024;
 const rowBytes = 16;
 
 /** The kinds that extend a run regardless of their content. */
-const alike: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "observed", "confirmed"]);
+const alwaysMergeable: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "observed", "confirmed"]);
 
 /** Whether a body is encoded as a run, even if it is alone. */
 export function isRunBody(body: RequestBody | ResponseBody): body is RunBody {
@@ -42,11 +42,11 @@ export function isRunBody(body: RequestBody | ResponseBody): body is RunBody {
 /** Returns the messages from `start` on that can be encoded as one run. The first must have a {@link RunBody}. */
 export function runAt(messages: readonly Message[], start: number): readonly Message[] {
   let end = start + 1;
-  while (end < messages.length && goesOn(messages[end - 1] as Message, messages[end] as Message)) end++;
+  while (end < messages.length && extendsRun(messages[end - 1] as Message, messages[end] as Message)) end++;
   return messages.slice(start, end);
 }
 
-function goesOn(before: Message, message: Message): boolean {
+function extendsRun(before: Message, message: Message): boolean {
   if (message.attempt !== before.attempt + 1 || message.kind !== before.kind) return false;
   if (message.kind === "answer" && before.kind === "answer" && message.process !== before.process) return false;
   const [last, body] = [before.body, message.body];
@@ -54,7 +54,7 @@ function goesOn(before: Message, message: Message): boolean {
     return body.ballot.epoch === last.ballot.epoch && body.ballot.proposer === last.ballot.proposer;
   }
   if (body.kind === "accepted" && last.kind === "accepted") return body.nextPromised === last.nextPromised;
-  return body.kind === last.kind && alike.has(body.kind);
+  return body.kind === last.kind && alwaysMergeable.has(body.kind);
 }
 
 /**
@@ -85,17 +85,17 @@ function writeRow(writer: WireWriter, body: RunBody, processes: ProcessTable): v
   switch (body.kind) {
     case "accept":
       writer.text(3, body.key);
-      writer.varint(4, travelling(body.ballot).counter);
-      writer.varint(5, body.next === undefined ? 0 : nextOf(body, body.next).counter);
+      writer.varint(4, checkEncodable(body.ballot).counter);
+      writer.varint(5, body.next === undefined ? 0 : checkNextBallot(body, body.next).counter);
       writer.bytes(6, body.value);
       return;
     case "read":
       return writer.text(1, body.key);
     case "confirm":
       writer.text(3, body.key);
-      return writer.varint(4, travelling(body.ballot).counter);
+      return writer.varint(4, checkEncodable(body.ballot).counter);
     case "observed":
-      writer.varint(1, travelling(body.accepted).epoch);
+      writer.varint(1, checkEncodable(body.accepted).epoch);
       writer.varint(2, body.accepted.counter);
       writer.varint(3, processes.position(body.accepted.proposer));
       if (body.value !== undefined) writer.bytes(4, body.value);
@@ -116,7 +116,7 @@ export function runBytes(run: readonly Message[]): number {
   return bytes;
 }
 
-function travelling(ballot: Ballot): Ballot {
+function checkEncodable(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
@@ -125,8 +125,8 @@ function travelling(ballot: Ballot): Ballot {
  * Validates the ballot that an accept carries for the next round. The acceptor requires the same epoch and proposer, so
  * only its counter is encoded.
  */
-function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
-  if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return travelling(next);
+function checkNextBallot({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
+  if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return checkEncodable(next);
   throw new RangeError(
     `internal error: the next ballot ${JSON.stringify(next)} must have the same epoch and proposer as ${JSON.stringify(ballot)}`,
   );
@@ -149,7 +149,7 @@ export function readRun(field: number, reader: WireReader, processes: Processes)
     case bodyFields.confirm:
       return readConfirms(reader, processes);
     case bodyFields.confirmed:
-      return repeated({ kind: "confirmed" }, reader.varint());
+      return repeatBody({ kind: "confirmed" }, reader.varint());
     default:
       return undefined;
   }
@@ -161,7 +161,7 @@ function readAccepts(reader: WireReader, processes: Processes): readonly RunBody
   return keys.map((key, row) => {
     const [ballot, counter] = [ballots[row] as Ballot, nexts[row] as number];
     const { epoch, proposer } = ballot;
-    const next = counter === 0 ? undefined : checkedBallot({ epoch, counter, proposer });
+    const next = counter === 0 ? undefined : checkBallot({ epoch, counter, proposer });
     return { kind: "accept", key, ballot, value: values[row] as Uint8Array, next };
   });
 }
@@ -185,7 +185,7 @@ function readRounds(reader: WireReader, processes: Processes): Rounds {
     if (field === 3) keys.push(reader.text());
     else if (field === 4) counters.push(reader.varint());
     else if (field === 5) nexts.push(reader.varint());
-    else if (field === 6) values.push(retained(reader.bytes(), copyOf));
+    else if (field === 6) values.push(retainValue(reader.bytes(), copyOf));
     else if (field === 1) epoch = reader.double();
     else if (field === 2) position = reader.varint();
     else reader.skip();
@@ -193,7 +193,7 @@ function readRounds(reader: WireReader, processes: Processes): Rounds {
   reader.leave(outer);
   checkRows(counters.length, keys.length);
   const proposer = processAt(position, processes);
-  return { keys, ballots: counters.map((counter) => checkedBallot({ epoch, counter, proposer })), nexts, values };
+  return { keys, ballots: counters.map((counter) => checkBallot({ epoch, counter, proposer })), nexts, values };
 }
 
 function readReads(reader: WireReader): readonly RunBody[] {
@@ -223,7 +223,7 @@ function readAccepted(reader: WireReader): readonly RunBody[] {
     else reader.skip();
   }
   reader.leave(outer);
-  return repeated({ kind: "accepted", nextPromised }, count);
+  return repeatBody({ kind: "accepted", nextPromised }, count);
 }
 
 function readObserved(reader: WireReader, processes: Processes): readonly RunBody[] {
@@ -236,7 +236,7 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
     if (field === 1) epochs.push(reader.varint());
     else if (field === 2) counters.push(reader.varint());
     else if (field === 3) positions.push(reader.varint());
-    else if (field === 4) values.push(retained(reader.bytes(), copyShortLived));
+    else if (field === 4) values.push(retainValue(reader.bytes(), copyShortLived));
     else reader.skip();
   }
   reader.leave(outer);
@@ -244,9 +244,9 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
   let taken = 0;
   const bodies = epochs.map((epoch, row): RunBody => {
     const proposer = processAt(positions[row] as number, processes);
-    const accepted = checkedBallot({ epoch, counter: counters[row] as number, proposer });
+    const accepted = checkBallot({ epoch, counter: counters[row] as number, proposer });
     // A register has a value if and only if something was accepted (see `Register` in synod).
-    return { kind: "observed", accepted, value: isNobodys(accepted) ? undefined : values[taken++] };
+    return { kind: "observed", accepted, value: isZeroBallot(accepted) ? undefined : values[taken++] };
   });
   if (taken !== values.length) {
     throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
@@ -255,7 +255,7 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
 }
 
 /** Bodies are immutable, so the messages of a run share one. */
-function repeated(body: RunBody, count: number): readonly RunBody[] {
+function repeatBody(body: RunBody, count: number): readonly RunBody[] {
   // oxlint-disable-next-line unicorn/no-new-array -- Array.from is many times slower.
   if (count <= messagesMax) return new Array<RunBody>(count).fill(body);
   throw new DecodeError(`malformed peer message: a batch may have at most ${messagesMax} responses, got ${count}`);

@@ -5,8 +5,8 @@ import { encodeFrame } from "./encode.ts";
  * Encodes a frame, splitting it in order to fit the size limit. A message that is too large by itself or cannot be
  * encoded is dropped and reported.
  */
-export function encodeWithin(frame: Frame, bytesMax: number, onLost: (reason: string) => void): readonly Buffer[] {
-  const bytes = encoded(frame, onLost);
+export function encodeWithinLimit(frame: Frame, bytesMax: number, onLost: (reason: string) => void): readonly Buffer[] {
+  const bytes = tryEncode(frame, onLost);
   if (bytes === undefined) return [];
   if (bytes.length <= bytesMax) return [bytes];
   const { messages } = frame;
@@ -16,11 +16,11 @@ export function encodeWithin(frame: Frame, bytesMax: number, onLost: (reason: st
   }
   const half = Math.ceil(messages.length / 2);
   return [messages.slice(0, half), messages.slice(half)].flatMap((part) =>
-    encodeWithin({ ...frame, messages: part }, bytesMax, onLost),
+    encodeWithinLimit({ ...frame, messages: part }, bytesMax, onLost),
   );
 }
 
-function encoded(frame: Frame, onLost: (reason: string) => void): Buffer | undefined {
+function tryEncode(frame: Frame, onLost: (reason: string) => void): Buffer | undefined {
   try {
     return encodeFrame(frame);
   } catch (error) {

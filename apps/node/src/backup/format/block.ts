@@ -1,8 +1,8 @@
-import { type Kept, readVarint, varintLength, writeVarint } from "@quorate/replica";
+import { type BackupEntry, readVarint, varintLength, writeVarint } from "@quorate/replica";
 import { damaged } from "./problem.ts";
 
 /** A register in a backup. An entry without a payload was deleted after the full backup. */
-export type Entry = Kept | Gone;
+export type Entry = BackupEntry | Gone;
 
 export interface Gone {
   readonly key: string;

@@ -1,4 +1,4 @@
-import { memberWith } from "@quorate/membership";
+import { findMember } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";
@@ -19,7 +19,7 @@ export function addressOf(
   options: Reachable,
   { stage, configuration, store }: Pick<ReplicaStatus, "stage" | "configuration" | "store">,
 ): string {
-  const member = configuration === undefined ? undefined : memberWith(configuration, store);
+  const member = configuration === undefined ? undefined : findMember(configuration, store);
   if (stage.kind === "blank" || stage.kind === "retired" || member === undefined) return initialAddress(options);
   return addressOfMember(options, member.address);
 }

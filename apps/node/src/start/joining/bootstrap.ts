@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { levelOf, memberWith, rolesLevel } from "@quorate/membership";
+import { levelOf, findMember, rolesLevel } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
@@ -27,7 +27,7 @@ const standingMs = 1_000;
 export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "options">): void {
   const { stage, store, configuration } = replica.status();
   const { kind } = options.bootstrapMode;
-  const member = configuration === undefined ? undefined : memberWith(configuration, store);
+  const member = configuration === undefined ? undefined : findMember(configuration, store);
   if (member !== undefined && member.node !== options.name) throw foreignDirectory(member.node, store, options);
   if (stage.kind === "member" && member !== undefined && configuration !== undefined) {
     checkMemberFlags(options, member.role === "witness" ? "witness" : "voter", levelOf(configuration));

@@ -1,4 +1,4 @@
-import { type Stable, memberWith } from "@quorate/membership";
+import { type Stable, findMember } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { readMemberToken } from "../security/member-token.ts";
 import { standingIn } from "./identity.ts";
@@ -56,7 +56,7 @@ async function leadsHere(known: string, { replica, options, signal, encrypt }: B
 
 function knownAddress(replica: Replica): string | undefined {
   const { configuration, store } = replica.status();
-  return configuration === undefined ? undefined : memberWith(configuration, store)?.address;
+  return configuration === undefined ? undefined : findMember(configuration, store)?.address;
 }
 
 /** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */

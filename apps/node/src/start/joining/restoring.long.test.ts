@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdir, mkdtemp, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AcceptorStore, Settling, mergedRegisters } from "@quorate/replica";
+import { type AcceptorStore, BackupResolver, mergeStoreRegisters } from "@quorate/replica";
 import { openLevelStore, openStoreCopy } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -55,9 +55,9 @@ async function started() {
   };
   const contents = async () => {
     const copy = await openStoreCopy(directory, join(folder, "scratch"));
-    const settling = new Settling();
+    const settling = new BackupResolver();
     const found = new Map<string, string>();
-    for await (const page of mergedRegisters([copy])) {
+    for await (const page of mergeStoreRegisters([copy])) {
       for (const { key, content } of page) {
         const kept = settling.settle(key, content);
         if (kept !== undefined) found.set(key, Buffer.from(kept.payload).toString());

@@ -1,6 +1,12 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Failpoint, type Founded, type Kept, OperationError, foundCluster } from "@quorate/replica";
+import {
+  type Failpoint,
+  type RestoredCluster,
+  type BackupEntry,
+  OperationError,
+  restoreCluster,
+} from "@quorate/replica";
 import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-level";
 import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
@@ -78,16 +84,16 @@ async function found(
   restore: BackupFiles,
   begin: () => Promise<void>,
   { options, failpoint, log }: Restoring,
-): Promise<Founded> {
+): Promise<RestoredCluster> {
   const { openTogether } = await import("../../backup/backup-set.ts");
-  const pages = async function* (): AsyncGenerator<readonly Kept[], void, void> {
+  const pages = async function* (): AsyncGenerator<readonly BackupEntry[], void, void> {
     await begin();
     const { about, entries } = await openTogether(restore);
     const facts = { clusterId: about.cluster, takenAt: about.takenAt, epoch: about.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     yield* withProgressLog(restoredPages(entries, log), log);
   };
-  return await foundCluster(
+  return await restoreCluster(
     {
       node: options.name,
       address: initialAddress(options),
@@ -103,7 +109,7 @@ async function found(
 async function* restoredPages(
   pages: AsyncIterable<readonly Entry[]>,
   log: Logger,
-): AsyncGenerator<readonly Kept[], void, void> {
+): AsyncGenerator<readonly BackupEntry[], void, void> {
   const fences = new RestoredFences(Date.now());
   for await (const page of pages) {
     yield page.flatMap((entry) => (entry.payload === undefined ? [] : [fences.restored(entry)]));
@@ -118,9 +124,9 @@ async function* restoredPages(
 
 /** Logs progress periodically. */
 async function* withProgressLog(
-  pages: AsyncIterable<readonly Kept[]>,
+  pages: AsyncIterable<readonly BackupEntry[]>,
   log: Logger,
-): AsyncGenerator<readonly Kept[], void, void> {
+): AsyncGenerator<readonly BackupEntry[], void, void> {
   let [registers, saidAt] = [0, performance.now()];
   for await (const page of pages) {
     yield page;

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { isReplaceable, memberWith, membersOf } from "@quorate/membership";
+import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import { type Damage, type Membership, damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
@@ -91,7 +91,7 @@ export async function rememberMember(node: string, directory: string, status: Re
   const { cluster, configuration, stage, store } = status;
   if (stage.kind === "retired" && stage.removed) return await removedNote.write(directory, { node, store });
   if (stage.kind !== "member" || cluster === undefined || configuration === undefined) return;
-  const self = memberWith(configuration, store);
+  const self = findMember(configuration, store);
   if (self === undefined) return;
   const others = membersOf(configuration).filter(({ node }) => node !== self.node);
   const note = {

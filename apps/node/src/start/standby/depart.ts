@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { memberWith, membersOf } from "@quorate/membership";
+import { findMember, membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
 import type { GrpcServer } from "../../grpc/server.ts";
@@ -43,7 +43,7 @@ async function prepareReturn(
   { dataDirectory }: Surroundings,
   { cluster, configuration, store }: ReplicaStatus,
 ): Promise<void> {
-  const url = configuration && memberWith(configuration, store)?.address;
+  const url = configuration && findMember(configuration, store)?.address;
   const { configuration: current, stage } = replica().status();
   if (cluster === undefined || url === undefined || current === undefined || stage.kind !== "retired") return;
   await standbyNote

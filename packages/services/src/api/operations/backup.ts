@@ -1,5 +1,5 @@
 import type { BackupPart } from "@quorate/protos/codecs";
-import { type BackupSnapshotEntry, Settling } from "@quorate/replica";
+import { type BackupSnapshotEntry, BackupResolver } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
 import { allow } from "../../auth/context.ts";
 import { withoutPeerKeys } from "../../auth/peer-keys.ts";
@@ -28,7 +28,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     try {
       const { epoch, members, registers, level } = cut;
       await send({ begin: { takenAtMs, epoch, members: [...members], registers, level } });
-      const settling = new Settling();
+      const settling = new BackupResolver();
       const throttle = throttleOf(context);
       for await (const page of cut.pages()) {
         if (stream.isClosed()) return;
@@ -44,7 +44,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
   },
 };
 
-function entriesOf(page: readonly BackupSnapshotEntry[], settling: Settling): NonNullable<BackupPart["entries"]> {
+function entriesOf(page: readonly BackupSnapshotEntry[], settling: BackupResolver): NonNullable<BackupPart["entries"]> {
   return page.flatMap(({ key, content }) => {
     const kept = settling.settle(key, content);
     if (kept === undefined) return [];

@@ -1,4 +1,4 @@
-import type { Chain, Configuration } from "@quorate/membership";
+import type { ConfigurationHistory, Configuration } from "@quorate/membership";
 import { type Answer as Heard, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { Core } from "./core.ts";
 import type { ModelResponse, ModelRequest } from "./question.ts";
@@ -11,7 +11,7 @@ export interface View {
   /** Returns the responses to a request, each with the index of the store that sent it. */
   readonly responsesTo: (question: number) => readonly { readonly place: number; readonly answer: ModelResponse }[];
   /** Every configuration history that some store has adopted. */
-  readonly histories: readonly Chain[];
+  readonly histories: readonly ConfigurationHistory[];
   /** The highest ballot chosen in the data register so far. An operation that starts now must be ordered after it. */
   readonly highest: Ballot | undefined;
   /** Interns a request and returns its number. */
@@ -131,7 +131,7 @@ export function storeIndexesOf(view: View, { groups }: Quorum): readonly number[
 }
 
 /** Returns the last configuration of a history. */
-export function currentConfiguration(chain: Chain): Configuration {
+export function currentConfiguration(chain: ConfigurationHistory): Configuration {
   const last = chain.at(-1);
   if (last === undefined) throw new Error("an agent of a model starts in a cluster");
   return last.configuration;

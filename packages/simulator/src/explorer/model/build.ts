@@ -1,4 +1,4 @@
-import { type Chain, type ConfigurationId, type Stable, roleIn, rolesLevel } from "@quorate/membership";
+import { type ConfigurationHistory, type ConfigurationId, type Stable, roleIn, rolesLevel } from "@quorate/membership";
 import { type Change, type Current, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
@@ -12,7 +12,7 @@ import type { OperationPlan } from "./proposer.ts";
 const firstEpoch = 1;
 
 /** Returns the first configuration of a cluster, at format level 1 or at the level that allows roles. */
-export function initialHistory(names: string, allowsRoles: boolean = false): Chain {
+export function initialHistory(names: string, allowsRoles: boolean = false): ConfigurationHistory {
   const list = membersNamed(names);
   const configuration: Stable = {
     kind: "stable",
@@ -43,7 +43,7 @@ export interface InitialCluster {
  * every voter has accepted its result.
  */
 export function buildInitialCluster(
-  chain: Chain,
+  chain: ConfigurationHistory,
   kinds: readonly string[],
   operation: OperationPlan | undefined,
 ): InitialCluster {

@@ -1,4 +1,4 @@
-import { type Chain, suspendedIn } from "@quorate/membership";
+import { type ConfigurationHistory, suspendedIn } from "@quorate/membership";
 import { decodeEnvelope, encodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import type { Ballot, ProposerId, Quorum } from "@quorate/synod";
 import {
@@ -38,13 +38,13 @@ type Phase =
 export interface Collector extends RequestState {
   readonly kind: "collector";
   readonly plan: CollectorPlan;
-  readonly chain: Chain;
+  readonly chain: ConfigurationHistory;
   readonly phase: Phase;
   readonly drawn: LastCounter;
 }
 
 /** Creates a collector that has not started a round. */
-export function createCollector(plan: CollectorPlan, chain: Chain): Collector {
+export function createCollector(plan: CollectorPlan, chain: ConfigurationHistory): Collector {
   return {
     kind: "collector",
     plan,

@@ -1,12 +1,12 @@
 import {
-  type Chain,
+  type ConfigurationHistory,
   type ChangeEvent,
   type ChangeState,
   type ConfigurationIds,
   type Effect,
-  type Link,
+  type ConfigurationEntry,
   type Member,
-  extendChain,
+  extendConfigurationHistory,
   membersOf,
   stepName,
   storesIn,
@@ -68,7 +68,7 @@ export interface Coordinator extends RequestState {
   readonly kind: "coordinator";
   readonly plan: CoordinatorPlan;
   readonly incarnation: number;
-  readonly chain: Chain;
+  readonly chain: ConfigurationHistory;
   /** Undefined if it is not running a change. */
   readonly change: ChangeState | undefined;
   readonly isDone: boolean;
@@ -181,8 +181,8 @@ export function applyEffects(agent: Coordinator, effects: readonly Effect[], vie
 }
 
 /** Appends a configuration entry to the coordinator's history. It is adopted once the state machine depends on it. */
-function extendHistory(agent: Coordinator, link: Link): Coordinator {
-  const step = extendChain(agent.chain, [link]);
+function extendHistory(agent: Coordinator, link: ConfigurationEntry): Coordinator {
+  const step = extendConfigurationHistory(agent.chain, [link]);
   if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations`);
   // The model has no forged entries.
   if (step.kind === "unfit") throw new Error(`what was chosen at epoch ${step.epoch} does not follow`);

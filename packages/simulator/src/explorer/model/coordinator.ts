@@ -1,5 +1,5 @@
 import {
-  type Chain,
+  type ConfigurationHistory,
   type ChangeEvent,
   type NodeId,
   beginChange,
@@ -38,7 +38,7 @@ import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
 /** Creates a coordinator. Unless its plan has a `startEpoch`, it is about to propose the joint configuration. */
-export function createCoordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
+export function createCoordinator(plan: CoordinatorPlan, chain: ConfigurationHistory): Coordinator {
   const drawnRegister = { epoch: 0, counter: 0 };
   const idle: Coordinator = {
     kind: "coordinator",

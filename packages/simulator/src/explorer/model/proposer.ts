@@ -1,4 +1,4 @@
-import type { Chain } from "@quorate/membership";
+import type { ConfigurationHistory } from "@quorate/membership";
 import { type Change, type InDoubtState, type Envelope, decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import {
@@ -63,7 +63,7 @@ export interface Proposer extends RequestState {
   readonly kind: "proposer";
   readonly plan: ProposerPlan;
   readonly incarnation: number;
-  readonly chain: Chain;
+  readonly chain: ConfigurationHistory;
   readonly phase: Phase;
   readonly cached: Cached | undefined;
   /** The current operation's attempts whose outcome is unknown (R17). */
@@ -75,7 +75,7 @@ export interface Proposer extends RequestState {
 }
 
 /** Creates a proposer that has not started a round. */
-export function createProposer(plan: ProposerPlan, chain: Chain): Proposer {
+export function createProposer(plan: ProposerPlan, chain: ConfigurationHistory): Proposer {
   return { kind: "proposer", plan, incarnation: 0, chain, ...initialVolatileState, operation: 0, sent: [] };
 }
 

@@ -1,4 +1,4 @@
-import type { Configuration, Link } from "@quorate/membership";
+import type { Configuration, ConfigurationEntry } from "@quorate/membership";
 import type { ResponseBody, ControlBody, FencedBody } from "@quorate/replica/steps";
 import type { Ballot, Register } from "@quorate/synod";
 import { describeConfiguration, ballotLabel, keyOfBytes } from "./text.ts";
@@ -77,6 +77,6 @@ function describeBody(body: ModelRequestBody, value: (bytes: Uint8Array) => stri
   }
 }
 
-function describeEntry({ configuration, ballot }: Link): string {
+function describeEntry({ configuration, ballot }: ConfigurationEntry): string {
   return `${describeConfiguration(configuration)} ${configuration.id} of ${ballotLabel(ballot)}`;
 }

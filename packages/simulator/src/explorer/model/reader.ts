@@ -1,4 +1,4 @@
-import { type Chain, unchangedSince } from "@quorate/membership";
+import { type ConfigurationHistory, membersUnchangedSince } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import {
   type AgentStep,
@@ -28,13 +28,13 @@ export interface ReaderPlan {
 export interface Reader extends RequestState {
   readonly kind: "reader";
   readonly plan: ReaderPlan;
-  readonly chain: Chain;
+  readonly chain: ConfigurationHistory;
   readonly begun: number;
   readonly reading: { readonly question: number; readonly since: Ballot | undefined } | undefined;
 }
 
 /** Creates a reader that has not started a read. */
-export function createReader(plan: ReaderPlan, chain: Chain): Reader {
+export function createReader(plan: ReaderPlan, chain: ConfigurationHistory): Reader {
   return { kind: "reader", plan, chain, begun: 0, reading: undefined, sent: [], open: [] };
 }
 
@@ -73,7 +73,11 @@ function quorumResponseSteps(agent: Reader, view: View): readonly AgentStep<Read
   const configuration = currentConfiguration(chain);
   const { core } = view;
   return possibleResponseSets(view, reading.question, "observed").flatMap((answers): AgentStep<Reader>[] => {
-    const verdict = core.readVerdict(core.dataQuorum(configuration), core.ballotEpoch(unchangedSince(chain)), answers);
+    const verdict = core.readVerdict(
+      core.dataQuorum(configuration),
+      core.ballotEpoch(membersUnchangedSince(chain)),
+      answers,
+    );
     if (verdict.kind !== "value" && verdict.kind !== "absent") return [];
     const accepted = verdict.kind === "value" ? verdict.accepted : undefined;
     const label = `${plan.name} returns ${accepted === undefined ? "absence" : `the value of ${ballotLabel(accepted)}`}`;

@@ -1,4 +1,4 @@
-import { type Chain, type Member, memberWith } from "@quorate/membership";
+import { type ConfigurationHistory, type Member, findMember } from "@quorate/membership";
 import type { Observer } from "@quorate/replica";
 import {
   type ResponseBody,
@@ -32,9 +32,9 @@ export interface StoreStep {
 }
 
 /** Creates a store that is a member if the last configuration of `chain` includes it, and blank otherwise. */
-export function createStore({ store }: Member, chain: Chain, data: Register | undefined): Store {
+export function createStore({ store }: Member, chain: ConfigurationHistory, data: Register | undefined): Store {
   const last = chain.at(-1);
-  const isMember = last !== undefined && memberWith(last.configuration, store) !== undefined;
+  const isMember = last !== undefined && findMember(last.configuration, store) !== undefined;
   const identity = { store, cluster: isMember ? cluster : undefined, forming: undefined, reservation: undefined };
   const blank: Store = {
     state: { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 },

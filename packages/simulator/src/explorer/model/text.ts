@@ -1,4 +1,4 @@
-import type { Chain, Configuration } from "@quorate/membership";
+import type { ConfigurationHistory, Configuration } from "@quorate/membership";
 import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate/synod";
 
 // Names for the parts of a state. They serve as state keys and appear in counterexamples.
@@ -26,10 +26,10 @@ export function keyOfRegister(register: Register | undefined): string {
   return `${ballotLabel(register.promised)},${ballotLabel(register.accepted)},${keyOfBytes(register.value)}`;
 }
 
-const historyKeys = new WeakMap<Chain, string>();
+const historyKeys = new WeakMap<ConfigurationHistory, string>();
 
 /** Returns a key that identifies a configuration history. */
-export function keyOfHistory(chain: Chain): string {
+export function keyOfHistory(chain: ConfigurationHistory): string {
   const known = historyKeys.get(chain);
   if (known !== undefined) return known;
   const name = chain.map(({ configuration, ballot }) => `${configuration.id}:${ballotLabel(ballot)}`).join(">");

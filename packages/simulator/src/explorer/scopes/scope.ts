@@ -1,4 +1,4 @@
-import type { Chain } from "@quorate/membership";
+import type { ConfigurationHistory } from "@quorate/membership";
 import type { Counters } from "../model/agent.ts";
 import type { Agent } from "../model/agents.ts";
 import { appendOperation, buildInitialCluster, initialHistory } from "../model/build.ts";
@@ -24,16 +24,20 @@ export interface Scope {
 }
 
 /** The cluster that most scopes start with. */
-export const three: Chain = initialHistory("abc");
+export const three: ConfigurationHistory = initialHistory("abc");
 /** A cluster of four. */
-export const four: Chain = initialHistory("abcd");
+export const four: ConfigurationHistory = initialHistory("abcd");
 /** The operation that writes the initial value. */
 export const o: OperationPlan = appendOperation("o");
 
 /** Builds a scope's model from the defaults and the given overrides. */
 export function buildScopeModel(
   core: Core,
-  { chain, kinds, first }: { readonly chain: Chain; readonly kinds: readonly string[]; readonly first?: OperationPlan },
+  {
+    chain,
+    kinds,
+    first,
+  }: { readonly chain: ConfigurationHistory; readonly kinds: readonly string[]; readonly first?: OperationPlan },
   agents: readonly Agent[],
   overrides: Partial<RegisterModel> = {},
 ): System<RegisterState> {
@@ -47,14 +51,14 @@ export function writerAgent(
   counters: Counters,
   operations: readonly OperationPlan[],
   overrides: Partial<ProposerPlan> = {},
-  chain: Chain = three,
+  chain: ConfigurationHistory = three,
 ): Agent {
   const defaults = { kind: "proposer", piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
   return createProposer({ ...defaults, name, counters, operations, ...overrides }, chain);
 }
 
 /** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
-export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}, chain: Chain = three): Agent {
+export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}, chain: ConfigurationHistory = three): Agent {
   const plan: CoordinatorPlan = {
     kind: "coordinator",
     name: "C",

@@ -1,4 +1,4 @@
-import type { Chain } from "@quorate/membership";
+import type { ConfigurationHistory } from "@quorate/membership";
 import type { Counters } from "../model/agent.ts";
 import type { Agent } from "../model/agents.ts";
 import { appendOperation, deleteOperation, initialHistory } from "../model/build.ts";
@@ -9,8 +9,8 @@ import { createReader } from "../model/reader.ts";
 import { type Scope, coordinatorAgent, buildScopeModel, o, writerAgent, x, y } from "./scope.ts";
 
 /** The voters a and b, and the witness w. */
-const pair: Chain = initialHistory("abw", true);
-const trio: Chain = initialHistory("abc", true);
+const pair: ConfigurationHistory = initialHistory("abw", true);
+const trio: ConfigurationHistory = initialHistory("abc", true);
 const start = { chain: pair, kinds: ["a", "b", "w"], first: o };
 
 /** A voter that fails over to itself from the configuration of `epoch`. */
